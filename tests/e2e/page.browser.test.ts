@@ -142,7 +142,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     const lines = page.getByRole("region", { name: "Activity" });
     await lines.getByText("shared “Minutes”").waitFor();
     await shown.makeFolder("March", entryId);
-    await lines.getByText("made the folder “March”").waitFor();
+    await lines.getByText("created the folder “March”").waitFor();
     expect(problems).toEqual([]);
     await leave();
     await asOwner().execute("purgeEntry", { entryId });

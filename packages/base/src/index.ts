@@ -60,7 +60,8 @@ export {
   isFailedPrecondition,
   isHoldfastError,
   makingRoomMessage,
-  s3ReasonOf, webReasonOf,
+  s3ReasonOf,
+  webReasonOf,
 } from "./errors.ts";
 export type { ErrorKind, ErrorReason, HoldfastErrorDetail } from "./errors.ts";
 export {
@@ -95,7 +96,7 @@ export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from 
 export type { JoinToken } from "./join-token.ts";
 export { measureDisks, sumDisks, type DiskUse } from "./disk-use.ts";
 export { listFewWords, listWords } from "./list-words.ts";
-export { decodePhrase, encodePhrase, englishOf, joinSentences, phrase, type Phrase } from "./phrase.ts";
+export { decodePhrase, encodePhrase, englishOf, formatPhrase, joinSentences, phrase, type Phrase } from "./phrase.ts";
 export { activeLocks, coveringLocks, lockOwnerBytesMax } from "./locks.ts";
 export { isLoopbackUrl } from "./loopback-url.ts";
 export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";

@@ -26,15 +26,21 @@ const pluralPattern = new RegExp(String.raw`\{(\w+), plural, one ${pluralBranch}
 
 /** Returns the English text of a message. */
 export function englishOf(message: Phrase | string): string {
+  return formatPhrase(message, "en");
+}
+
+/** Fills in the values of a phrase without translating it. `locale` formats the number that `#` stands for. */
+export function formatPhrase(message: Phrase | string, locale: string): string {
   if (typeof message === "string") return message;
   const { template, values } = message;
   return template
-    .replaceAll(pluralPattern, (_plural, name: string, one: string, other: string) =>
-      (values[name] === 1 ? one : other).replaceAll("#", `{${name}}`),
-    )
+    .replaceAll(pluralPattern, (_plural, name: string, one: string, other: string) => {
+      const count = Number(values[name]);
+      return (count === 1 ? one : other).replaceAll("#", count.toLocaleString(locale));
+    })
     .replaceAll(/\{(\w+)\}/g, (placeholder, name: string) => {
       const value = values[name] ?? placeholder;
-      return typeof value === "number" ? String(value) : englishOf(value);
+      return typeof value === "number" ? String(value) : formatPhrase(value, locale);
     });
 }
 

@@ -142,7 +142,9 @@ function requestOf(command: CommandCase, options: CommandOptions): ExecuteReques
 function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {
   if (answer.case === "done") return answer.value;
   const { kind, message, phraseJson, reason } = must(answer.value, "a command is done or refused");
-  return new HoldfastError(errorKindFromWire(kind), decodePhrase(phraseJson) ?? message, { reason: errorReasonOf(reason) });
+  return new HoldfastError(errorKindFromWire(kind), decodePhrase(phraseJson) ?? message, {
+    reason: errorReasonOf(reason),
+  });
 }
 
 type UnaryCall = (request: Message, options?: CallOptions & Pick<RequestScope, "retryForMs">) => Promise<Message>;

@@ -1,14 +1,25 @@
 import type { ActivityService } from "@holdfast/proto/sharing/v1/activity";
+import { translateSentence } from "../messages/translate-sentence.ts";
 import type { Handlers } from "./call.ts";
 
 /** Handles activity and notifications. The masters decide which records the caller may see. */
 export const activityHandlers: Handlers<typeof ActivityService> = {
-  listActivity: { requires: "read", handle: (request, { query }) => query("listActivity", request) },
+  listActivity: {
+    requires: "read",
+    async handle(request, { query, language }) {
+      const { lines, hasMore } = await query("listActivity", request);
+      return { lines: lines.map((line) => translateSentence(line, language)), hasMore };
+    },
+  },
   listNotifications: {
     requires: "readAll",
-    async handle(_request, { query, gateway }) {
+    async handle(_request, { query, gateway, language }) {
       const { notifications, wantsEmails } = await query("listNotifications", {});
-      return { notifications, wantsEmails, canSendEmails: gateway.messages.isSet("email") };
+      return {
+        notifications: notifications.map((notification) => translateSentence(notification, language)),
+        wantsEmails,
+        canSendEmails: gateway.messages.isSet("email"),
+      };
     },
   },
   markNotificationsRead: {

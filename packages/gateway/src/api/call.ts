@@ -1,5 +1,6 @@
 import type { DescMethod, DescService, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
+import { defaultLanguage, type Language } from "@holdfast/i18n";
 import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../gateway.ts";
 import type { FileSystem } from "../fs/file-system.ts";
@@ -7,6 +8,7 @@ import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
 import type { Exchange } from "../http/exchange.ts";
+import { languageOf } from "../http/language.ts";
 import type { RequestInfo } from "../http/request-info.ts";
 
 /** A handler for each method of a service. A method or a permission that is missing is a type error. */
@@ -60,6 +62,11 @@ export class Call {
 
   get query(): Requester["query"] {
     return this.requester.query;
+  }
+
+  /** The language that the client asks for. */
+  get language(): Language {
+    return this.#exchange === undefined ? defaultLanguage : languageOf(this.#exchange.request);
   }
 
   get info(): RequestInfo {

@@ -1,7 +1,9 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { errorKinds, webReasonOf, type ErrorKind, type HoldfastError } from "@holdfast/base";
+import type { Language } from "@holdfast/i18n";
 import { ErrorDetailSchema, type ErrorDetail, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { outsideError } from "../http/error-response.ts";
+import { messageIn } from "../http/language.ts";
 
 /** Connect's status code for each error kind; a missing kind is a type error. */
 export const connectCodeByKind = {
@@ -33,17 +35,20 @@ export const connectCodeByKind = {
 
 /** The kind and the message of an error as clients get them. */
 export function errorDetailOf(
-  { kind, message, reason }: HoldfastError,
+  error: HoldfastError,
   requestId: string,
+  language: Language,
 ): Pick<ErrorDetail, "kind" | "message" | "reason" | "requestId"> {
   // `errorKinds` has the same order as the enum, whose 0 means "unspecified".
-  return { kind: (errorKinds.indexOf(kind) + 1) as WireErrorKind, message, reason: webReasonOf(reason) ?? "", requestId };
+  const kind = (errorKinds.indexOf(error.kind) + 1) as WireErrorKind;
+  return { kind, message: messageIn(language, error), reason: webReasonOf(error.reason) ?? "", requestId };
 }
 
 /** Converts an error for clients: a status code, the message, and the kind in an `ErrorDetail`. */
-export function toConnectError(thrown: unknown, requestId: string): ConnectError {
+export function toConnectError(thrown: unknown, requestId: string, language: Language): ConnectError {
   if (thrown instanceof ConnectError) return thrown;
   const error = outsideError(thrown);
-  const details = [{ desc: ErrorDetailSchema, value: errorDetailOf(error, requestId) }];
-  return new ConnectError(error.message, connectCodeByKind[error.kind], undefined, details, thrown);
+  const detail = errorDetailOf(error, requestId, language);
+  const details = [{ desc: ErrorDetailSchema, value: detail }];
+  return new ConnectError(detail.message, connectCodeByKind[error.kind], undefined, details, thrown);
 }

@@ -17,6 +17,7 @@ import { logUnexpected, sendError } from "../http/error-response.ts";
 import { chargeForBody, header, type Exchange } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
 import type { Mount } from "../http/http-handler.ts";
+import { languageOf } from "../http/language.ts";
 import { Call } from "./call.ts";
 import { toConnectError } from "./connect-errors.ts";
 import { methodByPath, permissionOfMethod, servedMethods, type ServedMethod } from "./connect-routes.ts";
@@ -160,5 +161,5 @@ function handle({ gateway }: ConnectDeps, call: IncomingCall, caller: Caller | u
 
 function reportFailure({ logger }: ConnectDeps, { exchange }: IncomingCall, thrown: unknown): Error {
   logUnexpected(logger, thrown, exchange.info.requestId);
-  return toConnectError(thrown, exchange.info.requestId);
+  return toConnectError(thrown, exchange.info.requestId, languageOf(exchange.request));
 }

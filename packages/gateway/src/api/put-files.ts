@@ -9,7 +9,7 @@ import { errorDetailOf } from "./connect-errors.ts";
 const itemsMax = 256;
 
 /** Handles `PutFiles`. Files and folders are written at the same time, so that they share chunks and log entries. */
-export async function putFiles({ files, folders }: PutFilesRequest, { gateway, caller, scope }: Call) {
+export async function putFiles({ files, folders }: PutFilesRequest, { gateway, caller, scope, language }: Call) {
   const requestIds = [...files, ...folders].map(
     ({ requestId }, position) => parseRequestId(requestId) ?? `${scope.requestId}-${position}`,
   );
@@ -23,7 +23,7 @@ export async function putFiles({ files, folders }: PutFilesRequest, { gateway, c
   // One refused item does not fail the others: its error becomes its result.
   const refusalOf = (error: unknown) => {
     if (!isHoldfastError(error)) throw error;
-    return { error: errorDetailOf(error, scope.requestId) };
+    return { error: errorDetailOf(error, scope.requestId, language) };
   };
   const created = folders.map(({ parentId, name, keepExisting, modifiedAtMs }, position) =>
     filesAt(files.length + position)

@@ -1,6 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { HoldfastError, stackOf, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
+import { languageOf, messageIn } from "./language.ts";
 
 /** HTTP status of each error kind; a missing kind is a type error. docs/reference/http-api.md lists them. */
 export const statusByKind = {
@@ -50,7 +51,7 @@ export function sendError(response: ServerResponse, thrown: unknown, requestId: 
   const error = outsideError(thrown);
   const status = statusByKind[error.kind];
   if (status === 429 || status === 503) response.setHeader("Retry-After", "1");
-  sendJson(response, status, { kind: error.kind, message: error.message, requestId });
+  sendJson(response, status, { kind: error.kind, message: messageIn(languageOf(response.req), error), requestId });
 }
 
 const headersOfFiles = [

@@ -1,4 +1,4 @@
-import { englishOf, type Phrase } from "@holdfast/base";
+import { formatPhrase, type Phrase } from "@holdfast/base";
 import type { Language } from "../languages.ts";
 import { readTranslations, type Translations } from "./catalogues.ts";
 
@@ -12,5 +12,13 @@ export function translatePhrase(message: Phrase | string, language: Language): s
   if (typeof message === "string") return message;
   const translations = loadedCatalogues.get(language) ?? readTranslations(language, "server");
   loadedCatalogues.set(language, translations);
-  return englishOf({ ...message, template: translations.get(message.template) ?? message.template });
+  return formatPhrase(withTranslations(message, translations), language);
+}
+
+/** Replaces the template of a phrase, and the templates of the phrases among its values, with their translations. */
+function withTranslations({ template, values }: Phrase, translations: Translations): Phrase {
+  const translatedValues = Object.entries(values).map(
+    ([name, value]) => [name, typeof value === "object" ? withTranslations(value, translations) : value] as const,
+  );
+  return { template: translations.get(template) ?? template, values: Object.fromEntries(translatedValues) };
 }

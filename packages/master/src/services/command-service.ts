@@ -4,7 +4,9 @@ import {
   formatBytes,
   HoldfastError,
   isHoldfastError,
+  joinSentences,
   makingRoomMessage,
+  phrase,
   type ClientId,
   type Principal,
 } from "@holdfast/base";
@@ -84,10 +86,11 @@ function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: Com
   const { packId, blockedBytes } = planInPlace();
   if (packId !== undefined || freedSpace.isComing()) return new HoldfastError("tooBusy", makingRoomMessage);
   if (blockedBytes === 0) return refusal;
-  const blocked =
-    `${formatBytes(blockedBytes)} of deleted small files can't be freed yet: ` +
-    "rewriting their packs needs a little free space, and the nodes that hold them.";
-  return new HoldfastError("noSpace", `${refusal.message} ${blocked}`, { cause: refusal });
+  const blocked = phrase(
+    "{size} of deleted small files can't be freed yet. The nodes that store them must be online and have a little free space.",
+    { size: formatBytes(blockedBytes) },
+  );
+  return new HoldfastError("noSpace", joinSentences(refusal.phrase ?? refusal.message, blocked), { cause: refusal });
 }
 
 /** Anybody can cause sign-in attempts, so they must not share a queue with the cluster's own commands. */

@@ -45,7 +45,7 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
   await requireOwnEtag(files, header(request, "if-match") ?? "");
   const stored = await files.write(to, body, rules).catch((cause: unknown) => {
     const hasConditionFailed = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");
-    throw hasConditionFailed ? new HoldfastError("precondition", cause.message, { cause }) : cause;
+    throw hasConditionFailed ? new HoldfastError("precondition", cause.phrase ?? cause.message, { cause }) : cause;
   });
   response.setHeader("ETag", `"${stored.tag}"`);
   sendJson(response, 201, {

@@ -1,4 +1,5 @@
 /** The types with which an event declares the activity that users see. `files/activity` stores and lists it (ADR 49). */
+import type { Phrase } from "@holdfast/base";
 import type { TableReader } from "../store/tables.ts";
 
 /** The part of an event's declaration that records one kind of activity. */
@@ -58,20 +59,23 @@ export interface ActivityKind {
   readonly grantsAccess?: true;
   /** The action has a source and a target folder, and a reader may know only one of them. */
   readonly isMove?: true;
-  /** The sentence without its subject and full stop, such as "added 3 files to “Trips”". */
-  readonly sentence: (phrases: ActivityPhrases) => string;
+  /**
+   * The sentence without its subject and full stop, such as "added 3 files to “Trips”". It is shown after the name of
+   * the actor, so translations use the third person singular.
+   */
+  readonly sentence: (parts: SentenceParts) => Phrase;
 }
 
-/** The parts of a sentence. They contain only what the reader may know. */
-export interface ActivityPhrases {
-  /** The entry's name in quotation marks, or a count such as "3 files and 1 folder". */
-  readonly what: string;
-  /** The people and groups that are involved, such as "you and the group Sales". */
-  readonly whom: string;
-  /** " to “Trips”" for the preposition "to". Empty if the folder is unknown or obvious, or if there are several. */
-  readonly folder: (preposition: string) => string;
-  /** The same for the folder that a move left. */
-  readonly source: (preposition: string) => string;
+/** The values for the sentence of an activity line. They contain only information that the reader may see. */
+export interface SentenceParts {
+  /** The item's name in quotation marks, or a count such as "3 files and 1 folder". */
+  readonly items: Phrase | string;
+  /** The people and groups that are involved, such as "Ada and the group Sales". */
+  readonly people: Phrase | string;
+  /** The folder's name in quotation marks. Undefined if the folder is unknown or obvious, or if there are several. */
+  readonly folder: Phrase | string | undefined;
+  /** Like `folder`, but for the folder that the items were moved out of. */
+  readonly source: Phrase | string | undefined;
   readonly actorId: number;
   /** The details if the line is about a single entry. A name is empty if the reader may not know it. */
   readonly single:

@@ -1,4 +1,5 @@
 /** The types with which an event declares whom it notifies. `files/notifications` stores and sends them (ADR 49). */
+import type { Phrase } from "@holdfast/base";
 import type { TableReader } from "../store/tables.ts";
 
 /** The part of an event's declaration that sends one kind of notification. */
@@ -28,7 +29,7 @@ export interface NotificationKind {
   /** The API reports it as `Notification.kind`. */
   readonly name: string;
   /** The sentence without its subject and full stop. Undefined hides the notification from this reader. */
-  readonly sentence: (notice: ShownNotice, tables: TableReader) => string | undefined;
+  readonly sentence: (notice: ShownNotice, tables: TableReader) => Phrase | undefined;
   /** The role that the reader must still have on the entry. By default, it is enough that they can read it. */
   readonly roleMin?: number;
   /** For an entry that the reader can't open yet. It replaces the check of their role; undefined hides it. */
@@ -55,8 +56,8 @@ export interface AddressedNotice {
 
 /** What a notification is about, as its reader sees that. */
 export interface NoticeTarget {
-  /** The entry's name in quotation marks. */
-  readonly what: string;
+  /** The name of the file or folder, in quotation marks. */
+  readonly item: Phrase | string;
   readonly ownerId: number;
   /** Where the notification leads: see `holdfast.master.v1.Notification`. */
   readonly place: { readonly entryId: number; readonly folderId: number; readonly path: string };

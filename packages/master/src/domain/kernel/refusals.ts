@@ -1,4 +1,15 @@
-import { englishOf, HoldfastError, joinSentences, ok, phrase, refused, type ErrorKind, type ErrorReason, type Phrase, type Principal } from "@holdfast/base";
+import {
+  englishOf,
+  HoldfastError,
+  joinSentences,
+  ok,
+  phrase,
+  refused,
+  type ErrorKind,
+  type ErrorReason,
+  type Phrase,
+  type Principal,
+} from "@holdfast/base";
 import type { Decision, Refusal } from "./decision.ts";
 import type { DomainEvent } from "./events.ts";
 
@@ -88,7 +99,9 @@ export function decided(event: DomainEvent): { readonly ok: true; readonly value
 export function refusalFor(principal: Principal, refusal: Refusal): Refusal {
   const { kind, accountId } = refusal;
   if (accountId === undefined || (principal.kind === "account" && principal.userId === accountId)) return refusal;
-  const message = phrase("There is not enough space in this folder, so nothing was stored. Ask its owner to free up space.");
+  const message = phrase(
+    "There is not enough space in this folder, so nothing was stored. Ask its owner to free up space.",
+  );
   return refuseVerbatim(kind, message).error;
 }
 

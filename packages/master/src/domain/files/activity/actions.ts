@@ -1,5 +1,6 @@
 /** What features use to declare the `activity` of their events. */
-import type { Action, ActivityKind } from "../../kernel/activity.ts";
+import { phrase, type Phrase } from "@holdfast/base";
+import { type Action, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
@@ -9,10 +10,15 @@ import { wayBack } from "../tree/lookup.ts";
 export const added: ActivityKind = {
   name: "added",
   grouping: "additions",
-  sentence: ({ what, single, folder }) =>
-    single?.isFolder === true && single.name !== ""
-      ? `made the folder ${what}${folder("in")}`
-      : `added ${what}${folder("to")}`,
+  sentence({ items, single, folder }) {
+    if (single?.isFolder === true && single.name !== "")
+      return folder === undefined
+        ? phrase("created the folder {name}", { name: items })
+        : phrase("created the folder {name} in {folder}", { name: items, folder });
+    return folder === undefined
+      ? phrase("added {items}", { items })
+      : phrase("added {items} to {folder}", { items, folder });
+  },
 };
 
 /** An entry was moved to another folder. If that has another owner, `granteeId` is the owner at the other end. */
@@ -20,19 +26,40 @@ export const moved: ActivityKind = {
   name: "moved",
   grouping: "summary",
   isMove: true,
-  sentence({ what, single, folder, source }) {
-    const route = source(folder("to") === "" ? "out of" : "from") + folder("to");
-    return single === undefined || single.formerName === "" || single.formerName === single.name
-      ? `moved ${what}${route}`
-      : `moved “${single.formerName}”${route} as “${single.name}”`;
+  sentence(parts) {
+    const rename = renameIn(parts);
+    if (rename === undefined) return moveSentence(parts);
+    const move = moveSentence({ ...parts, items: rename.oldName });
+    return phrase("{move} and renamed it to {newName}", { move, newName: rename.newName });
   },
 };
+
+function moveSentence({ items, folder, source }: SentenceParts): Phrase {
+  if (folder === undefined)
+    return source === undefined
+      ? phrase("moved {items}", { items })
+      : phrase("moved {items} out of {source}", { items, source });
+  return source === undefined
+    ? phrase("moved {items} to {folder}", { items, folder })
+    : phrase("moved {items} from {source} to {folder}", { items, source, folder });
+}
+
+/** Returns both names in quotation marks, if the line is about a single item whose name has changed. */
+export function renameIn({
+  single,
+}: SentenceParts): { readonly oldName: string; readonly newName: string } | undefined {
+  if (single === undefined || single.formerName === "" || single.formerName === single.name) return undefined;
+  return { oldName: `“${single.formerName}”`, newName: `“${single.name}”` };
+}
 
 /** A deleted entry was brought back. */
 export const restored: ActivityKind = {
   name: "restored",
   grouping: "summary",
-  sentence: ({ what, folder }) => `restored ${what}${folder("to")}`,
+  sentence: ({ items, folder }) =>
+    folder === undefined
+      ? phrase("restored {items}", { items })
+      : phrase("restored {items} to {folder}", { items, folder }),
 };
 
 /** An action on an entry where it is now, unless `details` say otherwise. Undefined if the entry is deleted or hidden. */

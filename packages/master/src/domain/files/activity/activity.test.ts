@@ -51,8 +51,8 @@ it("tells who did what, to a file and in the folders above it", () => {
   expect(lines(ann, secret)).toEqual([
     ...ofFile,
     "You shared “Plans” with bob@example.org as editor",
-    "You made the folder “Plans”",
-    "You made the folder “Secret” in “My files”",
+    "You created the folder “Plans”",
+    "You created the folder “Secret” in “My files”",
   ]);
 });
 
@@ -97,7 +97,7 @@ it("line 18: the owner is told who sent files, a viewer learns nothing about lin
   }
   expect(lines(ann, plans).slice(0, 2)).toEqual([
     "Eva (visitor) added 2 files through a link",
-    "You made a link to “Plans”",
+    "You created a link to “Plans”",
   ]);
   expect(lines(bob, plans)).toEqual(["Somebody added 2 files", "ann shared “Plans” with you as viewer"]);
   expect(world.ask(asAccount(ann), "listNotifications", {}).notifications).toMatchObject([
@@ -115,7 +115,7 @@ it("a thousand files in many folders are one line and one row, and each file kno
   );
   expect(lines(ann, plans)).toEqual([
     "You added 1,000 files and 125 folders",
-    "You made the folder “Plans” in “Secret”",
+    "You created the folder “Plans” in “Secret”",
   ]);
   expect(rowCount()).toBe(before + 1);
   expect(lines(ann, fileIds[995] ?? 0)).toEqual(["You added “f3”"]);
@@ -134,7 +134,7 @@ it("a busy guest pushes out only their own activity", () => {
   expect(rows.flatMap(({ row }) => row.items).length).toBeLessThanOrEqual(ownerItemsMax);
   expect(lines(ann, plans).slice(-2)).toEqual([
     "You shared “Plans” with bob@example.org as editor",
-    "You made the folder “Plans” in “Secret”",
+    "You created the folder “Plans” in “Secret”",
   ]);
 });
 

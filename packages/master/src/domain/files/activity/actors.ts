@@ -1,4 +1,6 @@
 /** Activity and notifications name who did something by an actor id, which is a user id or one of two special values. */
+import { encodePhrase, englishOf, phrase, type Phrase } from "@holdfast/base";
+import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 
@@ -12,15 +14,44 @@ export function userIdOf(actor: string): number | undefined {
   return Number(/^user:(\d{1,15})$/.exec(actor)?.[1]) || undefined;
 }
 
-/** An actor as the subject of a sentence. Visitors can give any name, so theirs is marked as a visitor's. */
-export function subjectOf(
+/** The fields of an activity line or a notification that hold its sentence. */
+type SentenceFields = Pick<ActivityLine, "who" | "text" | "whoPhraseJson" | "textPhraseJson">;
+
+interface Actor {
+  readonly actorId: number;
+  /** The name that a link's visitor entered, or an empty string. */
+  readonly sender: string;
+}
+
+/**
+ * Returns a sentence in English and in its translatable form. The English sentence calls the reader "you". The
+ * translatable one uses the reader's name instead, because other languages would need different verb forms and cases.
+ */
+export function sentenceFields(
   tables: TableReader,
-  { actorId, sender }: { readonly actorId: number; readonly sender: string },
-  readerId: number,
-): string {
-  if (actorId === readerId) return "You";
-  if (actorId === clusterActorId) return "Holdfast";
-  if (actorId === visitorActorId) return sender === "" ? "Somebody" : `${sender} (visitor)`;
+  actor: Actor,
+  {
+    readerId,
+    english,
+    translatable = english,
+  }: { readonly readerId: number; readonly english: Phrase; readonly translatable?: Phrase },
+): SentenceFields {
+  const subject = subjectOf(tables, actor);
+  return {
+    who: actor.actorId === readerId ? "You" : englishOf(subject),
+    text: englishOf(english),
+    whoPhraseJson: encodePhrase(subject),
+    textPhraseJson: encodePhrase(translatable),
+  };
+}
+
+/** Names an actor. A visitor can enter any name, so that name is marked as a visitor's. */
+function subjectOf(tables: TableReader, { actorId, sender }: Actor): Phrase {
+  if (actorId === clusterActorId) return phrase("Holdfast");
+  if (actorId === visitorActorId)
+    return sender === "" ? phrase("Somebody") : phrase("{name} (visitor)", { name: sender });
   const profile = profileOf(tables, actorId);
-  return profile === undefined ? "A removed account" : profile.name || profile.email;
+  return profile === undefined
+    ? phrase("A deleted account")
+    : phrase("{name}", { name: profile.name || profile.email });
 }

@@ -1,14 +1,14 @@
 /** Turns activity into lines of text. `list.ts` has already removed what the reader may not know. */
-import { counted, listWords, must } from "@holdfast/base";
+import { must, phrase, type Phrase } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
-import type { ActivityKind, ActivityPhrases } from "../../kernel/activity.ts";
+import type { ActivityKind, SentenceParts } from "../../kernel/activity.ts";
 import { profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "../tree/entries.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { subjectOf, visitorActorId } from "./actors.ts";
+import { sentenceFields, visitorActorId } from "./actors.ts";
 import type { ActivityItem } from "./state.ts";
 
 /** The part of an item that one reader may know. */
@@ -45,11 +45,19 @@ export function lineOf(tables: TableReader, group: ItemGroup, reader: Reader): P
   const first = must(items[0], "a line has an item");
   const isThroughLink = actorId === visitorActorId && items.every(({ isManaged }) => isManaged);
   const isOneEntry = items.every(({ entryId }) => entryId === first.entryId) && namesOneEntry(kind, first);
+  const sentenceFor = (addressedId: number | undefined) => {
+    const action = kind.sentence({ ...partsOf(tables, group, reader), people: granteesOf(tables, items, addressedId) });
+    return isThroughLink ? phrase("{action} through a link", { action }) : action;
+  };
+  const wording = {
+    readerId: reader.userId,
+    english: sentenceFor(reader.userId),
+    translatable: sentenceFor(undefined),
+  };
   return {
     kind: kind.name,
     atMs: Math.max(...items.map(({ datedAtMs }) => datedAtMs)),
-    who: subjectOf(tables, { actorId, sender: isThroughLink ? sender : "" }, reader.userId),
-    text: kind.sentence(phrasesOf(tables, group, reader)) + (isThroughLink ? " through a link" : ""),
+    ...sentenceFields(tables, { actorId, sender: isThroughLink ? sender : "" }, wording),
     actorEmail: profileOf(tables, actorId)?.email ?? "",
     count: sumOf(items, "count"),
     entryId: isOneEntry && first.isReadable ? first.entryId : 0,
@@ -60,54 +68,65 @@ function namesOneEntry({ grouping }: ActivityKind, { entryId, count }: SeenItem)
   return entryId !== 0 && (grouping !== "additions" || count === 1);
 }
 
-function phrasesOf(tables: TableReader, { kind, actorId, items }: ItemGroup, reader: Reader): ActivityPhrases {
+function partsOf(
+  tables: TableReader,
+  { kind, actorId, items }: ItemGroup,
+  reader: Reader,
+): Omit<SentenceParts, "people"> {
   const first = must(items[0], "a line has an item");
   const isSingle = kind.grouping === "byEntry" || (items.length === 1 && namesOneEntry(kind, first));
-  const phraseFor = (end: "folder" | "source") => (preposition: string) => {
+  const folderName = (end: "folder" | "source") => {
     const folder = first[end];
-    if (folder === undefined || items.some((item) => item[end]?.entryId !== folder.entryId)) return "";
+    if (folder === undefined || items.some((item) => item[end]?.entryId !== folder.entryId)) return undefined;
     const isObvious = kind.isMove !== true && folder.entryId === reader.entryId;
-    return isObvious ? "" : ` ${preposition} “${folder.entry.name || "My files"}”`;
+    if (isObvious) return undefined;
+    return folder.entry.name === "" ? phrase("“My files”") : `“${folder.entry.name}”`;
   };
   return {
-    what: isSingle ? nameOf(tables, first) : countEntries(items, kind),
-    whom: granteesOf(tables, items, reader.userId),
-    folder: phraseFor("folder"),
-    source: phraseFor("source"),
+    items: isSingle ? nameOf(tables, first) : countEntries(items, kind),
+    folder: folderName("folder"),
+    source: folderName("source"),
     actorId,
     single: isSingle ? { ...first, isFolder: first.folderCount > 0 } : undefined,
   };
 }
 
 /** Deleted entries and root folders have no name. The root of a team folder is called by the team's name. */
-function nameOf(tables: TableReader, { entryId, name, folderCount, folderId }: SeenItem): string {
+function nameOf(tables: TableReader, { entryId, name, folderCount, folderId }: SeenItem): Phrase | string {
   if (name !== "") return `“${name}”`;
   const root = folderId === 0 ? tables.get(entryTable, [entryId]) : undefined;
   const teamName = root && profileOf(tables, root.ownerId)?.name;
   if (teamName) return `“${teamName}”`;
-  return folderCount > 0 ? "a folder" : "a file";
+  return folderCount > 0 ? phrase("a folder") : phrase("a file");
 }
 
-function countEntries(items: readonly SeenItem[], { grouping }: ActivityKind): string {
+function countEntries(items: readonly SeenItem[], { grouping }: ActivityKind): Phrase {
   const entryCountOf = (item: SeenItem) => (grouping === "repeats" && item.entryId !== 0 ? 1 : item.count);
   const folderCount = sumOf(items, "folderCount");
   const fileCount = items.reduce((sum, item) => sum + entryCountOf(item), 0) - folderCount;
-  const parts = [fileCount > 0 && counted(fileCount, "file"), folderCount > 0 && counted(folderCount, "folder")];
-  return parts.filter(Boolean).join(" and ");
+  const files = phrase("{count, plural, one {# file} other {# files}}", { count: fileCount });
+  const folders = phrase("{count, plural, one {# folder} other {# folders}}", { count: folderCount });
+  if (folderCount === 0) return files;
+  return fileCount > 0 ? phrase("{first} and {second}", { first: files, second: folders }) : folders;
 }
 
-function granteesOf(tables: TableReader, items: readonly SeenItem[], readerId: number): string {
+/** Lists the people and groups that are involved. The person with `addressedId` is called "you". */
+function granteesOf(tables: TableReader, items: readonly SeenItem[], addressedId: number | undefined): Phrase | string {
   const ids = [...new Set(items.map(({ granteeId }) => granteeId))];
-  const namedIds = ids.length > namedGranteesMax ? ids.slice(0, namedGranteesMax - 1) : ids;
-  const names = namedIds.map((id) => (id === readerId ? "you" : granteeName(tables, id)));
-  if (namedIds.length < ids.length) names.push(counted(ids.length - namedIds.length, "other"));
-  return listWords(names);
+  const [first = "", second, third] = ids
+    .slice(0, namedGranteesMax)
+    .map((id) => (id === addressedId ? "you" : granteeName(tables, id)));
+  if (second === undefined) return first;
+  if (third === undefined) return phrase("{first} and {second}", { first, second });
+  if (ids.length === namedGranteesMax) return phrase("{first}, {second} and {third}", { first, second, third });
+  return phrase("{first}, {second} and {count} others", { first, second, count: ids.length - 2 });
 }
 
-function granteeName(tables: TableReader, granteeId: number): string {
+function granteeName(tables: TableReader, granteeId: number): Phrase | string {
   const profile = profileOf(tables, granteeId);
-  if (profile === undefined) return "somebody who was removed";
-  return profile.kind === ProfileKind.GROUP ? `the group ${profile.name}` : profile.name || profile.email;
+  if (profile === undefined) return phrase("a deleted account or group");
+  if (profile.kind === ProfileKind.GROUP) return phrase("the group {name}", { name: profile.name });
+  return profile.name || profile.email;
 }
 
 function sumOf(items: readonly SeenItem[], field: "count" | "folderCount"): number {

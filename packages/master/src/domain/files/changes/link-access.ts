@@ -133,9 +133,7 @@ export const ownVisit: Resource<Visitor> = (tables, principal) => {
 export function managedLink(linkId: number): Resource<FoundLink> {
   return (tables, principal) => {
     const link = readLink(tables, linkId);
-    return link !== undefined && anyEntry("share", link.entryId)(tables, principal).ok
-      ? ok(link)
-      : notFound("link");
+    return link !== undefined && anyEntry("share", link.entryId)(tables, principal).ok ? ok(link) : notFound("link");
   };
 }
 

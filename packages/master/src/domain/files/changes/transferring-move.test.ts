@@ -189,7 +189,14 @@ test.each([
 test.each([{ quotaBytes: 1 }, { entriesMax: 2 }])("the target's limit %j counts all that moves", (limit) => {
   world.tables.set(usersTable, [team], { ...must(world.tables.get(usersTable, [team]), "the team"), ...limit });
   const refusal = world.decide(moveEntry({ userId: bob, entryId: offerId, targetParentId: teamRootId }));
-  expect(refusal).toEqual({ ok: false, error: { kind: "quotaExceeded", message: expect.stringMatching(/^\D+$/) } });
+  expect(refusal).toEqual({
+    ok: false,
+    error: {
+      kind: "quotaExceeded",
+      message: expect.stringMatching(/^\D+$/),
+      phrase: { template: expect.not.stringMatching(/\d/), values: {} },
+    },
+  });
 });
 
 test("an owner who has the most shared items allowed still receives items without shares", () => {

@@ -29,9 +29,7 @@ export function fileToRead(
     if (versionId === 0n) return found;
     if (found.ok) {
       const isCurrent = versionId === BigInt(found.value.entry.versionId);
-      return isCurrent || isContinuing === true || mayReadHistory(principal, found.value)
-        ? found
-        : notFound("version");
+      return isCurrent || isContinuing === true || mayReadHistory(principal, found.value) ? found : notFound("version");
     }
     if (typeof ref !== "number" || principal.kind !== "account") return found;
     const entry = tables.get(entryTable, [ref]);

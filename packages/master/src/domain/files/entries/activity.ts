@@ -1,9 +1,10 @@
 /** The activity of creating, moving and deleting files and folders. */
+import { phrase } from "@holdfast/base";
 import type { Action, ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { actionOn, added, moved, restored, unlessTransient } from "../activity/actions.ts";
+import { actionOn, added, moved, renameIn, restored, unlessTransient } from "../activity/actions.ts";
 import { entryTable } from "../tree/entries.ts";
 import { locate } from "../tree/locate.ts";
 
@@ -23,10 +24,14 @@ export const creationActivity: ActivityRule<EventOf<"fileCreated" | "folderCreat
 const renamed: ActivityKind = {
   name: "renamed",
   grouping: "summary",
-  sentence: ({ what, single, folder }) =>
-    single === undefined || single.formerName === "" || single.formerName === single.name
-      ? `renamed ${what}${folder("in")}`
-      : `renamed “${single.formerName}” to “${single.name}”`,
+  sentence(parts) {
+    const rename = renameIn(parts);
+    if (rename !== undefined) return phrase("renamed {oldName} to {newName}", rename);
+    const { items, folder } = parts;
+    return folder === undefined
+      ? phrase("renamed {items}", { items })
+      : phrase("renamed {items} in {folder}", { items, folder });
+  },
 };
 
 /** A move is recorded as one of three kinds. */
@@ -56,7 +61,10 @@ export const trashActivity: ActivityRule<EventOf<"entryTrashed">> = {
   kind: {
     name: "trashed",
     grouping: "summary",
-    sentence: ({ what, folder }) => `moved ${what}${folder("from")} to the trash`,
+    sentence: ({ items, folder }) =>
+      folder === undefined
+        ? phrase("moved {items} to the trash", { items })
+        : phrase("moved {items} from {folder} to the trash", { items, folder }),
   },
   action: ({ entryId, sourceParentId }, tables) =>
     locate(tables, sourceParentId)?.isInTrash === false
@@ -73,13 +81,17 @@ export const restoreActivity: ActivityRule<EventOf<"entryRestored">> = {
 
 /** An entry was deleted permanently. An event without an owner only cleans up below an entry that was deleted earlier. */
 export const purgeActivity: ActivityRule<EventOf<"entryPurged">> = {
-  kind: { name: "purged", grouping: "summary", sentence: ({ what }) => `deleted ${what} permanently` },
+  kind: {
+    name: "purged",
+    grouping: "summary",
+    sentence: ({ items }) => phrase("deleted {items} permanently", { items }),
+  },
   action: ({ entryId, ownerId }, tables) =>
     ownerId === 0 ? undefined : unlessTransient(tables, actionOn(tables, entryId)),
 };
 
 /** The trash was emptied. This is recorded for the owner's root folder. */
 export const emptyTrashActivity: ActivityRule<EventOf<"trashEmptied">> = {
-  kind: { name: "trashEmptied", grouping: "summary", visibleTo: "owner", sentence: () => "emptied the trash" },
+  kind: { name: "trashEmptied", grouping: "summary", visibleTo: "owner", sentence: () => phrase("emptied the trash") },
   action: ({ ownerId }, tables) => actionOn(tables, tables.get(usersTable, [ownerId])?.rootEntryId ?? 0),
 };

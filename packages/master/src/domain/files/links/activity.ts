@@ -1,5 +1,5 @@
 /** The activity and notifications of links. */
-import { counted, roles } from "@holdfast/base";
+import { phrase, roles } from "@holdfast/base";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { NotificationRule } from "../../kernel/notifications.ts";
@@ -21,15 +21,14 @@ export function linkActivity(name: string, sentence: ActivityKind["sentence"]): 
 
 /** A user revoked a link. The automatic cleanup after an entry is deleted is not recorded. */
 export const revokeActivity: ActivityRule<EventOf<"linkRemoved">> = {
-  ...linkActivity("linkEnded", ({ what }) => `ended a link to ${what}`),
+  ...linkActivity("linkEnded", ({ items }) => phrase("revoked a link to {items}", { items })),
   action: ({ entryId, userId }, tables) => (userId === 0 ? undefined : actionOn(tables, entryId)),
 };
 
 /** A link was stopped. That can be part of anybody's command, but it is always attributed to the cluster. */
 export const stopActivity: ActivityRule<EventOf<"linkStopped">> = {
-  ...linkActivity(
-    "linkStopped",
-    ({ what }) => `stopped a link to ${what}, because the access that it was created with has ended`,
+  ...linkActivity("linkStopped", ({ items }) =>
+    phrase("stopped a link to {items}, because its creator lost access or an app password was revoked", { items }),
   ),
   action: ({ entryId }, tables) => actionOn(tables, entryId, { actorId: clusterActorId }),
 };
@@ -39,9 +38,11 @@ export const stopNotification: NotificationRule<EventOf<"linkStopped">> = {
   kind: {
     name: "linksStopped",
     roleMin: roles.manager,
-    sentence: ({ what, count }) =>
-      `stopped ${counted(count, "link")} to ${what}, because the creator lost access or an app password was revoked. ` +
-      `Open Share to revoke ${count === 1 ? "it or take it" : "them or take them"} over`,
+    sentence: ({ item, count }) =>
+      phrase(
+        "{count, plural, one {stopped # link to {item}, because its creator lost access or an app password was revoked. Open Share to revoke the link or take it over} other {stopped # links to {item}, because their creator lost access or an app password was revoked. Open Share to revoke the links or take them over}}",
+        { item, count },
+      ),
   },
   notice: ({ entryId }, tables) => ({ recipientIds: ownersOfEntry(tables, entryId), actorId: clusterActorId, entryId }),
 };
@@ -59,7 +60,8 @@ export const uploadNotification: NotificationRule<EventOf<"linkUploaded">> = {
     name: "filesReceived",
     roleMin: roles.manager,
     emailDelayMs: 5 * 60_000,
-    sentence: ({ what, count }) => `sent ${counted(count, "file")} to ${what} through a link`,
+    sentence: ({ item, count }) =>
+      phrase("sent {count, plural, one {# file} other {# files}} to {item} through a link", { item, count }),
   },
   notice({ linkId, isFolder, senderName: sender }, tables) {
     const entryId = tables.get(linkTable, [linkId])?.entryId;

@@ -1,3 +1,4 @@
+import { phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import {
   aboutEntry,
@@ -129,14 +130,14 @@ export const linksFeature = [
     ...aboutLink,
     evolve: evolveLinkCreated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} made`,
-    activity: [linkActivity("linkCreated", ({ what }) => `made a link to ${what}`)],
+    activity: [linkActivity("linkCreated", ({ items }) => phrase("created a link to {items}", { items }))],
     addsMetadata: true,
   }),
   defineEvent("linkUpdated", {
     ...aboutLink,
     evolve: evolveLinkUpdated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} changed`,
-    activity: [linkActivity("linkChanged", ({ what }) => `changed a link to ${what}`)],
+    activity: [linkActivity("linkChanged", ({ items }) => phrase("changed a link to {items}", { items }))],
   }),
   defineEvent("linkRemoved", {
     ...aboutLink,
@@ -158,7 +159,7 @@ export const linksFeature = [
     since: "isolation",
     evolve: evolveLinkTakenOver,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} taken over`,
-    activity: [linkActivity("linkTakenOver", ({ what }) => `took over a link to ${what}`)],
+    activity: [linkActivity("linkTakenOver", ({ items }) => phrase("took over a link to {items}", { items }))],
   }),
   defineEvent("linkReviewAdvanced", {
     ...unannounced,

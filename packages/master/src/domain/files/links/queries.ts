@@ -54,7 +54,7 @@ export function resolveLink(
   const resumed = link?.places.findLast((one) => originId !== 0 && one.originId === originId && one.untilMs > nowMs);
   const visitorId = resumed?.visitorId ?? requestInteger(request.visitorId, "visitor_id");
   if (link !== undefined && stateOf(tables, link, nowMs) === LinkState.SUSPENDED)
-    throw new HoldfastError("notFound", linkSuspendedMessage);
+    throw new HoldfastError("notFound", linkSuspendedMessage, { reason: "LinkSuspended" });
   if (link === undefined || !worksFor(tables, link, visitorId, nowMs)) throw queryError(linkGone.error);
   const found = must(locate(tables, link.entryId), "a link that works has its entry");
   const answer = messageOf(ResolveLinkResponseSchema, {

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ok } from "@holdfast/base";
+import { ok, phrase } from "@holdfast/base";
 import { ListLockedResponseSchema } from "@holdfast/proto/master/v1/locks";
 import {
   aboutEntry,
@@ -99,7 +99,7 @@ export const locksFeature = [
         kind: {
           name: "lockBroken",
           grouping: "separate",
-          sentence: ({ what, whom }) => `broke the lock that ${whom} held on ${what}`,
+          sentence: ({ items, people }) => phrase("broke the lock that {people} held on {items}", { items, people }),
         },
         action: ({ entryId, brokenHolderId }, tables) =>
           brokenHolderId === undefined ? undefined : actionOn(tables, entryId, { granteeId: brokenHolderId }),

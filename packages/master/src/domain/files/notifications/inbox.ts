@@ -1,5 +1,5 @@
 /** Reads a person's notifications, and puts them into words. */
-import { asAccount, must, roleOf } from "@holdfast/base";
+import { asAccount, must, phrase, roleOf } from "@holdfast/base";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -7,7 +7,7 @@ import { profileOf } from "../../kernel/groups.ts";
 import type { AddressedNotice, NoticeTarget, NotificationKind, NotificationKinds } from "../../kernel/notifications.ts";
 import { suspensionTable } from "../../kernel/suspension.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { clusterActorId, subjectOf } from "../activity/actors.ts";
+import { clusterActorId, sentenceFields } from "../activity/actors.ts";
 import { viewOf } from "../tree/access.ts";
 import { holderOf } from "../tree/held-shares.ts";
 import { inboxTable, recipientOf, type StoredNotification } from "../tree/notifications.ts";
@@ -22,9 +22,11 @@ type Received = Omit<StoredNotification, "kind"> & AddressedNotice & { readonly 
 /** Every account gets this notification after a restore, so it is derived from the suspension and is in no inbox. */
 const accessSuspended: NotificationKind = {
   name: "accessSuspended",
-  target: () => ({ what: "", ownerId: 0, place: { entryId: 0, folderId: 0, path: "" } }),
+  target: () => ({ item: "", ownerId: 0, place: { entryId: 0, folderId: 0, path: "" } }),
   sentence: () =>
-    "was restored from an earlier state. Confirm your suspended links, shares, app passwords and S3 keys on the Security page",
+    phrase(
+      "was restored from an earlier state. Confirm your suspended links, shares, app passwords and S3 keys on the Security page",
+    ),
 };
 
 /** A person's own notifications, and those of their groups since they joined, newest first. */
@@ -60,15 +62,14 @@ export function notificationsFor(
     const { number, kind } = received;
     if (number <= afterNumber || shown.length === inboxMax) break;
     const target = kind.target === undefined ? readableTarget(tables, received) : kind.target(tables, received);
-    const text = target && kind.sentence({ ...received, ...target }, tables);
-    if (target === undefined || text === undefined) continue;
+    const english = target && kind.sentence({ ...received, ...target }, tables);
+    if (target === undefined || english === undefined) continue;
     shown.push({
       number,
       kind: kind.name,
       atMs: received.datedAtMs,
       actor: profileOf(tables, received.actorId),
-      who: subjectOf(tables, received, userId),
-      text,
+      ...sentenceFields(tables, received, { readerId: userId, english }),
       isUnread: number > readThroughNumber,
       ...target.place,
     });
@@ -83,8 +84,10 @@ function readableTarget(tables: TableReader, { kind, readerId, entryId }: Receiv
   const { entry, folderPath } = entryWithFolderPath(tables, view, entryId) ?? {};
   if (entry === undefined || found === undefined || roleOf(readerId, found) < (kind.roleMin ?? 0)) return undefined;
   const folderId = entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId);
+  const isTeamFolder = found.entry.parentId === 0;
+  const name = `“${entry.name}”`;
   return {
-    what: `${found.entry.parentId === 0 ? "the team folder " : ""}“${entry.name}”`,
+    item: isTeamFolder ? phrase("the team folder {name}", { name }) : name,
     ownerId: found.ownerId,
     place: { entryId, folderId, path: `${folderPath === "/" ? "" : folderPath}/${entry.name}` },
   };

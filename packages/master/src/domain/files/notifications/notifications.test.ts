@@ -93,10 +93,10 @@ it("an offer is told while it holds, and both owners have the transfer in their 
   const entryId = world.folder(ann.userId, ann.rootId, "Plans");
   const receiverName = "bob@example.org";
   world.must({ kind: "offerTransfer", userId: ann.userId, entryId, receiverName, keptRole: roles.viewer });
-  expect(told()).toEqual(["*offers to transfer “Plans” to you"]);
+  expect(told()).toEqual(["*wants to transfer “Plans” to you"]);
   world.actor = `user:${bob}`;
   world.must({ kind: "acceptTransfer", userId: bob, entryId });
-  expect([told(), told(ann.userId)]).toEqual([[], ["*accepted “Plans”, and owns it now"]]);
+  expect([told(), told(ann.userId)]).toEqual([[], ["*accepted the transfer of “Plans” and is now its owner"]]);
   const oldestLine = (userId: number, id: number) =>
     world.ask(asAccount(userId), "listActivity", { entryId: BigInt(id) }).lines.at(-1)?.text;
   expect([oldestLine(ann.userId, ann.rootId), oldestLine(bob, entryId)]).toEqual(

@@ -1,5 +1,5 @@
 /** The activity and notifications of delete markers and Object Lock. Object Lock has them from the level `isolation`. */
-import { counted, roles } from "@holdfast/base";
+import { phrase, roles, type Phrase } from "@holdfast/base";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
@@ -25,7 +25,10 @@ export const hideActivity: ActivityRule<EventOf<"fileHidden">> = {
   kind: {
     name: "hidden",
     grouping: "summary",
-    sentence: ({ what, folder }) => `hid ${what}${folder("in")} with a delete marker (S3)`,
+    sentence: ({ items, folder }) =>
+      folder === undefined
+        ? phrase("hid {items} with a delete marker (S3)", { items })
+        : phrase("hid {items} in {folder} with a delete marker (S3)", { items, folder }),
   },
   action: ({ entryId, sourceParentId, bucketId }, tables) =>
     actionOn(tables, entryId, { folder: remainingFolder(tables, sourceParentId, bucketId) }),
@@ -52,17 +55,20 @@ export const revealActivity: ActivityRule<EventOf<"fileRevealed">> = {
 /** Object Lock was turned on for a bucket, or its default retention was changed. */
 export const lockSettingsActivity = [
   whenSettingChanges(
-    { name: "objectLockEnabled", sentence: ({ what }) => `turned on Object Lock for ${what}` },
+    { name: "objectLockEnabled", sentence: ({ items }) => phrase("turned on Object Lock for {items}", { items }) },
     (before) => before.hasObjectLock !== true,
   ),
   whenSettingChanges(
-    { name: "defaultRetentionSet", sentence: ({ what }) => `set a default retention for ${what} (Object Lock)` },
+    {
+      name: "defaultRetentionSet",
+      sentence: ({ items }) => phrase("set a default retention for {items} (Object Lock)", { items }),
+    },
     (before, after) => after.defaultMode !== undefined && !haveSameDefault(before, after),
   ),
   whenSettingChanges(
     {
       name: "defaultRetentionRemoved",
-      sentence: ({ what }) => `removed the default retention of ${what} (Object Lock)`,
+      sentence: ({ items }) => phrase("removed the default retention of {items} (Object Lock)", { items }),
     },
     (before, after) => after.defaultMode === undefined && !haveSameDefault(before, after),
   ),
@@ -86,7 +92,10 @@ export const lockActivity: ActivityRule<LockEvent> = {
   kind: {
     name: "versionsLocked",
     grouping: "summary",
-    sentence: ({ what, folder }) => `locked ${what}${folder("in")} with Object Lock`,
+    sentence: ({ items, folder }) =>
+      folder === undefined
+        ? phrase("locked {items} with Object Lock", { items })
+        : phrase("locked {items} in {folder} with Object Lock", { items, folder }),
   },
   action: (event, tables) => (reportsLock(tables, event) ? actionOn(tables, event.entryId) : undefined),
 };
@@ -99,8 +108,7 @@ export const lockSettingsNotification: NotificationRule<EventOf<"versioningSet">
   kind: {
     ...forOwners,
     name: "objectLockSet",
-    sentence: ({ what, entryId }, tables) =>
-      `set up Object Lock for ${what}, which now has ${describeDefault(versioningIn(tables, entryId) ?? {})}`,
+    sentence: ({ item, entryId }, tables) => lockSettingsSentence(item, versioningIn(tables, entryId) ?? {}),
   },
   notice: (event, tables) =>
     reportsSettings(tables, event)
@@ -114,7 +122,7 @@ export const lockNotification: NotificationRule<LockEvent> = {
     ...forOwners,
     name: "versionsLocked",
     quietForMs: 7 * 86_400_000,
-    sentence: ({ what }) => `locked files in ${what} with Object Lock`,
+    sentence: ({ item }) => phrase("locked files in {item} with Object Lock", { item }),
   },
   notice(event, tables) {
     if (!reportsLock(tables, event)) return undefined;
@@ -131,7 +139,11 @@ function reportsLock(tables: TableReader, event: LockEvent): boolean {
   return isLocking(tables, event) && hasLevel(tables, featureLevels.isolation);
 }
 
-function describeDefault(settings: Versioning): string {
-  if (settings.defaultMode === undefined) return "no default retention";
-  return `a default retention of ${counted(Math.round(defaultDaysOf(settings)), "day")} (${settings.defaultMode})`;
+function lockSettingsSentence(item: Phrase | string, settings: Versioning): Phrase {
+  const mode = settings.defaultMode;
+  if (mode === undefined) return phrase("set up Object Lock for {item}, which now has no default retention", { item });
+  return phrase(
+    "set up Object Lock for {item}, which now has a default retention of {days, plural, one {# day} other {# days}} ({mode})",
+    { item, mode, days: Math.round(defaultDaysOf(settings)) },
+  );
 }

@@ -64,7 +64,9 @@ function threatOf(tables: TableReader, event: DomainEvent, atMs: number): Refuse
   if (event.kind === "versionLockSet") return checkRetention(tables, event, atMs);
   if (event.kind !== "versionPurged") return undefined;
   const endMs = protectionEndOf(readVersion(tables, event.versionId) ?? {}) ?? 0;
-  return endMs > atMs ? refuse("denied", `This version ${lockText(endMs)}, so it can't be deleted.`) : undefined;
+  return endMs > atMs
+    ? refuse("denied", `This version ${lockText(endMs)}, so it can't be deleted.`, "ObjectLock")
+    : undefined;
 }
 
 function checkLeaving(tables: TableReader, entryId: number, atMs: number): Refused | undefined {
@@ -72,7 +74,11 @@ function checkLeaving(tables: TableReader, entryId: number, atMs: number): Refus
   const endMs = entry?.protectedUntilMs ?? 0;
   if (entry === undefined || endMs <= atMs || lineageOf(tables, entryId).at(-1)?.trashedAtMs !== 0) return undefined;
   const what = entry.kind === entryKind.file ? `A version of "${entry.name}"` : `A file in "${entry.name}"`;
-  return refuse("denied", `${what} ${lockText(endMs)}, so "${entry.name}" can't be deleted, moved or renamed.`);
+  return refuse(
+    "denied",
+    `${what} ${lockText(endMs)}, so "${entry.name}" can't be deleted, moved or renamed.`,
+    "ObjectLock",
+  );
 }
 
 /** One command can't give a retention to all files of a folder, and a bucket would bring its own settings with it. */
@@ -87,6 +93,7 @@ function checkArriving(
   return refuse(
     "denied",
     "A folder can't be moved into a bucket with a default retention (Object Lock). Copy it there.",
+    "ObjectLock",
   );
 }
 
@@ -95,7 +102,11 @@ function checkRetention(tables: TableReader, wanted: EventOf<"versionLockSet">, 
   const isExtended = wanted.retentionMode === retentionMode && (wanted.retainUntilMs ?? 0) >= retainUntilMs;
   if (retainUntilMs <= atMs || isExtended || (retentionMode === "GOVERNANCE" && wanted.isBypassed === true))
     return undefined;
-  return refuse("denied", `This version ${lockText(retainUntilMs)}, and its retention can only be extended.`);
+  return refuse(
+    "denied",
+    `This version ${lockText(retainUntilMs)}, and its retention can only be extended.`,
+    "ObjectLock",
+  );
 }
 
 function lockText(endMs: number): string {

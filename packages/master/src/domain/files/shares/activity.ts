@@ -1,5 +1,5 @@
 /** The activity and notifications of shares. */
-import { roleName } from "@holdfast/base";
+import { phrase, roles, type Phrase } from "@holdfast/base";
 import type { ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { groupTable } from "../../kernel/groups.ts";
@@ -12,14 +12,19 @@ export const shareActivity: ActivityRule<EventOf<"shareSet">> = {
     name: "shared",
     grouping: "byEntry",
     grantsAccess: true,
-    sentence: ({ what, whom, single }) => `shared ${what} with ${whom} as ${roleName(single?.role)}`,
+    sentence: ({ items, people, single }) =>
+      phrase("shared {items} with {people} as {role}", { items, people, role: roleWord(single?.role) }),
   },
   action: ({ entryId, granteeId, role }, tables) => actionOn(tables, entryId, { granteeId, role, isShared: true }),
 };
 
 /** A user revoked a share. The automatic cleanup after an entry or a grantee is deleted is not recorded. */
 export const unshareActivity: ActivityRule<EventOf<"shareRemoved">> = {
-  kind: { name: "unshared", grouping: "byEntry", sentence: ({ what, whom }) => `stopped sharing ${what} with ${whom}` },
+  kind: {
+    name: "unshared",
+    grouping: "byEntry",
+    sentence: ({ items, people }) => phrase("stopped sharing {items} with {people}", { items, people }),
+  },
   action: ({ entryId, granteeId, userId }, tables) =>
     userId === 0 ? undefined : actionOn(tables, entryId, { granteeId }),
 };
@@ -28,11 +33,14 @@ export const unshareActivity: ActivityRule<EventOf<"shareRemoved">> = {
 export const shareNotification: NotificationRule<EventOf<"shareSet">> = {
   kind: {
     name: "shared",
-    sentence({ what, role, ownerId, readerId, recipientId }, tables) {
+    sentence({ item, role, ownerId, readerId, recipientId }, tables) {
       // The owner can be a member of the group that got the share.
       if (ownerId === readerId) return undefined;
       const group = tables.get(groupTable, [recipientId]);
-      return `shared ${what} with ${group === undefined ? "you" : `your group ${group.name}`} as ${roleName(role)}`;
+      const values = { item, role: roleWord(role) };
+      return group === undefined
+        ? phrase("shared {item} with you as {role}", values)
+        : phrase("shared {item} with your group {group} as {role}", { ...values, group: group.name });
     },
   },
   notice: ({ entryId, granteeId, userId, role, formerRole }) =>
@@ -40,3 +48,8 @@ export const shareNotification: NotificationRule<EventOf<"shareSet">> = {
       ? { recipientIds: [granteeId], actorId: userId, entryId, role }
       : undefined,
 };
+
+function roleWord(role: number | undefined): Phrase {
+  if (role === roles.manager) return phrase("manager");
+  return role === roles.editor ? phrase("editor") : phrase("viewer");
+}

@@ -335,7 +335,14 @@ test("a guest's file counts for the owner, whose figures the guest is not told",
   world.tables.set(usersTable, [ann], { ...must(world.tables.get(usersTable, [ann]), "Ann"), quotaBytes: 2 });
   expect(save(bob, tripsId, "fits", 1)).toMatchObject({ name: "fits" });
   const refused = world.decide(startUpload({ userId: bob, parentId: tripsId, sizeBytes: 5 }));
-  expect(refused).toEqual({ ok: false, error: { kind: "quotaExceeded", message: expect.stringMatching(/^\D+$/) } });
+  expect(refused).toEqual({
+    ok: false,
+    error: {
+      kind: "quotaExceeded",
+      message: expect.stringMatching(/^\D+$/),
+      phrase: { template: expect.not.stringMatching(/\d/), values: {} },
+    },
+  });
 });
 
 test("an upload takes no more parts once its share has ended", () => {

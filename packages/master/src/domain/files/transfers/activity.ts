@@ -1,5 +1,5 @@
 /** The activity and notifications of an entry that gets another owner, by a transfer or by a move (ADR 48, ADR 82). */
-import { asAccount, counted, roles, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
+import { asAccount, phrase, roles, sharedWithMeId, sharedWithMeName, type Phrase } from "@holdfast/base";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { idsIn, profileName } from "../../kernel/groups.ts";
@@ -17,8 +17,10 @@ type Transfer = EventOf<"entryTransferred">;
 const handedOver: ActivityKind = {
   name: "handedOver",
   grouping: "separate",
-  sentence: ({ what, whom, actorId, single }) =>
-    actorId === single?.granteeId ? `became the owner of ${what}` : `transferred ${what} to ${whom}`,
+  sentence: ({ items, people, actorId, single }) =>
+    actorId === single?.granteeId
+      ? phrase("became the owner of {items}", { items })
+      : phrase("transferred {items} to {people}", { items, people }),
 };
 
 /** Both the former and the new owner get an item. */
@@ -42,12 +44,18 @@ export const transferActivity = [moved, handedOver].flatMap((kind) =>
 export const offerNotification: NotificationRule<EventOf<"transferOffered">> = {
   kind: {
     name: "offered",
-    sentence: (notice, tables) => `offers to transfer ${notice.what} to ${ownerName(tables, notice)}`,
+    sentence(notice, tables) {
+      const { item } = notice;
+      const owner = ownerName(tables, notice);
+      return owner === undefined
+        ? phrase("wants to transfer {item} to you", { item })
+        : phrase("wants to transfer {item} to {owner}", { item, owner });
+    },
     target(tables, { readerId, actorId, entryId }) {
       const open = offerOf("accept", entryId)(tables, asAccount(readerId));
       if (!open.ok || open.value.offer.userId !== actorId) return undefined;
       const place = { entryId: sharedWithMeId, folderId: sharedWithMeId, path: `/${sharedWithMeName}` };
-      return { what: `“${open.value.found.entry.name}”`, ownerId: open.value.offer.receiverId, place };
+      return { item: `“${open.value.found.entry.name}”`, ownerId: open.value.offer.receiverId, place };
     },
   },
   notice: ({ entryId, userId, receiverId }, tables) => ({
@@ -61,13 +69,22 @@ export const offerNotification: NotificationRule<EventOf<"transferOffered">> = {
 export const handedOverNotice: NotificationKind = {
   name: "handedOver",
   roleMin: roles.owner,
-  sentence: (notice, tables) => `transferred ${notice.what} to ${ownerName(tables, notice)}`,
+  sentence(notice, tables) {
+    const { item } = notice;
+    const owner = ownerName(tables, notice);
+    return owner === undefined
+      ? phrase("transferred {item} to you", { item })
+      : phrase("transferred {item} to {owner}", { item, owner });
+  },
 };
 
 /** A transfer notifies the other party. A move notifies both owners, and the first of the entry's grantees. */
 export const transferNotifications: readonly NotificationRule<Transfer>[] = [
   {
-    kind: { name: "accepted", sentence: ({ what }) => `accepted ${what}, and owns it now` },
+    kind: {
+      name: "accepted",
+      sentence: ({ item }) => phrase("accepted the transfer of {item} and is now its owner", { item }),
+    },
     notice: ({ isMove, entryId, ownerId, formerOwnerId }, tables, actorId) =>
       isMove !== true && actorId === ownerId
         ? { recipientIds: representativesOf(tables, formerOwnerId), entryId }
@@ -83,18 +100,27 @@ export const transferNotifications: readonly NotificationRule<Transfer>[] = [
   onMove(
     {
       name: "carriedIn",
-      sentence: ({ what }) => `moved ${what} into a folder that you manage, together with its shares and links`,
+      sentence: ({ item }) =>
+        phrase("moved {item} into a folder that you manage, together with its shares and links", { item }),
     },
     ({ carriesAccess, entryId, ownerId }, tables) =>
       carriesAccess === true ? { recipientIds: representativesOf(tables, ownerId), entryId } : undefined,
   ),
   onMove(
-    { name: "movedIn", sentence: ({ what, count }) => `moved ${counted(count, "item")} into ${what}` },
+    {
+      name: "movedIn",
+      sentence: ({ item, count }) =>
+        phrase("moved {count, plural, one {# item} other {# items}} into {folder}", { folder: item, count }),
+    },
     ({ carriesAccess, targetParentId: entryId, ownerId }, tables) =>
       carriesAccess === true ? undefined : { recipientIds: representativesOf(tables, ownerId), entryId },
   ),
   onMove(
-    { name: "movedOut", sentence: ({ what, count }) => `moved ${counted(count, "item")} out of ${what}` },
+    {
+      name: "movedOut",
+      sentence: ({ item, count }) =>
+        phrase("moved {count, plural, one {# item} other {# items}} out of {folder}", { folder: item, count }),
+    },
     ({ sourceParentId: entryId, formerOwnerId }, tables) => ({
       recipientIds: representativesOf(tables, formerOwnerId),
       entryId,
@@ -103,7 +129,13 @@ export const transferNotifications: readonly NotificationRule<Transfer>[] = [
   onMove(
     {
       name: "ownerChanged",
-      sentence: (notice, tables) => `moved ${notice.what}, which now belongs to ${ownerName(tables, notice)}`,
+      sentence(notice, tables) {
+        const { item } = notice;
+        const owner = ownerName(tables, notice);
+        return owner === undefined
+          ? phrase("moved {item}, which now belongs to you", { item })
+          : phrase("moved {item}, which now belongs to {owner}", { item, owner });
+      },
     },
     ({ entryId, ownerId }, tables) => {
       const granteeIds = idsIn(tables, granteesSet(entryId)).filter((id) => id !== ownerId);
@@ -126,7 +158,9 @@ function onMove(
   };
 }
 
-function ownerName(tables: TableReader, { ownerId, readerId }: ShownNotice): string {
-  if (ownerId === readerId) return "you";
-  return `${teamOf(tables, ownerId) === undefined ? "" : "the team folder "}${profileName(tables, ownerId)}`;
+/** Names the new owner. Returns undefined if the new owner is the reader, who is addressed as "you". */
+function ownerName(tables: TableReader, { ownerId, readerId }: ShownNotice): Phrase | string | undefined {
+  if (ownerId === readerId) return undefined;
+  const name = profileName(tables, ownerId);
+  return teamOf(tables, ownerId) === undefined ? name : phrase("the team folder {name}", { name });
 }

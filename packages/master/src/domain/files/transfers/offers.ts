@@ -94,9 +94,7 @@ export function offerOf(purpose: "accept" | "end", entryId: number): Resource<Op
     const partyIds = purpose === "end" ? [receiverId, ownerId] : [receiverId];
     if (open !== undefined && partyIds.some((id) => actsFor(tables, account.value.userId, id))) return ok(open);
     const seen = aliveEntry("read", entryId)(tables, principal);
-    return seen.ok
-      ? refuse("notFound", `There is no offer of "${seen.value.entry.name}" for you.`)
-      : notFound("offer");
+    return seen.ok ? refuse("notFound", `There is no offer of "${seen.value.entry.name}" for you.`) : notFound("offer");
   };
 }
 

@@ -166,8 +166,7 @@ export function decideStoreUploadPart(
   const { upload, target } = context;
   if (!isOpen(upload, context) || hasPieces(upload)) return notFound("upload");
   // One's own folder may come back from the trash before the commit.
-  if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId)
-    return notFound("folder");
+  if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId) return notFound("folder");
   if (part >= uploadPartsMax) return invalid(`An upload has at most ${uploadPartsMax} parts`);
   if (sha256.length !== 32) return invalid("A part's SHA-256 has 32 bytes");
   if (lengthBytes > upload.partSizeBytes) return invalid("The part is longer than the upload's part size");

@@ -1,4 +1,4 @@
-import { counted } from "@holdfast/base";
+import { phrase } from "@holdfast/base";
 import type { ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { actionOn, unlessTransient } from "../activity/actions.ts";
@@ -9,10 +9,16 @@ export const saveActivity: ActivityRule<EventOf<"versionCommitted">> = {
   kind: {
     name: "saved",
     grouping: "repeats",
-    sentence: ({ what, single, folder }) =>
-      single === undefined
-        ? `saved new versions of ${what}${folder("in")}`
-        : `saved ${single.count === 1 ? "a new version" : counted(single.count, "new version")} of ${what}`,
+    sentence({ items, single, folder }) {
+      if (single !== undefined)
+        return phrase("saved {count, plural, one {a new version} other {# new versions}} of {items}", {
+          items,
+          count: single.count,
+        });
+      return folder === undefined
+        ? phrase("saved new versions of {items}", { items })
+        : phrase("saved new versions of {items} in {folder}", { items, folder });
+    },
   },
   action({ entryId }, tables) {
     const isFirst = tables.get(entryTable, [entryId])?.versionCount === 0;

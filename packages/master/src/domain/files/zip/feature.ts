@@ -46,8 +46,7 @@ export function decideSaveArchive(
   const ownerId = context.account.userId;
   if (!/^[0-9a-f]{32}$/.test(archiveId)) return invalid("An archive id is 32 hex digits");
   if (tables.get(archiveTable, [archiveId]) !== undefined) return invalid("The archive id is in use");
-  if ((tables.get(usersTable, [ownerId]) ?? tables.get(linkTable, [ownerId])) === undefined)
-    return notFound("account");
+  if ((tables.get(usersTable, [ownerId]) ?? tables.get(linkTable, [ownerId])) === undefined) return notFound("account");
   if (manifest.length > manifestBytesMax) return invalid("The archive has too many files; choose fewer");
   const events: DomainEvent[] = [];
   const own = archivesSet(ownerId);

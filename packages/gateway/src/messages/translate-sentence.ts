@@ -1,0 +1,17 @@
+import { decodePhrase } from "@holdfast/base";
+import { defaultLanguage, translatePhrase, type Language } from "@holdfast/i18n";
+import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
+
+type Sentence = Pick<ActivityLine, "who" | "text" | "whoPhraseJson" | "textPhraseJson">;
+
+/**
+ * Returns an activity line or a notification with its sentence in a language, and without the phrases, which clients do
+ * not need. Masters of version 0.1.0 send no phrases, so their sentences stay in English.
+ */
+export function translateSentence<T extends Sentence>(line: T, language: Language): T {
+  const translate = (phraseJson: string, english: string) =>
+    language === defaultLanguage ? english : translatePhrase(decodePhrase(phraseJson) ?? english, language);
+  const who = translate(line.whoPhraseJson, line.who);
+  const text = translate(line.textPhraseJson, line.text);
+  return { ...line, who, text, whoPhraseJson: "", textPhraseJson: "" };
+}
