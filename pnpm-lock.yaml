@@ -533,18 +533,16 @@ importers:
 
   packages/i18n:
     dependencies:
-      '@formatjs/icu-messageformat-parser':
-        specifier: 'catalog:'
-        version: 3.5.23
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
-      intl-messageformat:
-        specifier: 'catalog:'
-        version: 12.2.1
       pofile-ts:
         specifier: 'catalog:'
         version: 4.0.3
+    devDependencies:
+      '@formatjs/icu-messageformat-parser':
+        specifier: 'catalog:'
+        version: 3.5.23
       rolldown:
         specifier: 'catalog:'
         version: 1.2.19

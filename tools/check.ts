@@ -11,6 +11,7 @@ const failed = await runSteps([
   { name: "proto lint", command: "buf", parameters: ["lint"] },
   { name: "proto breaking", command: "buf", parameters: ["breaking", "--against", "proto/baseline.binpb"] },
   { name: "generated code up to date", command: process.execPath, parameters: ["tools/gen.ts", "--verify"] },
+  { name: "translations", command: process.execPath, parameters: ["tools/translations.ts", "--verify"] },
   { name: "unused code and dependencies (knip)", command: "knip", parameters: ["--no-progress"] },
   {
     name: "tidy, and planted defects fit",

@@ -25,6 +25,7 @@ const commands = {
   bench: ["bench/src/main.ts"],
   chaos: ["tests/chaos/src/main.ts"],
   gen: ["tools/gen.ts"],
+  translations: ["tools/translations.ts"],
   "raft:etcd-scripts": ["packages/raft/src/testing/etcd-scripts.ts"],
   "raft:explore": ["packages/raft/test/raft-explore.ts"],
   "raft:vopr": ["packages/raft/test/raft-vopr.ts"],

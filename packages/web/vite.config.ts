@@ -10,6 +10,7 @@ import type * as development from "./dev/cluster.ts";
 import { adminChunk, adminPreloads, smallModulesChunk, withoutCircles } from "./build/admin-chunk.ts";
 import { documentFrame } from "./build/document-frame.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
+import { translations } from "./build/translations.ts";
 import { withoutJson } from "./build/without-json.ts";
 
 async function compress(path: string): Promise<void> {
@@ -62,7 +63,7 @@ function proxied(): Plugin {
     async config(_config, { isPreview }) {
       if (isPreview === true) return {};
       const url = await developmentGateway();
-      return { server: { proxy: { "/api": url, "/holdfast.": url, "^/s/[^/]+/(?!f/).": url } } };
+      return { server: { proxy: { "/api": url, "/help": url, "/holdfast.": url, "^/s/[^/]+/(?!f/).": url } } };
     },
     configureServer({ middlewares }) {
       middlewares.use((request, _response, next) => {
@@ -103,6 +104,7 @@ export default defineConfig(({ command }) => {
         messages: ["holdfast.errors.v1.ErrorDetail"],
         driveServices: /\.(Share|Team|Activity|Session|Security|Device|Link|Lock|Drive)Service$/,
       }),
+      translations(),
       withoutJson(),
       withoutCircles(),
       adminPreloads(),

@@ -20,7 +20,7 @@ beforeAll(async () => {
   const documents = (await readdir(checkout)).filter((name) => name.endsWith(".md"));
   for (const name of ["pnpm-lock.yaml", "tsconfig.base.json", "tsconfig.web.json", "compose", "docs", ...documents])
     await cp(path.join(checkout, name), path.join(root, name), { recursive: true });
-  for (const name of ["web", "proto", "base", "text", "help"]) {
+  for (const name of ["web", "proto", "base", "text", "help", "i18n"]) {
     const [from, to] = [checkout, root].map((place) => path.join(place, "packages", name)) as [string, string];
     const isSource = (file: string): boolean => !/\/(node_modules|dist|\.holdfast)$/.test(file);
     await cp(from, to, { recursive: true, filter: isSource });

@@ -17,7 +17,7 @@ async function pageFingerprint(root: string): Promise<string> {
   const names = await readdir(path.join(root, "packages/web"));
   // Generated folders are left out; another build may be changing them.
   const sources = names.filter((name) => !["node_modules", "dist", ".holdfast"].includes(name)).sort();
-  const imported = ["base", "proto", "text"].map((name) => `packages/${name}/src`);
+  const imported = ["base/src", "proto/src", "text/src", "i18n/src", "i18n/locales"].map((name) => `packages/${name}`);
   const folders = [...sources.map((name) => `packages/web/${name}`), ...imported];
   for (const folder of [...folders, ...(await helpSources(root)), "pnpm-lock.yaml"]) {
     for (const file of await filesIn(path.join(root, folder)))

@@ -20,16 +20,18 @@ const distFolder = fileURLToPath(new URL("../dist", import.meta.url));
  */
 export async function startPageCluster({
   port = 0,
+  webDirectory = distFolder,
   ...options
 }: Pick<HttpGatewayOptions, "thumbnails" | "searchIndexOf" | "gateway"> & {
   readonly port?: number;
+  readonly webDirectory?: string;
 } = {}): Promise<HttpGateway> {
   const cluster = await startHttpGateway({
     ...options,
     nodeCount: 4,
     chunkSizeBytes: 4 * 1024 * 1024,
     createLocalNodes: createSimulatedNodes,
-    http: { webDirectory: distFolder, port },
+    http: { webDirectory, port },
   });
   await seed(cluster);
   return cluster;

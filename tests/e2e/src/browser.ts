@@ -114,6 +114,8 @@ interface VisitorOptions {
   readonly height?: number;
   readonly context?: BrowserContext;
   readonly isTouch?: boolean;
+  /** The browser's language. The default is "en-GB". */
+  readonly locale?: string;
   /** Default: the visitor prefers reduced motion, which saves the browser frames. */
   readonly hasMotion?: boolean;
 }
@@ -139,10 +141,12 @@ export async function openVisitor(browser: Browser, options: VisitorOptions): Pr
   return { context: page.context(), page, problems, leave };
 }
 
-function settingsOf({ url, width = 1280, height = 800, theme = "light", isTouch = false, hasMotion }: VisitorOptions) {
+function settingsOf(options: VisitorOptions) {
+  const { url, width = 1280, height = 800, theme = "light", isTouch = false, hasMotion, locale = "en-GB" } = options;
   return {
     baseURL: url,
     viewport: { width, height },
+    locale,
     colorScheme: theme,
     reducedMotion: hasMotion === true ? "no-preference" : "reduce",
     hasTouch: isTouch,

@@ -30,7 +30,8 @@ async function buildIfStale(): Promise<void> {
 
 async function newestSourceMs(): Promise<number> {
   let newest = 0;
-  for (const folder of ["src", "public", "build", "../base/src", "../proto/src", "../text/src", "."]) {
+  const imported = ["../base/src", "../proto/src", "../text/src", "../i18n/src", "../i18n/locales"];
+  for (const folder of ["src", "public", "build", ...imported, "."]) {
     const items = await readdir(join(webFolder, folder), { recursive: folder !== ".", withFileTypes: true });
     for (const item of items)
       if (item.isFile() && !item.name.includes(".test."))

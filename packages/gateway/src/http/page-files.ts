@@ -1,6 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { ignoreMissingFile } from "@holdfast/base";
+import { languages, type Language } from "@holdfast/i18n";
 import { contentTypeOf } from "./content-type.ts";
 
 /** A file of the built page. */
@@ -26,6 +27,7 @@ export interface PageFile {
 export type PageFiles = ReadonlyMap<string, string>;
 
 const filesMax = 5000;
+const languageFolder = new RegExp(`^/assets/(${languages.join("|")})/`);
 const suffixes = { br: ".br", gzip: ".gz" } as const;
 
 /** Lists the files of the built page; empty if the folder does not exist yet. */
@@ -39,10 +41,25 @@ export async function listPageFiles(directory: string): Promise<PageFiles> {
   );
 }
 
+/** Looks up the translation of an HTML file, such as "/index.de.html". The English file is the fallback. */
+export async function findTranslatedHtml(
+  files: PageFiles,
+  path: string,
+  language: Language,
+): Promise<PageFile | undefined> {
+  const file = await findPageFile(files, path.replace(/html$/, `${language}.html`));
+  if (file === undefined) return findPageFile(files, path);
+  // Two translations can have the same size and modification time, and they are served at the same URL.
+  return { ...file, tag: file.tag.replace('"', `"${language}-`) };
+}
+
 /**
- * Looks up a URL path. Returns undefined if the file is not listed, is gone, or is the compressed version of another.
+ * Looks up a URL path. Returns undefined if the file is not listed, no longer exists, or is a compressed version of
+ * another file. A language's folder ("/assets/de/") has only the files that contain messages, so any other file in that
+ * folder is served from "/assets/".
  */
-export async function findPageFile(files: PageFiles, path: string): Promise<PageFile | undefined> {
+export async function findPageFile(files: PageFiles, requestedPath: string): Promise<PageFile | undefined> {
+  const path = files.has(requestedPath) ? requestedPath : requestedPath.replace(languageFolder, "/assets/");
   const diskPath = files.get(path);
   const isCompressed = Object.values(suffixes).some(
     (end) => path.endsWith(end) && files.has(path.slice(0, -end.length)),

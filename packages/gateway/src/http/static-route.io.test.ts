@@ -10,7 +10,7 @@ let edge: HttpGateway;
 let directory = "";
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), "holdfast-page-"));
-  await mkdir(join(directory, "page/assets"), { recursive: true });
+  await mkdir(join(directory, "page/assets/de"), { recursive: true });
   await writeFile(join(directory, "secret.txt"), "secret");
   await writeFile(join(directory, "page/index.html"), "<!doctype html>drive");
   await writeFile(join(directory, "page/assets/app-1a2b.js"), "script()");
@@ -19,6 +19,9 @@ beforeAll(async () => {
   await mkdir(join(directory, "page/help/how-to"), { recursive: true });
   await writeFile(join(directory, "page/help/index.html"), "contents");
   await writeFile(join(directory, "page/help/how-to/share.html"), '<a href="/help/">');
+  await writeFile(join(directory, "page/index.de.html"), "<!doctype html>Datei");
+  await writeFile(join(directory, "page/assets/text-3c4d.js"), "english()");
+  await writeFile(join(directory, "page/assets/de/text-3c4d.js"), "german()");
   edge = await startHttpGateway({ http: { webDirectory: join(directory, "page") } });
 });
 afterAll(async () => {
@@ -43,6 +46,16 @@ test("the page answers at every address of the application, under a strict polic
     const secure = await get(path, { Accept: "text/html", "Sec-Fetch-Site": "none" });
     expect(secure.headers.get("cross-origin-opener-policy")).toBe("same-origin");
   }
+});
+
+test("the language of the request selects the HTML file, and languages share the files without messages", async () => {
+  const english = await get("/", { "Accept-Language": "de", Cookie: "holdfast-language=en" });
+  expect(await english.text()).toBe("<!doctype html>drive");
+  const german = await get("/", { "Accept-Language": "de-AT", "If-None-Match": english.headers.get("etag") ?? "" });
+  expect(await german.text()).toBe("<!doctype html>Datei");
+  expect(german.headers.get("vary")).toBe("Accept-Language, Cookie");
+  expect(await (await get("/assets/de/text-3c4d.js")).text()).toBe("german()");
+  expect(await (await get("/assets/de/app-1a2b.js")).text()).toBe("script()");
 });
 
 test("the frame for documents is a sandbox also when it is opened by itself, and may load nothing", async () => {

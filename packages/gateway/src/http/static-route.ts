@@ -3,10 +3,11 @@ import { readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { HoldfastError, isPagePath } from "@holdfast/base";
+import { chooseLanguage } from "@holdfast/i18n";
 import type { Clock } from "@holdfast/runtime";
 import { isNotModified } from "./conditional.ts";
 import { header, type Exchange } from "./exchange.ts";
-import { findPageFile, listPageFiles, type PageFile, type PageFiles } from "./page-files.ts";
+import { findPageFile, findTranslatedHtml, listPageFiles, type PageFile, type PageFiles } from "./page-files.ts";
 import { setFrameHeaders, setPageHeaders } from "./security-headers.ts";
 
 const relistAfterMs = 1000;
@@ -39,7 +40,7 @@ export class StaticRoute {
     // At an unknown URL, only a client that explicitly asks for HTML gets the page.
     const wanted = isKnown ? /text\/html|\*\/\*/ : /text\/html/;
     const isPageWanted = wanted.test(header(request, "accept") || "*/*");
-    const file = named ?? (isPageWanted ? await findPageFile(files, "/index.html") : undefined);
+    const file = named ?? (isPageWanted ? await findHtml(exchange, files, "/index.html") : undefined);
     if (file === undefined && files.size === 0) throw notBuilt();
     if (file === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
     if (file.contentType.startsWith("text/html")) await sendPage(exchange, file, isKnown ? 200 : 404);
@@ -51,7 +52,7 @@ export class StaticRoute {
     exchange: Exchange,
     { path, head, status }: { readonly path: string; readonly head: string; readonly status: 200 | 404 },
   ): Promise<void> {
-    const file = await findPageFile(await this.#list(), path);
+    const file = await findHtml(exchange, await this.#list(), path);
     if (file === undefined) throw notBuilt();
     setPageHeaders(exchange.request, exchange.response);
     exchange.response.setHeader("Cache-Control", "no-store");
@@ -73,6 +74,13 @@ export class StaticRoute {
 function helpPageOf(files: PageFiles, path: string): string | undefined {
   const htmlPath = path.endsWith("/") ? `${path}index.html` : `${path}.html`;
   return path.startsWith("/help/") && files.has(htmlPath) ? htmlPath : undefined;
+}
+
+/** Finds an HTML file in the language of the request, and tells caches that the response depends on the language. */
+function findHtml({ request, response }: Exchange, files: PageFiles, path: string): Promise<PageFile | undefined> {
+  response.appendHeader("Vary", "Accept-Language, Cookie");
+  const headers = { cookie: header(request, "cookie"), acceptLanguage: header(request, "accept-language") };
+  return findTranslatedHtml(files, path, chooseLanguage(headers));
 }
 
 function notBuilt(): HoldfastError {

@@ -10,7 +10,7 @@ export type CatalogueName = "web" | "server";
 export type Translations = ReadonlyMap<string, string>;
 
 /** The folder that contains one folder of catalogues for each language except English. */
-export const localesFolder = path.join(import.meta.dirname, "../../locales");
+const localesFolder = path.join(import.meta.dirname, "../../locales");
 
 /** Returns the path of a PO file. */
 export function cataloguePath(language: Language, name: CatalogueName): string {

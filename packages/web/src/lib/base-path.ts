@@ -1,20 +1,22 @@
+const scriptPath = new URL(import.meta.url).pathname;
+
 /**
- * The Drive's path in this browser, with slashes at both ends: "/" or, behind a proxy, for example "/drive/". It is
- * derived from the script's own URL (`<base>/assets/...`), so it needs no configuration.
+ * The path of the web app in this browser, with slashes at both ends. It is "/" unless a proxy adds a prefix such as
+ * "/drive/". It needs no configuration, because it is derived from the URL of this script (`<path>assets/...`).
  */
-const drivePath = import.meta.env.DEV ? "/" : new URL("../", import.meta.url).pathname;
+export const appPath = import.meta.env.DEV ? "/" : scriptPath.slice(0, scriptPath.lastIndexOf("assets/"));
 
-const linkPath = /^s\/[^/]+/.exec(location.pathname.slice(drivePath.length))?.[0];
+const linkPath = /^s\/[^/]+/.exec(location.pathname.slice(appPath.length))?.[0];
 
-/** Whether this is the public page of a link. Its visitor has no account, and can only read or only upload. */
+/** Whether this is the page of a public link. Its visitors have no account, and can either read or upload. */
 export const isLinkPage = linkPath !== undefined;
 
-/** The prefix of all URLs of this page. Gateways serve the part of the API that a link allows below the link's URL. */
-export const basePath = isLinkPage ? `${drivePath}${linkPath}/` : drivePath;
+/** The prefix of all URLs on this page. For a public link, the gateway serves the permitted API calls below its URL. */
+export const basePath = isLinkPage ? `${appPath}${linkPath}/` : appPath;
 
 /**
- * The header that identifies the web app if the browser sends no `Sec-Fetch-Site`, as over plain HTTP. Every request
- * that changes something must carry it.
+ * The header that identifies the web app when the browser sends no `Sec-Fetch-Site`, for example over plain HTTP. Every
+ * request that changes data must include it.
  */
 export const pageMark = ["X-Holdfast-Page", "1"] as const;
 
