@@ -65,7 +65,9 @@ function maintainCatalogue(language: Language, catalogue: CatalogueName): void {
   }
   const missing = [...filesByMessage[catalogue].keys()].filter((message) => !translations.has(message));
   if (missing.length === 0) return;
-  problems.push(`${name} lacks ${missing.length} translations. List them: npm run translations -- --missing ${language}`);
+  problems.push(
+    `${name} lacks ${missing.length} translations. List them: npm run translations -- --missing ${language}`,
+  );
   if (options.missing === language)
     console.log(`# ${name}\n${missing.map((message) => `msgid ${JSON.stringify(message)}\nmsgstr ""\n`).join("\n")}`);
 }

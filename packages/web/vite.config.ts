@@ -7,7 +7,7 @@ import { must } from "@holdfast/base";
 import react from "@vitejs/plugin-react";
 import { defineConfig, minifySync, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
-import { adminChunk, adminPreloads, smallModulesChunk, withoutCircles } from "./build/admin-chunk.ts";
+import { adminChunk, adminPreloads, smallModulesChunk, withoutImportCycles } from "./build/admin-chunk.ts";
 import { documentFrame } from "./build/document-frame.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
 import { translations } from "./build/translations.ts";
@@ -15,7 +15,7 @@ import { withoutJson } from "./build/without-json.ts";
 
 async function compress(path: string): Promise<void> {
   const bytes = await readFile(path);
-  // The libraries for documents are megabytes, for which high levels would add seconds to the first start.
+  // The document libraries are several megabytes. A high compression level would add seconds to the first start.
   const level = bytes.length > 1_000_000 ? 5 : 9;
   await writeFile(`${path}.gz`, await promisify(gzip)(bytes, { level }));
   const params = { [constants.BROTLI_PARAM_QUALITY]: level };
@@ -31,7 +31,7 @@ function compressed(): Plugin {
     applyToEnvironment: ({ name }) => name === "client",
     async writeBundle(output) {
       const directory = output.dir ?? "dist";
-      // Vite copies public files as they are, and this one is part of every first view.
+      // Vite does not minify public files, but theme.js is part of every first view.
       const theme = join(directory, "theme.js");
       await writeFile(theme, minifySync(theme, await readFile(theme, "utf8")).code);
       const items = await readdir(directory, { recursive: true, withFileTypes: true });
@@ -41,7 +41,7 @@ function compressed(): Plugin {
   };
 }
 
-/** The gateway that `vite dev` passes calls on to: HOLDFAST_GATEWAY, else one of a cluster in this process. */
+/** Returns the URL of the gateway for `vite dev`: HOLDFAST_GATEWAY if it is set, or else a new in-memory cluster. */
 async function developmentGateway(): Promise<string> {
   const given = process.env["HOLDFAST_GATEWAY"];
   if (given !== undefined) return given;
@@ -54,7 +54,8 @@ async function developmentGateway(): Promise<string> {
 }
 
 /**
- * Proxies API calls to the development gateway, which starts with the server and not when a tool only reads this file.
+ * Proxies API calls to the development gateway. The gateway starts with the development server, so tools that only read
+ * this file do not start it.
  */
 function proxied(): Plugin {
   return {
@@ -74,7 +75,7 @@ function proxied(): Plugin {
   };
 }
 
-/** The page: a static bundle that any gateway serves. */
+/** The web app is a static bundle that any gateway can serve. */
 export default defineConfig(({ command }) => {
   // A build that is started by a test inherits its NODE_ENV, which would select React's larger and slower development
   // version.
@@ -106,15 +107,15 @@ export default defineConfig(({ command }) => {
       }),
       translations(),
       withoutJson(),
-      withoutCircles(),
+      withoutImportCycles(),
       adminPreloads(),
       documentFrame(),
       react(),
       compressed(),
       proxied(),
     ],
-    // The public page of links is a bundle of its own, made of the same sources. In one build with the Drive, what they
-    // share would be a further file, and both first views would be larger.
+    // The page for public links is a separate bundle from the same sources. In a single build, the shared code would
+    // become an additional file, and both first views would be larger.
     environments: {
       link: { consumer: "client", build: { rolldownOptions: { input: "link.html" } } },
       client: { build: { emptyOutDir: false } },
@@ -130,12 +131,12 @@ export default defineConfig(({ command }) => {
     },
     build: {
       target: "es2024",
-      // These browsers support light-dark(); for older ones it would be expanded.
+      // These browsers support light-dark(). For older targets, Vite would replace it with longer CSS.
       cssTarget: ["chrome123", "firefox120", "safari17.5"],
       sourcemap: false,
       assetsInlineLimit: 0,
       modulePreload: { polyfill: false },
-      // All that the first view imports is one chunk, because a single file compresses better. A test in tests/e2e fails
+      // Everything in the first view is one chunk, because a single file compresses better. A test in tests/e2e fails
       // if it gets too large.
       rolldownOptions: {
         output: {

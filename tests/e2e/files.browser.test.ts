@@ -287,7 +287,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(() => page.locator("[data-row]").count()).toBeLessThanOrEqual(60);
     expect(callCount).toBeLessThan(60);
     await page.keyboard.press("Control+a");
-    await page.getByText("2\u202f000 selected").first().waitFor();
+    await page.getByText("2,000 selected").first().waitFor();
   });
 
   test("a file is duplicated, copied and cut, by keys and by menus", async () => {

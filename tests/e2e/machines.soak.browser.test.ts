@@ -97,7 +97,7 @@ test.skipIf(mustSkipBrowser("machines"))(
     await page.getByRole("link", { name: "Holdfast" }).first().click();
     await rowOf(page, "old.bin").waitFor();
     await cellar.killEverything();
-    await page.getByRole("button", { name: "Go there" }).click();
+    await page.getByRole("button", { name: "Switch server" }).click();
     await page.waitForURL(`${attic.url}/signin`);
     await signIn(page, testUser, attic.url);
     const download = await (await signInByApi(attic.origin)).get(BigInt(entryId));

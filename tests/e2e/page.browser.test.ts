@@ -4,13 +4,15 @@ import { gzipSync } from "node:zlib";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { Requester } from "../../packages/gateway/src/fs/requester.ts";
+import { defaultLanguage, languages } from "../../packages/i18n/src/languages.ts";
+import { readTranslations } from "../../packages/i18n/src/node/catalogues.ts";
 import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, signIn, untilFocused } from "./src/browser.ts";
 import { distFolder } from "./src/built-page.ts";
 import { guest as guestAccount, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 /** Maximum size of the compressed JavaScript for the first view, and of the styles. */
-const driveScriptMaxBytes = 170_000;
+const driveScriptMaxBytes = 180_000;
 const styleMaxBytes = 20_000;
 
 describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
@@ -286,14 +288,26 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test.for([
-    ["Drive", "index.html"],
-    ["a link's public page", "link.html"],
-  ] as const)("the first view of %s stays within its budget", async ([, name]) => {
+  test("a German browser gets German text, and loads no other language", async () => {
+    const { page, problems, leave } = await shown.enter({ locale: "de-DE" });
+    const trash = readTranslations("de", "web").get("Trash") ?? "Trash";
+    await page.getByRole("link", { name: trash, exact: true }).waitFor();
+    await page.locator("html[lang=de]").waitFor();
+    const urls = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+    expect(urls.filter((url) => /\/assets\/(?!de\/)/.test(url))).toEqual([]);
+    expect(problems).toEqual([]);
+    await leave();
+  });
+
+  const htmlFiles = ["index", "link"].flatMap((name) =>
+    languages.map((language) => (language === defaultLanguage ? `${name}.html` : `${name}.${language}.html`)),
+  );
+  test.for(htmlFiles)("the first view of %s stays within its budget", async (name) => {
+    const download = async (path: string) => (await fetch(shown.cluster.origin + path)).arrayBuffer();
     const html = await readFile(join(distFolder, name), "utf8");
     const sizes = { js: 0, css: 0 };
     for (const match of html.matchAll(/(?:src|href)="(\/[^"]+\.(js|css))"/g))
-      sizes[match[2] as "js" | "css"] += gzipSync(await readFile(join(distFolder, match[1] ?? ""))).length;
+      sizes[match[2] as "js" | "css"] += gzipSync(await download(match[1] ?? "")).length;
     expect(sizes.js).toBeGreaterThan(100_000);
     expect(sizes.js).toBeLessThanOrEqual(driveScriptMaxBytes);
     expect(sizes.css).toBeLessThanOrEqual(styleMaxBytes);

@@ -4,8 +4,8 @@ const firstView = /\/features\/admin\/(frame\/admin-layout|overview\/overview-pa
 const adminOnly = /\/features\/admin\/|\?admin$/;
 
 /**
- * Bundles the admin code that the Admin frame and overview import into one file. Other Admin pages share parts of that
- * code, so it would otherwise be split into thirty small files, which browsers load six at a time.
+ * Bundles the admin code that the Admin layout and overview import into one file. Other Admin pages share parts of that
+ * code, so it would otherwise be split into thirty small files, which browsers load only six at a time.
  */
 export const adminChunk: Rolldown.CodeSplittingGroup = {
   name(moduleId, context) {
@@ -30,7 +30,7 @@ export const smallModulesChunk: Rolldown.CodeSplittingGroup = {
   test: /\/lucide-react\/.*\/icons\/|\/src\/(disk-use|list-words|plain|lib\/random|ui\/failure-toast|lib\/own-path|features\/security\/app-password-uses)\.ts$/,
 };
 
-/** Lists the files that `adminChunk` needs in index.html. public/theme.js preloads them, only below `/admin`. */
+/** Lists the files that `adminChunk` needs in index.html. On Admin pages, public/theme.js preloads them. */
 export function adminPreloads(): Plugin {
   return {
     name: "admin-preloads",
@@ -47,10 +47,10 @@ export function adminPreloads(): Plugin {
   };
 }
 
-/** Fails the build if files import each other: one of them would run first, and find the other's values undefined. */
-export function withoutCircles(): Plugin {
+/** Fails the build if files import each other: the file that runs first would see undefined imports. */
+export function withoutImportCycles(): Plugin {
   return {
-    name: "without-circles",
+    name: "without-import-cycles",
     generateBundle(_options, bundle) {
       const importsOf = (name: string) => (bundle[name]?.type === "chunk" ? bundle[name].imports : []);
       for (const name of Object.keys(bundle)) {

@@ -1,4 +1,4 @@
-/** Builds the files of the frame in which documents are drawn (ADR 70). They are one folder, named by its content. */
+/** Builds the sandboxed frame that renders documents (ADR 70). Its files go into one folder, named by their hash. */
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -13,7 +13,7 @@ const folderModule = "virtual:frame-folder";
 
 interface FrameFiles {
   readonly folder: string;
-  /** By path in the folder. */
+  /** The content of each file, by its path in the folder. */
   readonly files: ReadonlyMap<string, string | Buffer>;
 }
 
@@ -58,7 +58,7 @@ async function buildFrameFiles(): Promise<FrameFiles> {
   ]);
   for (const folder of ["cmaps", "standard_fonts", "wasm"])
     for (const name of (await readdir(join(pdfjs, folder))).sort())
-      // QuickJS would run the scripts in a PDF. The others are for browsers without WebAssembly.
+      // Skip QuickJS, which would run the scripts in a PDF, and the fallbacks for browsers without WebAssembly.
       if (!/quickjs|nowasm/i.test(name)) copied.set(`${folder}/${name}`, join(pdfjs, folder, name));
   const files = new Map<string, string | Buffer>();
   for (const [name, path] of copied) files.set(name, await readFile(path));

@@ -11,21 +11,20 @@ const copyMark = /\?(admin|late)$/;
 const firstViewServices = /\.(Session|Drive)Service$/;
 
 /**
- * Shrinks the protobuf descriptors in the bundle. Generated code embeds the descriptor of its whole proto file, and the
- * web app's proto files import those of the masters and the log, of which it uses little. This plugin empties all other
- * services, and all messages that the named services cannot carry. Their positions are kept, because generated code
- * finds descriptors by index.
- *
- * The generated code is bundled in three copies, so that the first view describes only its own calls. The admin copy
- * serves the Admin pages, and the late copy serves files named `x-client.ts` and the sharing services. Messages are
- * plain objects, so they can pass between the copies.
+ * Shrinks the protobuf descriptors in the bundle. Generated code embeds the descriptor of its whole proto file. The web
+ * app's proto files also import the proto files of the masters and the log, but use very little of them. This plugin
+ * empties every service that is not listed, and every message that the listed services cannot carry. The empty
+ * descriptors keep their positions, because generated code finds descriptors by index. The generated code is bundled
+ * three times, so that the first view contains only the descriptors of its own calls. The admin copy is for the Admin
+ * pages. The late copy is for files named `*-client.ts` and for the sharing services. Messages are plain objects, so
+ * they can be passed between the copies.
  */
 export function leanDescriptors(options: {
   readonly folder: string;
   readonly services: readonly string[];
   /** Additional messages to keep, such as error details. */
   readonly messages: readonly string[];
-  /** Matches those of `services` that are called outside `features/admin`. */
+  /** Matches the `services` that are called outside `features/admin`. */
   readonly driveServices: RegExp;
 }): Plugin {
   let files: readonly FileDescriptorProto[] = [];
@@ -59,9 +58,9 @@ export function leanDescriptors(options: {
         if (!services.includes(`${file.package}.${service.name}`)) service.method = [];
       for (const [place, message] of file.messageType.entries())
         empty(message, { parent: file.package, place, reachable });
-      // The binary format has only numbers, and the generated code has constants of its own for them.
+      // Enum names are not needed: the binary format uses numbers, and the generated code has its own constants.
       for (const { value } of file.enumType) value.splice(1);
-      // Base64 would hide the repeated names from compression.
+      // Embed the bytes as text, because Base64 would prevent compression from finding the repeated names.
       const lean = JSON.stringify(Buffer.from(toBinary(FileDescriptorProtoSchema, file)).toString("latin1"));
       return { code: code.replace(`"${text}"`, () => `btoa(${lean})`), map: null };
     },
@@ -87,8 +86,8 @@ function decode(text: string): FileDescriptorProto {
 }
 
 /**
- * Returns the full names of the given messages, of the services' requests and responses, and of all their fields'
- * types.
+ * Returns the full names of the given messages, of the services' requests and responses, and of every message that
+ * their fields refer to.
  */
 function reachableMessages(
   files: readonly FileDescriptorProto[],

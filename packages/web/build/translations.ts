@@ -121,7 +121,8 @@ function replaceMessages(
   expressionFor: (message: MessageByLanguage) => string,
 ): string {
   const { messages, problems } = findMessages(file, code);
-  if (problems.length > 0) throw new Error(problems.map(({ line, message }) => `${file}:${line}: ${message}`).join("\n"));
+  if (problems.length > 0)
+    throw new Error(problems.map(({ line, message }) => `${file}:${line}: ${message}`).join("\n"));
   let replaced = code;
   // Replace from the end, so that the positions of the remaining messages stay valid.
   for (const { message, catalogue, literal } of messages.toSorted((a, b) => b.literal.start - a.literal.start)) {

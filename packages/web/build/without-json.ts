@@ -1,7 +1,7 @@
 import type { Plugin } from "vite";
 
 /**
- * Replaces the functions of protobuf's JSON format with ones that throw. Connect imports them, but the web app uses
+ * Replaces the functions of protobuf's JSON format with stubs that throw. Connect imports them, but the web app uses
  * only the binary format. This saves 8 kB of the first view.
  */
 export function withoutJson(): Plugin {
@@ -11,7 +11,7 @@ export function withoutJson(): Plugin {
     transform(code, id) {
       if (!/@bufbuild\/protobuf\/dist\/esm\/(from|to)-json\.js$/.test(id)) return undefined;
       const stubs = [...code.matchAll(/^export function (\w+)/gm)].map(([, name]) => `export const ${name} = refuse;`);
-      const refuse = `function refuse() { throw new Error("The page is built without protobuf's JSON format."); }`;
+      const refuse = `function refuse() { throw new Error("The web app is built without protobuf's JSON format."); }`;
       return { code: [refuse, ...stubs].join("\n"), map: null };
     },
   };

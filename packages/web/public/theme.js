@@ -1,8 +1,8 @@
-// Runs before the first paint, as its own file so that a strict content security policy needs no exception for it.
+// This script runs before the first paint. It is a separate file, because the content security policy blocks inline scripts.
 (function () {
   var root = document.documentElement;
   var colours = document.querySelectorAll("meta[name=theme-color]");
-  // The browser's bars, and a phone's status bar, follow the chosen theme instead of the system's.
+  // Make the browser's toolbars and a phone's status bar follow the chosen theme instead of the system theme.
   new MutationObserver(function () {
     colours.forEach(function (colour) {
       var own = colour.dataset.scheme;
@@ -14,12 +14,13 @@
     var theme = localStorage.getItem("holdfast.theme");
     if (theme === "light" || theme === "dark") root.dataset.theme = theme;
   } catch (error) {
-    void error; // Storage may be forbidden: the system's theme is used then.
+    void error; // If the browser blocks storage, the system theme is used.
   }
-  // The Admin pages' files load beside the main script instead of after it. The build lists them.
+  // On Admin pages, load their files in parallel with the main script. The build lists them in `data-admin-files`.
   var script = document.currentScript;
   if (!script.dataset.adminFiles || !/\/admin(\/|$)/.test(location.pathname)) return;
-  // Meanwhile the leader answers. `takeEarlyAnswer` in src/features/admin/frame/cluster-store.ts reads the response.
+  // Request the overview now, so that it arrives while the scripts load. src/features/admin/frame/cluster-store.ts
+  // reads the response.
   window.earlyOverview = fetch(new URL("holdfast.machines.v1.OverviewService/GetOverview", script.src), {
     method: "POST",
     headers: { "Content-Type": "application/proto", "X-Holdfast-Page": "1" },

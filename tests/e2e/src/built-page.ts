@@ -21,11 +21,14 @@ async function buildIfStale(): Promise<void> {
     (found) => found.mtimeMs,
     () => 0,
   );
-  if (builtAtMs > (await newestSourceMs())) return;
-  await promisify(execFile)(process.execPath, [join(webFolder, "node_modules/vite/bin/vite.js"), "build"], {
-    cwd: webFolder,
-    timeout: 120_000,
-  });
+  if (builtAtMs <= (await newestSourceMs())) await buildPage();
+}
+
+/** Runs `vite build` with additional arguments and environment variables. */
+export async function buildPage(flags: readonly string[] = [], variables: NodeJS.ProcessEnv = {}): Promise<void> {
+  const vite = join(webFolder, "node_modules/vite/bin/vite.js");
+  const options = { cwd: webFolder, env: { ...process.env, ...variables }, timeout: 120_000 };
+  await promisify(execFile)(process.execPath, [vite, "build", ...flags], options);
 }
 
 async function newestSourceMs(): Promise<number> {

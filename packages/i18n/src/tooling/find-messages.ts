@@ -34,7 +34,8 @@ export function findMessages(
       const [literal, values] = call.arguments;
       if (catalogue === undefined || literal === undefined) return;
       const message = literalText(literal);
-      if (message === undefined) return void problems.push(problemAt(text, call, "the message must be a string literal"));
+      if (message === undefined)
+        return void problems.push(problemAt(text, call, "the message must be a string literal"));
       const problem = syntaxProblem(message, catalogue) ?? missingValueProblem(valueNames(message, catalogue), values);
       if (problem === undefined) messages.push({ message, catalogue, literal });
       else problems.push(problemAt(text, call, problem));

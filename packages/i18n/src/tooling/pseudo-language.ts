@@ -12,7 +12,8 @@ const growth = 0.4;
 export function toPseudoLanguage(message: CompiledMessage): CompiledMessage {
   if (typeof message === "string") return `[${stretch(message)}]`;
   const elements = structuredClone(message);
-  for (const element of allElements(elements)) if (element.type === TYPE.literal) element.value = stretch(element.value);
+  for (const element of allElements(elements))
+    if (element.type === TYPE.literal) element.value = stretch(element.value);
   return [literal("["), ...elements, literal("]")];
 }
 

@@ -27,7 +27,9 @@ describe("finding messages", () => {
     ['tRich("Read <link>{name}</link>", { name })', 'value for "link"'],
     ['phrase("{n, number} left", { n })', "supports only"],
   ])("%s is reported", (source, advice) => {
-    expect(findMessages("a.ts", `\n${source}`).problems).toEqual([{ line: 2, message: expect.stringContaining(advice) }]);
+    expect(findMessages("a.ts", `\n${source}`).problems).toEqual([
+      { line: 2, message: expect.stringContaining(advice) },
+    ]);
   });
 });
 

@@ -1,13 +1,15 @@
 import type { UseNavigateResult } from "@tanstack/react-router";
-import { LogOut, MonitorSmartphone, ShieldCheck, UserRound } from "lucide-react";
+import { BookOpen, LogOut, MonitorSmartphone, ShieldCheck, UserRound } from "lucide-react";
 import { signOut } from "../features/auth/session.ts";
 import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive } from "../features/files/drive-store.ts";
-import { explainFailure } from "../lib/failure.ts";
+import { explainFailure, failureText } from "../lib/failure.ts";
 import { openMenu, type OpenMenu } from "../ui/overlay-store.ts";
 import { showToast } from "../ui/toast-store.ts";
+import { t } from "../lib/i18n.ts";
+import { openDocumentation } from "../ui/help-link.tsx";
 
-/** Opens the menu of the account's button. `menu.items` are the top bar's own, which go before "Sign out". */
+/** Opens the account menu. The top bar's own items (`menu.items`) are inserted before "Sign out". */
 export function openAccountMenu(menu: OpenMenu, navigate: UseNavigateResult<string>): void {
   const leave = async () => {
     await signOut();
@@ -17,16 +19,17 @@ export function openAccountMenu(menu: OpenMenu, navigate: UseNavigateResult<stri
   };
   const onSignOut = () =>
     void leave().catch((thrown: unknown) =>
-      showToast(`Could not sign out. ${explainFailure(thrown).title}`, { isError: true }),
+      showToast(t("You could not be signed out"), { detail: failureText(explainFailure(thrown)), isError: true }),
     );
   openMenu({
     ...menu,
     items: [
-      { label: "Profile", icon: UserRound, startsGroup: true, onSelect: () => void navigate({ to: "/profile" }) },
-      { label: "Security", icon: ShieldCheck, onSelect: () => void navigate({ to: "/security" }) },
-      { label: "Connect a device", icon: MonitorSmartphone, onSelect: () => void navigate({ to: "/connect" }) },
+      { label: t("Profile"), icon: UserRound, startsGroup: true, onSelect: () => void navigate({ to: "/profile" }) },
+      { label: t("Security"), icon: ShieldCheck, onSelect: () => void navigate({ to: "/security" }) },
+      { label: t("Connect a device"), icon: MonitorSmartphone, onSelect: () => void navigate({ to: "/connect" }) },
+      { label: t("Documentation"), icon: BookOpen, onSelect: openDocumentation },
       ...menu.items,
-      { label: "Sign out", icon: LogOut, startsGroup: true, onSelect: onSignOut },
+      { label: t("Sign out"), icon: LogOut, startsGroup: true, onSelect: onSignOut },
     ],
   });
 }

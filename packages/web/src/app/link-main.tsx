@@ -1,4 +1,7 @@
-/** The entry point of a link's public page. It has the web app's folder routes, so that it can reuse the file list. */
+/**
+ * The entry point of a public link's page. It uses the same folder routes as the web app, so that it can reuse the file
+ * list.
+ */
 import "../ui/base.css";
 import "../ui/tokens.css";
 import { createRootRoute, createRoute, createRouter, RouterProvider } from "@tanstack/react-router";
@@ -11,7 +14,7 @@ import { basePath } from "../lib/base-path.ts";
 
 const root = createRootRoute({
   component: LinkPage,
-  // `?preview=ID` shows that file over the list.
+  // `?preview=ID` opens a preview of that file on top of the list.
   validateSearch: ({ preview }: Record<string, unknown>) => ({
     preview: Number.isSafeInteger(preview) ? preview : undefined,
   }),

@@ -30,7 +30,8 @@ for (const link of document.querySelectorAll<HTMLLinkElement>("link[rel$=icon], 
   link.setAttribute("href", link.href);
 
 if (isAdminPath(router.state.location.pathname)) {
-  // Send the first requests before React starts, so that the server works in the meantime. The routes report failures.
+  // Send the first requests before React starts, so that the server can work in the meantime. If a request fails, the
+  // route that needs its result shows the error.
   loadSession().catch(handledElsewhere);
   void loadAdmin()
     .then(({ takeEarlyAnswer }) => takeEarlyAnswer())

@@ -3,17 +3,18 @@ import type { ReactNode } from "react";
 import { Button } from "../ui/button.tsx";
 import { EmptyNote } from "../ui/empty-note.tsx";
 import { Sheet, SheetTitle } from "../ui/sheet.tsx";
+import { t } from "../lib/i18n.ts";
 import styles from "./not-found-page.module.css";
 
 /** The page for any URL that matches no route. */
 export function NotFoundPage(): ReactNode {
   const navigate = useNavigate();
   return (
-    <Sheet title="Page not found · Holdfast" lead={<SheetTitle>Page not found</SheetTitle>}>
+    <Sheet title={`${t("Page not found")} · Holdfast`} lead={<SheetTitle>{t("Page not found")}</SheetTitle>}>
       <div className={styles["page"]}>
-        <EmptyNote title="There is nothing at this address" text="The link may be mistyped, or cut off at its end.">
+        <EmptyNote title={t("This page does not exist")} text={t("Check that the URL is correct and complete.")}>
           <Button look="primary" onClick={() => void navigate({ to: "/" })}>
-            Go to My files
+            {t("Go to My files")}
           </Button>
         </EmptyNote>
       </div>

@@ -35,19 +35,19 @@ const TransferDialog = lazy(() =>
   import("../features/sharing/transfer-dialog.tsx").then((module) => ({ default: module.TransferDialog })),
 );
 
-/** Menus, dialogs and tooltips. They are in a separate chunk, so that the list appears sooner. */
+/** Menus, dialogs and tooltips. They are bundled separately, so that the file list appears sooner. */
 export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
-  const isAsked = usePasswordQuestion((state) => state.answer !== undefined);
+  const isPasswordRequested = usePasswordQuestion((state) => state.answer !== undefined);
   const account = useSession((state) => state.signedIn?.email);
   useOtherGateways();
-  useKeptDraft(account, dialog !== undefined);
+  useUnsavedDraft(account, dialog !== undefined);
   return (
     <>
       <MenuHost />
       <TooltipHost />
       <Toasts />
-      {isAsked && <PasswordDialog />}
+      {isPasswordRequested && <PasswordDialog />}
       {dialog?.kind === "newFolder" && <NewFolderDialog parentId={dialog.parentId} />}
       {dialog?.kind === "newFile" && <NewFileDialog dialog={dialog} />}
       {dialog?.kind === "rename" && <RenameDialog entryId={dialog.entryId} />}
@@ -69,13 +69,13 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   );
 }
 
-/** Reopens the editor if this tab has an unsaved draft, such as after a reload or after signing in again. */
-function useKeptDraft(account: string | undefined, isDialogOpen: boolean): void {
+/** Reopens the editor if this tab has an unsaved draft, for example after a reload or after the user signs in again. */
+function useUnsavedDraft(account: string | undefined, isDialogOpen: boolean): void {
   useEffect(() => {
     const draft = account === undefined || isDialogOpen ? undefined : draftOf(account);
     if (draft !== undefined) openDialog({ kind: "editor", entryId: draft.entryId, encoding: draft.format.encoding });
   }, [account, isDialogOpen]);
-  // Whoever signs in next must not find a dialog of this session.
+  // The next user who signs in must not see a dialog from this session.
   useEffect(() => closeDialogIfSignedOut, []);
 }
 

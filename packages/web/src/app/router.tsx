@@ -54,19 +54,19 @@ const AccountLinkPage = lazyRouteComponent(() => import("../features/auth/accoun
 
 const root = createRootRoute({ component: () => <Outlet /> });
 
-/** All pages that need a signed-in user. Others are sent to `/signin` and back. */
+/** The parent of all pages that require a session. It redirects other visitors to `/signin`, and back afterwards. */
 const inside = createRoute({
   getParentRoute: () => root,
   id: "inside",
   component: Shell,
   errorComponent: StartFailure,
-  // `?preview=ID` shows that file over any list.
+  // `?preview=ID` opens a preview of that file on top of any list.
   validateSearch: (search: Record<string, unknown>): { readonly preview?: number } =>
     Number.isSafeInteger(search["preview"]) ? { preview: Number(search["preview"]) } : {},
   beforeLoad: async ({ location }) => {
     try {
       const { isAdmin } = await loadSession();
-      // If the admin code cannot be loaded, its route reports that.
+      // If the code of the Admin pages cannot be loaded, the Admin route shows the error.
       if (isAdmin && isAdminPath(location.pathname)) (await loadAdmin().catch(handledElsewhere))?.prefetchCluster();
     } catch (thrown) {
       if (!isHoldfastError(thrown, "unauthenticated")) throw thrown;
@@ -87,7 +87,7 @@ const searchResults = createRoute({
 const admin = createRoute({
   getParentRoute: () => inside,
   path: "/admin",
-  // The range of time that charts show.
+  // The time range that the charts show.
   validateSearch: ({ range }: Record<string, unknown>): { readonly range?: string | undefined } =>
     typeof range === "string" ? { range } : {},
   component: lazyRouteComponent(loadAdmin, "AdminLayout"),
@@ -100,7 +100,7 @@ const timeline = createRoute({
   component: lazyRouteComponent(() => import("../features/admin/timeline/timeline-page.tsx"), "TimelinePage"),
 });
 
-/** The filters of the events, and the chosen moment in ms since 1970. */
+/** The event filters, and the selected time (`at`) in milliseconds since 1970. */
 interface TimelineSearch extends Partial<Readonly<Record<"q" | "kind" | "machine" | "node", string | undefined>>> {
   readonly at?: number | undefined;
 }
@@ -131,12 +131,12 @@ interface SignInSearch {
 const signIn = createRoute({
   getParentRoute: () => root,
   path: "/signin",
-  // The page checks the values.
+  // `SignInPage` validates the values.
   validateSearch: (search: Record<string, unknown>): SignInSearch => search,
   component: lazyRouteComponent(() => import("../features/auth/sign-in-page.tsx"), "SignInPage"),
 });
 
-/** URLs contain ids, so that links survive a rename. */
+/** URLs contain ids instead of names, so that they stay valid when a folder is renamed. */
 export const router = createRouter({
   routeTree: root.addChildren([
     inside.addChildren([
@@ -169,7 +169,10 @@ export const router = createRouter({
   scrollRestoration: false,
 });
 
-/** Gateways respond with 404 to any path that is missing from `PagePath`, so such a route is a compile error here. */
+/**
+ * Gateways respond with 404 to any path that is missing from `PagePath`. This type makes a route with such a path a
+ * compile error.
+ */
 type UnlistedPath = Exclude<keyof typeof router.routesByPath, PagePath | `${PagePath}/` | "" | "/$">;
 true satisfies [UnlistedPath] extends [never] ? true : UnlistedPath;
 

@@ -15,6 +15,7 @@ import { Logo } from "../ui/logo.tsx";
 import { TopBar } from "../ui/top-bar.tsx";
 import { openMenu, useOverlays } from "../ui/overlay-store.ts";
 import { useToasts } from "../ui/toast-store.ts";
+import { t } from "../lib/i18n.ts";
 import sidebar from "../ui/sidebar.module.css";
 import styles from "./shell.module.css";
 
@@ -35,12 +36,14 @@ const Uploads = lazy(() =>
   import("../features/upload/upload-panel.tsx").then((module) => ({ default: module.UploadPanel })),
 );
 
+/** No folder has this id. It stands in for the root folder between signing out and leaving the page. */
+const noFolderId = 0;
 /** The layout of all pages for signed-in users. */
 export function Shell(): ReactNode {
   const navigate = useNavigate();
   const isDrawerOpen = useChrome((chrome) => chrome.isDrawerOpen);
   const folderId = useCurrentFolder();
-  const rootId = useSession((state) => state.signedIn?.rootId ?? 0);
+  const rootId = useSession((state) => state.signedIn?.rootId ?? noFolderId);
   const isAdminPage = useAdminPage();
   useChromeState();
   const account = useSession((state) => state.signedIn?.email ?? "");
@@ -49,22 +52,22 @@ export function Shell(): ReactNode {
   return (
     <div className={styles["frame"]}>
       <a className={styles["skip"]} href="#view">
-        Skip to the {isAdminPage ? "page" : "files"}
+        {isAdminPage ? t("Skip to the content") : t("Skip to the files")}
       </a>
       <div className={`${styles["sidebar"]} ${isDrawerOpen ? styles["drawerOpen"] : ""}`}>
-        <nav className={styles["nav"]} aria-label={isAdminPage ? "Admin" : "Places"}>
+        <nav className={styles["nav"]} aria-label={isAdminPage ? t("Admin") : t("Places")}>
           <Link to="/" className={styles["brand"]}>
             <Logo size={28} />
             Holdfast
           </Link>
-          <Suspense>{isAdminPage ? <AdminSidebar /> : <Sidebar />}</Suspense>
+          <Suspense>{isAdminPage ? <AdminSidebar /> : <Sidebar rootId={rootId} />}</Suspense>
         </nav>
       </div>
       {isDrawerOpen && (
         <button
           type="button"
           className={styles["scrim"]}
-          aria-label="Close the menu"
+          aria-label={t("Close the menu")}
           onClick={() => setDrawerOpen(false)}
         />
       )}
@@ -79,7 +82,7 @@ export function Shell(): ReactNode {
       </div>
       {folderId !== undefined && (
         <div className={styles["fab"]}>
-          <NewButton isRound />
+          <NewButton parentId={folderId} isRound />
         </div>
       )}
       <WindowDrop folderId={folderId} rootId={rootId} />
@@ -88,7 +91,10 @@ export function Shell(): ReactNode {
   );
 }
 
-/** Loads the code for live changes, which the first view omits, and starts it. Returns a function that stops it. */
+/**
+ * Starts following live changes. That code is loaded here, because the first view does not need it. Returns a function
+ * that stops following.
+ */
 function loadAndFollowChanges(account: string): () => void {
   let isStopped = false;
   let stop: (() => void) | undefined;
@@ -102,30 +108,29 @@ function loadAndFollowChanges(account: string): () => void {
 }
 
 const places = [
-  { to: "/shared", label: "Shared with me", icon: Users },
-  { to: "/shared-by-me", label: "Shared by me", icon: Share2 },
-  { to: "/recent", label: "Recent", icon: Clock },
-  { to: "/starred", label: "Starred", icon: Star },
-  { to: "/trash", label: "Trash", icon: Trash2 },
+  { to: "/shared", label: t("Shared with me"), icon: Users },
+  { to: "/shared-by-me", label: t("Shared by me"), icon: Share2 },
+  { to: "/recent", label: t("Recent"), icon: Clock },
+  { to: "/starred", label: t("Starred"), icon: Star },
+  { to: "/trash", label: t("Trash"), icon: Trash2 },
 ] as const;
 
-const adminPlaces = [{ to: "/admin", label: "Admin", icon: Activity }] as const;
+const adminPlaces = [{ to: "/admin", label: t("Admin"), icon: Activity }] as const;
 
-function Sidebar(): ReactNode {
-  const signedIn = useSession((state) => state.signedIn);
-  const rootId = signedIn?.rootId ?? 0;
+function Sidebar({ rootId }: { readonly rootId: number }): ReactNode {
+  const isAdmin = useSession((state) => state.signedIn?.isAdmin === true);
   const currentId = useCurrentFolder();
-  const isInShared = useDrive(({ ancestors }) => ancestors.get(currentId ?? 0)?.[1] === sharedWithMeId);
+  const isInShared = useDrive(({ ancestors }) => ancestors.get(currentId ?? rootId)?.[1] === sharedWithMeId);
   return (
     <>
-      <NewButton />
+      <NewButton parentId={currentId ?? rootId} />
       <div className={styles["tree"]}>
         <Suspense fallback={null}>
           <FolderTree rootId={rootId} currentId={currentId} />
         </Suspense>
       </div>
       <div className={sidebar["places"]}>
-        {[...places, ...(signedIn?.isAdmin === true ? adminPlaces : [])].map(({ to, label, icon: Icon }) => (
+        {[...places, ...(isAdmin ? adminPlaces : [])].map(({ to, label, icon: Icon }) => (
           <Link
             key={to}
             to={to}
@@ -144,15 +149,18 @@ function Sidebar(): ReactNode {
   );
 }
 
-function NewButton({ isRound = false }: { readonly isRound?: boolean }): ReactNode {
-  const currentId = useCurrentFolder();
-  const rootId = useSession((state) => state.signedIn?.rootId ?? 0);
-  const parentId = currentId ?? rootId;
+function NewButton({
+  parentId,
+  isRound = false,
+}: {
+  readonly parentId: number;
+  readonly isRound?: boolean;
+}): ReactNode {
   const mayAdd = useMay("add", parentId);
   if (isRound && !mayAdd) return null;
   const open = (event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
-      label: "New",
+      label: t("New"),
       anchor: event.currentTarget,
       align: isRound ? "end" : "start",
       items: newItems(parentId),
@@ -162,17 +170,20 @@ function NewButton({ isRound = false }: { readonly isRound?: boolean }): ReactNo
       type="button"
       className={isRound ? styles["round"] : sidebar["new"]}
       aria-haspopup="menu"
-      aria-label="New"
+      aria-label={t("New")}
       disabled={!mayAdd}
       onClick={open}
     >
       <Plus size={isRound ? 24 : 20} aria-hidden />
-      {!isRound && "New"}
+      {!isRound && t("New")}
     </button>
   );
 }
 
-/** Menus, dialogs, tooltips and the upload engine. They are loaded when the browser is idle or when first used. */
+/**
+ * Menus, dialogs, tooltips and the upload engine. They are loaded when the browser is idle, or earlier if they are
+ * needed.
+ */
 function DeferredParts({ isStarting }: { readonly isStarting: boolean }): ReactNode {
   const [isIdle, setIdle] = useState(false);
   const [offers, setOffers] = useState<readonly UploadOffer[]>([]);
@@ -184,7 +195,7 @@ function DeferredParts({ isStarting }: { readonly isStarting: boolean }): ReactN
   if (signedIn === undefined) return null;
   return (
     <>
-      {/* A dialog hides the page from screen readers, except the live regions that exist when it opens. */}
+      {/* An open dialog hides the rest of the page from screen readers, except for live regions that already exist. */}
       <div className={styles["messages"]} aria-live="polite">
         <Suspense fallback={null}>
           {(isIdle || isOverlaid || hasToasts) && <Overlays rootId={signedIn.rootId} />}
@@ -204,7 +215,7 @@ function DeferredParts({ isStarting }: { readonly isStarting: boolean }): ReactN
   );
 }
 
-/** Updates the header's account and connection, and closes the drawer after navigation. */
+/** Keeps the account and the connection state in the top bar current, and closes the drawer after navigation. */
 function useChromeState(): void {
   const email = useSession((state) => state.signedIn?.email ?? "");
   const name = useSession((state) => state.signedIn?.name ?? "");
@@ -219,7 +230,7 @@ export function isAdminPath(path: string): boolean {
   return /^\/admin(\/|$)/.test(path);
 }
 
-/** Whether to show the Admin sidebar. Other users keep the normal sidebar, even at the URL of an Admin page. */
+/** Whether to show the Admin sidebar. Users who are not administrators see the normal sidebar, even at an Admin URL. */
 function useAdminPage(): boolean {
   const isAdmin = useSession((state) => state.signedIn?.isAdmin === true);
   return useRouterState({ select: (state) => isAdminPath(state.location.pathname) }) && isAdmin;
@@ -230,7 +241,7 @@ function useCurrentFolder(): number | undefined {
   const params: { readonly folderId?: string } = useParams({ strict: false });
   const path = useRouterState({ select: (state) => state.location.pathname });
   const rootId = useSession((state) => state.signedIn?.rootId);
-  // A folder in the trash has an id in its address too, but nothing can be added to it.
+  // The URL of a folder in the trash also contains an id, but nothing can be added to that folder.
   if (params.folderId !== undefined && path.startsWith("/f/")) return Number(params.folderId);
   return path === "/" ? rootId : undefined;
 }

@@ -2,15 +2,16 @@ import { Link } from "@tanstack/react-router";
 import { MonitorSmartphone } from "lucide-react";
 import type { ReactNode } from "react";
 import { UsageNote } from "../features/storage/usage-note.tsx";
+import { t } from "../lib/i18n.ts";
 import sidebar from "../ui/sidebar.module.css";
 
-/** The bottom of the sidebar, which is not part of the first view. */
+/** The bottom of the sidebar. It is loaded after the first view. */
 export function SidebarFoot(): ReactNode {
   return (
     <div className={sidebar["foot"]}>
       <Link to="/connect" className={sidebar["place"]}>
         <MonitorSmartphone size={20} strokeWidth={1.5} aria-hidden />
-        Connect a device
+        {t("Connect a device")}
       </Link>
       <UsageNote />
     </div>

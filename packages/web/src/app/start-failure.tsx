@@ -4,11 +4,12 @@ import { explainFailure, isRetryable } from "../lib/failure.ts";
 import { after } from "../lib/time.ts";
 import { Button } from "../ui/button.tsx";
 import { Logo } from "../ui/logo.tsx";
+import { t } from "../lib/i18n.ts";
 import styles from "./start-failure.module.css";
 
 const retryMs = 3000;
 
-/** Shown if the web app cannot find out who is signed in. It retries automatically while the cluster is unreachable. */
+/** The error page for when the session cannot be loaded. It retries automatically while the cluster is unreachable. */
 export function StartFailure({ error }: { readonly error: unknown }): ReactNode {
   const router = useRouter();
   const failure = explainFailure(error);
@@ -19,7 +20,7 @@ export function StartFailure({ error }: { readonly error: unknown }): ReactNode 
       <h1>{failure.title}</h1>
       <p>{failure.advice}</p>
       <Button look="primary" onClick={() => void router.invalidate()}>
-        Try again
+        {t("Try again")}
       </Button>
     </main>
   );

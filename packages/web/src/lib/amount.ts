@@ -1,6 +1,7 @@
 /**
- * Parses a typed number, with a decimal point or comma, as a whole number of a smaller unit: "1.5" with a scale of
- * 60,000 is 90,000. Returns 0 for an empty field, and undefined for anything else that is not a positive number.
+ * Parses a number that the user typed, with a decimal point or comma, and converts it to a smaller unit. For example,
+ * "1.5" minutes with a scale of 60,000 is 90,000 milliseconds. An empty field gives 0, which the server's settings use
+ * for "not set". Any other text that is not a positive number gives undefined.
  */
 export function parseAmount(text: string, scale: number): number | undefined {
   const trimmed = text.trim();

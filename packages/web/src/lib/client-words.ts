@@ -1,6 +1,8 @@
-/** The first match counts, because most browsers also name the ones that they descend from. */
-const programs: readonly (readonly [RegExp, string])[] = [
-  [/^(connect-es|node)\b/i, "the command line"],
+import { t } from "./i18n.ts";
+
+/** The first match wins, because the user agent of most browsers also names the browsers that they are based on. */
+const clients: readonly (readonly [RegExp, string])[] = [
+  [/^(connect-es|node)\b/i, t("Command line")],
   [/\bEdg(A|iOS)?\//, "Edge"],
   [/\b(OPR|Opera)\//, "Opera"],
   [/\bSamsungBrowser\//, "Samsung Internet"],
@@ -10,22 +12,22 @@ const programs: readonly (readonly [RegExp, string])[] = [
 ];
 
 const systems: readonly (readonly [RegExp, string])[] = [
-  [/\biPhone\b/, "an iPhone"],
-  [/\biPad\b/, "an iPad"],
+  [/\biPhone\b/, "iPhone"],
+  [/\biPad\b/, "iPad"],
   [/\bAndroid\b/, "Android"],
-  [/\bCrOS\b/, "a Chromebook"],
+  [/\bCrOS\b/, "ChromeOS"],
   [/\bWindows\b/, "Windows"],
-  [/\bMac OS X\b/, "a Mac"],
+  [/\bMac OS X\b/, "macOS"],
   [/\bLinux\b/, "Linux"],
 ];
 
-/** Describes a user agent in words, such as "Firefox on Linux" or "the command line". */
+/** Describes a user agent for people, for example as "Firefox on Linux" or "Command line". */
 export function clientWords(userAgent: string): string {
   const find = (words: readonly (readonly [RegExp, string])[]): string | undefined =>
     words.find(([pattern]) => pattern.test(userAgent))?.[1];
-  const program = find(programs) ?? (/^[\w.-]+/.exec(userAgent)?.[0] || "an unknown program");
+  const client = find(clients) ?? /^[\w.-]+/.exec(userAgent)?.[0] ?? t("Unknown app");
   const system = find(systems);
-  return system === undefined ? program : `${program} on ${system}`;
+  return system === undefined ? client : t("{client} on {system}", { client, system });
 }
 
 /** Whether a user agent belongs to a phone or a tablet. */

@@ -1,7 +1,7 @@
 /**
- * Copies a text to the clipboard and returns whether it worked. `navigator.clipboard` only exists over HTTPS and on
- * localhost; otherwise the text is copied from a hidden field next to `near`. Call it in a click handler before any
- * `await`.
+ * Copies text to the clipboard and returns whether that worked. `navigator.clipboard` exists only over HTTPS and on
+ * localhost. Elsewhere, the text is copied from a hidden field next to `near`. Call this function in a click handler,
+ * before any `await`.
  */
 export async function copyText(text: string, near: Element): Promise<boolean> {
   if (!isSecureContext) return copyFromField(text, near);
@@ -14,7 +14,10 @@ export async function copyText(text: string, near: Element): Promise<boolean> {
   }
 }
 
-/** The field must be next to the button, because a dialog does not allow focus outside it. */
+/**
+ * Copies text through a temporary field. The field is placed next to `near`, because an open dialog does not let
+ * elements outside it take the focus.
+ */
 function copyFromField(text: string, near: Element): boolean {
   const focused = document.activeElement;
   const field = document.createElement("textarea");

@@ -2,36 +2,25 @@ import { errorFromHttp, HoldfastError } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { explainFailure, isRetryable } from "./failure.ts";
 
-test("the server's message is kept", () => {
+test("the server's message is shown without repeating its advice", () => {
   const failure = explainFailure(
-    new HoldfastError("nameTaken", "“a.txt” is already in this folder.", { requestId: "r1" }),
+    new HoldfastError("nameTaken", "“a.txt” is already in this folder. Choose another name.", { requestId: "r1" }),
   );
   expect(failure).toEqual({
     kind: "nameTaken",
-    title: "“a.txt” is already in this folder.",
-    advice: "Nothing was changed. Choose another name.",
+    title: "“a.txt” is already in this folder. Choose another name.",
+    advice: "",
     requestId: "r1",
   });
 });
 
-test("advice that the server's message has is not repeated", () => {
-  const adviceFor = (message: string) => explainFailure(new HoldfastError("nameTaken", message)).advice;
-  expect(adviceFor("It exists. Nothing was changed; choose another name.")).toBe("");
-  expect(adviceFor("It exists. Nothing was changed.")).toBe("Choose another name.");
-});
-
-test("nobody is sent to an administrator about Object Lock, which binds them too", () => {
-  const { advice } = explainFailure(new HoldfastError("denied", "This version is under a legal hold (Object Lock)."));
-  expect(advice).toBe("This holds for administrators too.");
-});
-
-test("a connection error gets our own message, not the browser's", () => {
+test("the browser's message for a connection error is replaced", () => {
   expect(explainFailure(new HoldfastError("unavailable", "Failed to fetch")).title).toBe(
     "The server cannot be reached",
   );
 });
 
-test("a bug of the page is not reported as the server's", () => {
+test("a bug in the web app is not reported as a server error", () => {
   expect(explainFailure(new TypeError("x is undefined")).title).toBe("Something went wrong on this page");
 });
 

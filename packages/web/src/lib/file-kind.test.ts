@@ -5,7 +5,7 @@ const file = (name: string) => ({ kind: "file", name }) as const;
 
 test("the kind in words names the extension once", () => {
   expect([kindName(file("a.jpg")), kindName(file("a.pdf")), kindName(file("a"))]).toEqual([
-    "Picture · JPG",
+    "Image · JPG",
     "PDF",
     "File",
   ]);

@@ -1,26 +1,26 @@
 import { extensionOf, kindOf, type FileKind } from "@holdfast/base";
+import { t } from "./i18n.ts";
 
-const words: Readonly<Record<FileKind, string>> = {
-  folder: "Folder",
-  picture: "Picture",
-  video: "Video",
-  music: "Audio",
+const kindLabels: Readonly<Record<FileKind, string>> = {
+  folder: t("Folder"),
+  picture: t("Image"),
+  video: t("Video"),
+  music: t("Audio"),
   pdf: "PDF",
-  document: "Document",
-  sheet: "Spreadsheet",
-  slides: "Presentation",
-  archive: "Archive",
-  text: "Text",
-  code: "Code",
-  font: "Font",
-  other: "File",
+  document: t("Document"),
+  sheet: t("Spreadsheet"),
+  slides: t("Presentation"),
+  archive: t("Archive"),
+  text: t("Text"),
+  code: t("Source code"),
+  font: t("Font"),
+  other: t("File"),
 };
 
-/** Describes the type of a file or folder, such as "Picture · JPG". */
+/** Describes the type of a file or folder, such as "Image · JPG". */
 export function kindName(entry: { readonly kind: "folder" | "file"; readonly name: string }): string {
   const kind = kindOf(entry);
   const extension = extensionOf(entry.name).toUpperCase();
-  return kind === "folder" || extension === "" || extension === words[kind]
-    ? words[kind]
-    : `${words[kind]} · ${extension}`;
+  const label = kindLabels[kind];
+  return kind === "folder" || extension === "" || extension === label ? label : `${label} · ${extension}`;
 }

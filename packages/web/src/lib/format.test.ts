@@ -11,14 +11,14 @@ describe("format", () => {
     [260_000_000, "3 days"],
   ])("%d ms are %s", (ms, text) => expect(formatDuration(ms)).toBe(text));
 
-  test("counts have thin spaces, and nouns the right plural", () => {
-    expect(formatCount(12_480)).toBe("12\u202f480");
+  test("counts have grouped digits and the correct plural", () => {
+    expect(formatCount(12_480)).toBe("12,480");
     expect(formatItems(1, "file")).toBe("1 file");
     expect(formatItems(0, "file")).toBe("0 files");
     expect(formatItems(2, "entry", "entries")).toBe("2 entries");
   });
 
-  test("times are relative if recent", () => {
+  test("recent times are shown as relative times", () => {
     const now = new Date(2026, 10, 22, 18, 0).getTime();
     expect(formatWhen(now - 5_000, now)).toBe("just now");
     expect(formatWhen(now - 240_000, now)).toBe("4 min ago");

@@ -22,7 +22,7 @@ export const locale: string = browserLocale ?? (language === "en" ? "en-GB" : la
  * translation (build/translations.ts).
  */
 export function t(message: string, values?: Readonly<Record<string, string | number>>): string {
-  return String(format(message, values));
+  return format(message, values) as string;
 }
 
 /** Like `t`, for a message that has elements as values, or tags such as `<link>the guide</link>`. */

@@ -1,51 +1,63 @@
-/** Describes the state and usage of links to the people who manage them and to administrators. */
-import { formatBytes } from "@holdfast/base";
+/** Describes the status and usage of public links, for the users who manage them and for administrators. */
 import { LinkState, type Link, type LinkPolicy } from "@holdfast/proto/model/v1/link";
-import { formatCount, formatItems, formatWhen } from "./format.ts";
+import { formatSize, formatWhen } from "./format.ts";
+import { t } from "./i18n.ts";
 
 const obstacles: Partial<Record<LinkState, string>> = {
   [LinkState.ACTIVE]: "",
-  [LinkState.EXPIRED]: "Its end date has passed",
-  [LinkState.USED_UP]: "All its places for visitors are taken",
-  [LinkState.IN_TRASH]: "Paused while this is in the trash",
-  [LinkState.OWNER_DISABLED]: "Paused while the owner’s account is disabled",
-  [LinkState.SUSPENDED]: "Suspended after a restore, until it is confirmed on the Security page",
-  [LinkState.FORBIDDEN]: "Paused while links are forbidden",
-  [LinkState.NEEDS_PASSWORD]: "Paused until it has a password",
-  [LinkState.NEEDS_EXPIRY]: "Paused until it has an end date that the policy allows",
-  [LinkState.CREATOR_LOST_ACCESS]: "Stopped, because its creator can no longer share this",
-  [LinkState.APP_PASSWORD_REVOKED]: "Stopped, because the app password that created it was revoked or has expired",
+  [LinkState.EXPIRED]: t("The link has expired"),
+  [LinkState.USED_UP]: t("The visitor limit has been reached"),
+  [LinkState.IN_TRASH]: t("Paused while the item is in the trash"),
+  [LinkState.OWNER_DISABLED]: t("Paused while the owner’s account is disabled"),
+  [LinkState.SUSPENDED]: t("Suspended after a restore until the link is confirmed on the Security page"),
+  [LinkState.FORBIDDEN]: t("Paused because an administrator has disabled public links"),
+  [LinkState.NEEDS_PASSWORD]: t("Paused until the link has a password"),
+  [LinkState.NEEDS_EXPIRY]: t("Paused until the link has an expiry date within the allowed period"),
+  [LinkState.CREATOR_LOST_ACCESS]: t("Stopped because the link’s creator can no longer share this item"),
+  [LinkState.APP_PASSWORD_REVOKED]: t(
+    "Stopped because the app password that created the link was revoked or has expired",
+  ),
 };
 
-/** Whether a link works again only if somebody takes it over. */
+/** Whether a link is stopped. A stopped link works again only after an owner or manager takes it over. */
 export function isStopped({ state }: Pick<Link, "state">): boolean {
   return state === LinkState.CREATOR_LOST_ACCESS || state === LinkState.APP_PASSWORD_REVOKED;
 }
 
-/** Explains why a link does not work. The text is empty if it works. */
+/** Explains why a link does not work. Returns an empty string for a link that works. */
 export function obstacleOf({ state }: Pick<Link, "state">): string {
-  return obstacles[state] ?? "It is unknown whether it works";
+  return obstacles[state] ?? t("The status of this link is unknown");
 }
 
 /** Describes a link's visits ("12 visits · last used yesterday"), or the files that it has received. */
 export function usageOf(link: Link, nowMs: number): string {
-  if (link.visitCount === 0) return "Not used yet";
-  const used =
-    link.uploadedFileCount === 0
-      ? formatItems(link.visitCount, "visit")
-      : `${formatItems(link.uploadedFileCount, "file")} received (${formatBytes(Number(link.uploadedBytes))})`;
-  return `${used} · last used ${formatWhen(Number(link.lastVisitAtMs), nowMs)}`;
+  if (link.visitCount === 0) return t("Not used yet");
+  const when = formatWhen(Number(link.lastVisitAtMs), nowMs);
+  if (link.uploadedFileCount === 0)
+    return t("{count, plural, one {# visit} other {# visits}} · last used {when}", { count: link.visitCount, when });
+  return t("{count, plural, one {# file} other {# files}} received ({size}) · last used {when}", {
+    count: link.uploadedFileCount,
+    size: formatSize(link.uploadedBytes),
+    when,
+  });
 }
 
-/** Describes the use of the visitor limit, such as "2 of 5 visitors". The text is empty without a limit. */
+/** Describes how much of the visitor limit is used: "2 of 5 visitors". Returns an empty string if there is no limit. */
 export function placesOf({ visitorCount, visitorsMax }: Link): string {
-  return visitorsMax === 0 ? "" : `${formatCount(visitorCount)} of ${formatItems(visitorsMax, "visitor")}`;
+  if (visitorsMax === 0) return "";
+  return t("{count, number} of {limit, plural, one {# visitor} other {# visitors}}", {
+    count: visitorCount,
+    limit: visitorsMax,
+  });
 }
 
-/** States the requirements of the link policy in a sentence. The text is empty if there are none. */
+/** Explains what the administrators require of public links. Returns an empty string if there are no requirements. */
 export function demandsOf({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {
-  if (isForbidden) return "The administrators have forbidden links.";
-  const within = expiryDaysMax === 0 ? "" : ` within ${formatItems(expiryDaysMax, "day")}`;
-  const demands = [requiresPassword && "a password", requiresExpiry && `an end date${within}`].filter(Boolean);
-  return demands.length === 0 ? "" : `The administrators demand ${demands.join(" and ")} for every link.`;
+  if (isForbidden) return t("An administrator has disabled public links.");
+  const expiryRule =
+    expiryDaysMax === 0
+      ? t("Every public link must have an expiry date.")
+      : t("Every public link must expire within {days, plural, one {# day} other {# days}}.", { days: expiryDaysMax });
+  const rules = [requiresPassword && t("Every public link must have a password."), requiresExpiry && expiryRule];
+  return rules.filter(Boolean).join(" ");
 }

@@ -1,4 +1,4 @@
-/** Checks that a redirect target is a path of this site. */
+/** Whether a redirect target is a path on this site. Browsers treat `//host` and `/\host` as other sites. */
 export function isOwnPath(next: unknown): next is string {
   return typeof next === "string" && next.startsWith("/") && !next.startsWith("//") && !next.startsWith("/\\");
 }

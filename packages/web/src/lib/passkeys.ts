@@ -5,20 +5,21 @@ import type {
 import { HoldfastError } from "@holdfast/base";
 import { sessions } from "./rpc.ts";
 import { security } from "./security-client.ts";
+import { t } from "./i18n.ts";
 
 const library = () => import("@simplewebauthn/browser");
 
-/** Why passkeys can't be used in this browser at this address; undefined if they can. */
+/** Explains why passkeys cannot be used in this browser or at this address. Returns undefined if they can be used. */
 export function passkeyObstacle(): string | undefined {
   const isIpAddress = /^[\d.]+$|^\[/.test(location.hostname);
   if (!window.isSecureContext || isIpAddress)
-    return "Browsers allow passkeys only over HTTPS, at an address with a name";
-  return "PublicKeyCredential" in window ? undefined : "This browser knows no passkeys";
+    return t("Passkeys require HTTPS and a host name instead of an IP address");
+  return "PublicKeyCredential" in window ? undefined : t("This browser does not support passkeys");
 }
 
 /**
- * Signs in with a passkey. With `isOffered`, the browser opens no dialog, but suggests passkeys in the e-mail field
- * until the user chooses one. Fails with the errors of `SessionService.FinishPasskeySignIn`, or with one that
+ * Signs in with a passkey. With `isOffered`, the browser does not open a dialog, but suggests passkeys in the e-mail
+ * field until the user chooses one. Throws the errors of `SessionService.FinishPasskeySignIn`, or an error that
  * `isPasskeyCancelled` recognises.
  */
 export async function signInWithPasskey({ isOffered }: { readonly isOffered: boolean }): Promise<void> {
@@ -26,14 +27,14 @@ export async function signInWithPasskey({ isOffered }: { readonly isOffered: boo
   const { options, state } = await sessions.beginPasskeySignIn({});
   const optionsJSON = JSON.parse(options) as PublicKeyCredentialRequestOptionsJSON;
   const response = await startAuthentication({ optionsJSON, useBrowserAutofill: isOffered }).catch((cause: Error) => {
-    // The user has not asked for a passkey, so a failure to suggest one counts as a cancellation and shows no message.
+    // The user did not ask for a suggestion, so a failed suggestion is treated as a cancellation and shows no message.
     throw isOffered ? new DOMException(cause.message, "AbortError") : explained(cause);
   });
   await sessions.finishPasskeySignIn({ state, response: JSON.stringify(response), keepSignedIn: false });
 }
 
 /**
- * Creates a passkey for the signed-in account. Fails with the errors of `SecurityService.AddPasskey`, or with one that
+ * Creates a passkey for the signed-in account. Throws the errors of `SecurityService.AddPasskey`, or an error that
  * `isPasskeyCancelled` recognises.
  */
 export async function addPasskey(name: string): Promise<void> {
@@ -47,21 +48,21 @@ export async function addPasskey(name: string): Promise<void> {
 }
 
 const reasonByError: Readonly<Record<string, string>> = {
-  InvalidStateError: "This device already has a passkey for your account",
-  SecurityError: "Passkeys belong to another address of this Drive",
+  InvalidStateError: t("This device already has a passkey for your account"),
+  SecurityError: t("Passkeys are set up for a different address of this server. Open Holdfast at its usual address."),
 };
 
-/** Converts the browser errors that the user can do something about to a `HoldfastError`, and keeps all others. */
+/** Converts a browser error that the user can resolve to a `HoldfastError`. Other errors are returned unchanged. */
 function explained(cause: Error): Error {
-  // Chromium refuses passkeys on a page with a certificate warning. Only the message distinguishes that from a
-  // cancelled dialog.
+  // Chromium refuses passkeys on a page with a certificate warning. Only the error message distinguishes that case from
+  // a cancelled dialog.
   const reason = cause.message.includes("certificate")
-    ? "Passkeys work only after this device trusts the Drive's certificate"
+    ? t("Passkeys work only after this device trusts the server’s certificate")
     : reasonByError[cause.name];
   return reason === undefined ? cause : new HoldfastError("precondition", reason, { cause });
 }
 
-/** Whether the browser itself ended a passkey dialog: the person cancelled it, or another one began. */
+/** Whether the browser closed a passkey dialog, because the user cancelled it or because another dialog opened. */
 export function isPasskeyCancelled(thrown: unknown): boolean {
   return thrown instanceof Error && ["NotAllowedError", "AbortError", "WebAuthnError"].includes(thrown.name);
 }

@@ -2,8 +2,8 @@ import { errorFromHttp } from "@holdfast/base";
 import { gatewayUrl, pageMark } from "./base-path.ts";
 
 /**
- * Posts JSON to a path of the gateway, and returns the JSON of the response. Throws the gateway's `HoldfastError`, or
- * `unavailable` if it cannot be reached.
+ * Posts JSON to a path on the gateway and returns the JSON response. Throws the gateway's `HoldfastError`, or an
+ * `unavailable` error if the gateway cannot be reached.
  */
 export async function postJson(path: string, body: object): Promise<unknown> {
   const response = await fetch(gatewayUrl(path), {

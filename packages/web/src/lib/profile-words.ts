@@ -1,24 +1,25 @@
 import { roles } from "@holdfast/base";
 import type { Profile } from "@holdfast/proto/model/v1/model";
+import { t } from "./i18n.ts";
 
-/** Returns the display name of a person, a group or a team folder. A removed account has no profile. */
+/** Returns the display name of a user, a group or a team folder. A deleted account has no profile. */
 export function nameOf(profile: Pick<Profile, "name" | "email"> | undefined): string {
-  return profile === undefined ? "a removed account" : profile.name || profile.email;
+  return profile === undefined ? t("Deleted account") : profile.name || profile.email;
 }
 
-/** Like `nameOf`, but returns "you" for the person whose address is `ownEmail`. */
+/** Like `nameOf`, but returns "you" for the user with the e-mail address `ownEmail`. */
 export function nameFor(profile: Pick<Profile, "name" | "email"> | undefined, ownEmail: string): string {
-  return profile?.email === ownEmail ? "you" : nameOf(profile);
+  return profile?.email === ownEmail ? t("you") : nameOf(profile);
 }
 
 const roleWords = new Map<number | undefined, string>([
-  [roles.viewer, "can view"],
-  [roles.editor, "can edit"],
-  [roles.manager, "can manage"],
-  [roles.owner, "can manage"],
+  [roles.viewer, t("can view")],
+  [roles.editor, t("can edit")],
+  [roles.manager, t("can manage")],
+  [roles.owner, t("can manage")],
 ]);
 
-/** Returns "can view", "can edit" or "can manage". Only shares of team folders give the owner role. */
+/** Returns "can view", "can edit" or "can manage". The owner role occurs only in the shares of team folders. */
 export function formatRole(role: number | undefined): string {
-  return roleWords.get(role) ?? "has an unknown role";
+  return roleWords.get(role) ?? t("unknown role");
 }

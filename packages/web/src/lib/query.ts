@@ -1,25 +1,25 @@
 /**
- * TanStack Query, bound to the page's one client. There is no provider at the root, because it would put the library
- * into the first view.
+ * Wraps the hooks of TanStack Query so that they use one shared client. The web app has no `QueryClientProvider`,
+ * because a provider at the root would add the library to the first view.
  */
 import * as library from "@tanstack/react-query";
 import { useEffect, useRef } from "react";
 import { explainFailure, failureText, type Failure } from "./failure.ts";
 
-// By default, components are notified by a timer, so a button would stay enabled for a moment after it was clicked.
+// By default, the library notifies components from a timer, so a button would stay enabled briefly after a click.
 library.notifyManager.setScheduler(queueMicrotask);
 
 export const queryClient = new library.QueryClient({
   defaultOptions: {
-    // `gcTime`: an answer is dropped with the last component that shows it, so the next account finds none.
-    // `networkMode`: a Drive on this machine also answers when the browser thinks that it is offline.
+    // `gcTime`: a result is discarded when no component shows it, so the next account to sign in cannot see it.
+    // `networkMode`: a server on the user's own computer is reachable even when the browser reports being offline.
     queries: { gcTime: 0, networkMode: "always", retry: false, refetchOnWindowFocus: false },
     mutations: { gcTime: 0, networkMode: "always" },
   },
 });
 queryClient.mount();
 
-/** Loads something while a component is shown. A key can't contain a `bigint`. */
+/** Loads data while a component is mounted. The query key cannot contain a `bigint`. */
 export function useQuery<Data>(options: library.UseQueryOptions<Data>): library.UseQueryResult<Data> {
   return library.useQuery(options, queryClient);
 }
@@ -38,7 +38,10 @@ export function useMutation<Data, Input = void>(
   return library.useMutation(options, queryClient);
 }
 
-/** Loads a query again after `value` has changed. A running request ends first, since it may have missed the change. */
+/**
+ * Reloads a query after `value` changes. If a request is in progress, the reload follows it, because that request may
+ * have missed the change.
+ */
 export function useRefetchOnChange(
   { isFetching, refetch }: { readonly isFetching: boolean; readonly refetch: () => Promise<unknown> },
   value: unknown,
@@ -56,7 +59,7 @@ export function failureOf(error: Error | null): Failure | undefined {
   return error === null ? undefined : explainFailure(error);
 }
 
-/** Like `failureOf`, but joins the title and the advice. The text is empty if there is no error. */
+/** Like `failureOf`, but joins the title and the advice. Returns an empty string if there is no error. */
 export function problemOf(error: Error | null): string {
   return error === null ? "" : failureText(explainFailure(error));
 }

@@ -3,7 +3,10 @@ import { toHex } from "@holdfast/base";
 /** The library hashes in steps of this size, so that the page stays responsive. */
 const hashStepBytes = 256 * 1024;
 
-/** Returns the SHA-256 in hex. Browsers offer hashing only over HTTPS and on localhost; elsewhere a library is used. */
+/**
+ * Returns the SHA-256 hash in hex. Browsers provide hashing only over HTTPS and on localhost, so a library is used
+ * elsewhere.
+ */
 export async function sha256Of(body: Blob): Promise<string> {
   if (isSecureContext) return toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", await body.arrayBuffer())));
   const { sha256 } = await import("@noble/hashes/sha2.js");

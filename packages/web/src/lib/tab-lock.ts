@@ -5,7 +5,7 @@ import { delay, every, nowMs } from "./time.ts";
 
 const leaseMs = 5000;
 const renewMs = 1000;
-/** Time for tabs to see each other's writes to the storage. */
+/** How long it can take until other tabs see a write to the local storage. */
 const settleMs = 100;
 
 /** A tab posts null on this channel to ask which names are held, and each holder replies with its name. */
@@ -18,9 +18,9 @@ interface Lease {
 }
 
 /**
- * Runs `work` in only one tab of the browser; when that closes, in another one. Browsers only have locks over HTTPS and
- * on localhost. Otherwise tabs use a lease in the local storage, and two may run for a moment. Ends when the signal
- * aborts, and rejects only if `work` does.
+ * Runs `work` in only one of the browser's tabs. When that tab closes, another tab takes over. Web Locks are available
+ * only over HTTPS and on localhost. Elsewhere, tabs use a lease in the local storage, and two tabs may briefly run at
+ * the same time. The promise resolves when the signal aborts, and rejects only if `work` fails.
  */
 export async function inOneTab(
   name: string,
@@ -28,7 +28,7 @@ export async function inOneTab(
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   if ("locks" in navigator) {
-    // Rejects if the signal aborts while waiting.
+    // The request rejects with a `DOMException` if the signal aborts before the lock is granted.
     await navigator.locks.request(name, { signal }, () => work(signal)).catch(ignoringInstancesOf(DOMException));
     return;
   }
@@ -45,8 +45,9 @@ export async function inOneTab(
   addEventListener("pageshow", () => (isLeft = false), { signal });
   while (!signal.aborted) {
     const lease = read(name);
-    if (isLeft || (lease !== undefined && lease.tab !== tab && lease.untilMs > nowMs())) {
-      await changeOf(name, signal);
+    const isHeldElsewhere = lease !== undefined && lease.tab !== tab && lease.untilMs > nowMs();
+    if (isLeft || isHeldElsewhere) {
+      await waitForLeaseChange(name, signal);
       continue;
     }
     take(name, tab);
@@ -56,8 +57,9 @@ export async function inOneTab(
 }
 
 /**
- * Shows other tabs that this page is open, until the returned function is called. Without Web Locks, it replies on
- * `namesChannel`. A lease would not do, because browsers delay timers in background tabs, but not messages.
+ * Announces a name to other tabs until the returned function is called. Without Web Locks, this tab answers requests on
+ * `namesChannel`. A lease would not work here, because browsers delay timers in background tabs, whereas messages
+ * arrive immediately.
  */
 export function holdName(name: string): () => void {
   if (!("locks" in navigator)) {
@@ -85,7 +87,7 @@ export async function heldNames(): Promise<ReadonlySet<string | undefined>> {
   return names;
 }
 
-/** Runs `work` until the signal aborts or another tab has taken the lease because this one was suspended. */
+/** Runs `work` until the signal aborts, or until another tab takes the lease because this tab was suspended. */
 async function whileHeld(
   { name, tab, signal }: { readonly name: string; readonly tab: string; readonly signal: AbortSignal },
   work: (signal: AbortSignal) => Promise<void>,
@@ -115,7 +117,7 @@ async function whileHeld(
 }
 
 /** Waits until another tab releases the lease, or until it is time to check whether that tab still exists. */
-async function changeOf(name: string, signal: AbortSignal): Promise<void> {
+async function waitForLeaseChange(name: string, signal: AbortSignal): Promise<void> {
   const changed = new AbortController();
   const wake = (): void => changed.abort();
   const onStorage = (event: StorageEvent): void => {
@@ -128,7 +130,7 @@ async function changeOf(name: string, signal: AbortSignal): Promise<void> {
   signal.removeEventListener("abort", wake);
 }
 
-/** Browsers may forbid storage; then tabs cannot coordinate. */
+/** Whether the local storage is available. If the browser blocks it, tabs cannot coordinate. */
 function hasStorage(): boolean {
   return tryStorage(() => localStorage.length) !== undefined;
 }

@@ -12,7 +12,10 @@ interface ThumbnailRequest {
 /** Browsers limit HTTP/1.1 to six connections per host, and other requests need some of them. */
 const loadingMax = 3;
 const attemptsMax = 6;
-/** Requests within this time form a batch. The newest batch loads first, in the order of its requests. */
+/**
+ * Requests that arrive within this interval form a batch. The newest batch is loaded first, in the order of its
+ * requests.
+ */
 const sameBatchMs = 100;
 const defaultRetrySeconds = 2;
 const unreachableRetryMs = 5000;
@@ -28,8 +31,8 @@ export function thumbnailState(url: string): ThumbnailState {
 }
 
 /**
- * Loads a thumbnail, the latest requests first. Returns a function that cancels the request, so that thumbnails that
- * were only scrolled past are not loaded.
+ * Loads a thumbnail. The most recent requests are served first. Returns a function that cancels the request, so that
+ * thumbnails are not loaded for rows that the user only scrolled past.
  */
 export function wantThumbnail(url: string, onState: (state: ThumbnailState) => void): () => void {
   const known = outcomes.get(url);

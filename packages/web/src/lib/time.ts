@@ -1,4 +1,4 @@
-/** The only module that uses the clock and timers; all other code gets times as values. */
+/** This is the only module in the web app that uses the clock and timers directly. */
 
 /** Returns the milliseconds since 1970. */
 export function nowMs(): number {

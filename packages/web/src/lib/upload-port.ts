@@ -1,6 +1,6 @@
 import type { FileVersion } from "./addresses.ts";
 
-/** Files or dropped items to upload; the latter can be folders. */
+/** A request to upload files or dropped items. Dropped items can be folders. */
 export interface UploadOffer {
   readonly parentId: number;
   /** Shown in the upload panel. */
@@ -8,13 +8,13 @@ export interface UploadOffer {
   readonly files?: readonly File[];
   /** The dropped items, which browsers provide only during the drop event. */
   readonly entries?: readonly FileSystemEntry[];
-  /** Handles can be stored for continuing after a reload, but only some browsers have them. */
+  /** File handles, which can be stored to resume the upload after a reload. Only some browsers provide them. */
   readonly handles?: Promise<readonly FileSystemHandle[]>;
   /** If the upload is a new version of a file, this is the version that the user saw. */
   readonly replaced?: FileVersion;
 }
 
-/** Larger files are uploaded in resumable parts, unless the server specifies another size. */
+/** Files above this size are uploaded in resumable parts, unless the server specifies another size. */
 export const defaultPartSizeBytes = 8 * 1024 * 1024;
 
 let receiver: (offer: UploadOffer) => void = () => undefined;
@@ -42,7 +42,10 @@ export function chooseFiles(
   input.click();
 }
 
-/** Opens the browser's file chooser and stores the selected file, whatever its name, as a new version of `replaced`. */
+/**
+ * Opens the browser's file chooser and uploads the selected file as a new version of `replaced`, regardless of its
+ * name.
+ */
 export function chooseVersion(
   replaced: FileVersion & { readonly parentId: number; readonly name: string },
   folderName: string,

@@ -12,8 +12,8 @@ interface AvatarProps {
 }
 
 /**
- * Shows a person's initials, or the icon of a group or team folder. The id determines the colour. Screen readers skip
- * it.
+ * Shows a user's initials, or the icon of a group or team folder. The profile's id determines the colour. The avatar is
+ * hidden from screen readers.
  */
 export function Avatar({ profile, sizePx = 36 }: AvatarProps): ReactNode {
   const Icon = profile.kind === ProfileKind.GROUP ? Users : profile.kind === ProfileKind.TEAM ? Building2 : undefined;

@@ -3,16 +3,17 @@ import { create } from "zustand";
 /** State of the header and the sidebar. */
 export interface Chrome {
   readonly email: string;
-  /** The person's name; can be empty. */
+  /** The user's display name, which can be empty. */
   readonly name: string;
-  /** For example "0.1.0". */
+  /** The version of Holdfast, such as "0.1.0". */
   readonly version: string;
   readonly isDrawerOpen: boolean;
   /**
-   * Whether the tab was opened at an Admin page that still waits for its first response. Other code loads after that.
+   * Whether the tab was opened at an Admin page that is still waiting for its first response. Less urgent code is
+   * loaded after that response.
    */
   readonly isAdminStarting: boolean;
-  /** State of the change feed; "lost" is shown to the user. */
+  /** The state of the connection to the change feed. The top bar shows a warning while it is "lost". */
   readonly connection: "connecting" | "live" | "lost";
 }
 
@@ -25,7 +26,7 @@ export const useChrome = create<Chrome>(() => ({
   connection: "connecting",
 }));
 
-/** The drawer is the sidebar on narrow screens. */
+/** Opens or closes the drawer, which replaces the sidebar on narrow screens. */
 export function setDrawerOpen(isDrawerOpen: boolean): void {
   useChrome.setState({ isDrawerOpen });
 }

@@ -9,7 +9,7 @@ interface EmptyNoteProps {
   readonly list?: ReactNode;
   /** Buttons for the next step. */
   readonly children?: ReactNode;
-  /** Files can be dropped here. */
+  /** Whether the user can drop files here. */
   readonly isDropPlace?: boolean;
 }
 

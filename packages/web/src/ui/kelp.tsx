@@ -5,14 +5,14 @@ interface KelpProps {
   readonly heightPx: number;
   /** Distance between plants. */
   readonly everyPx: number;
-  /** Height of the tallest plants, as a share of the total height. */
+  /** The height of the tallest plants, as a fraction of the total height. */
   readonly reach: number;
   /** Different seeds give different drawings. */
   readonly seed: number;
   readonly colour: string;
 }
 
-/** Draws a kelp forest. (The root of kelp is called "holdfast".) */
+/** Draws a kelp forest. The project is named after the holdfast, the root-like structure that anchors kelp. */
 export function Kelp({ widthPx, heightPx, everyPx, reach, seed, colour }: KelpProps): ReactNode {
   const count = Math.ceil(widthPx / everyPx);
   const stalks = Array.from({ length: count }, (_, index) => {

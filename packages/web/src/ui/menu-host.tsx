@@ -3,7 +3,7 @@ import { Fragment, useRef, type ReactNode } from "react";
 import { closeMenu, useOverlays, type OpenMenu } from "./overlay-store.ts";
 import styles from "./overlay.module.css";
 
-/** Shows the open menu; there is at most one. */
+/** Renders the open menu. Only one menu can be open at a time. */
 export function MenuHost(): ReactNode {
   const open = useOverlays((state) => state.menu);
   // The last menu stays rendered while it closes, so that it can return the focus.
@@ -53,7 +53,9 @@ export function MenuHost(): ReactNode {
   );
 }
 
-/** A dialog that was opened from the menu must keep the focus. */
+/**
+ * Whether a dialog opened from the menu is showing. In that case the menu must not take the focus back when it closes.
+ */
 function isDialogOpen(returnTo: HTMLElement | undefined): boolean {
   const dialogs = Array.from(document.querySelectorAll("[role=dialog]"));
   return useOverlays.getState().dialog !== undefined || dialogs.some((dialog) => !dialog.contains(returnTo ?? null));

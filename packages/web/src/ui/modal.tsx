@@ -2,6 +2,7 @@ import { Dialog } from "@base-ui/react/dialog";
 import type { ReactNode, RefObject } from "react";
 import { Button } from "./button.tsx";
 import { usePasswordQuestion } from "./password-question.ts";
+import { t } from "../lib/i18n.ts";
 import styles from "./overlay.module.css";
 
 interface ModalProps {
@@ -10,7 +11,7 @@ interface ModalProps {
   readonly isWide?: boolean;
   readonly onClose: () => void;
   readonly initialFocus?: RefObject<HTMLElement | null>;
-  /** Gets the focus after closing, if the previously focused element does not exist any more. */
+  /** The element to focus when the dialog closes. Set it if the previously focused element may no longer exist. */
   readonly returnTo?: HTMLElement | undefined;
   readonly footer: ReactNode;
   readonly children?: ReactNode;
@@ -18,7 +19,7 @@ interface ModalProps {
   readonly isPasswordQuestion?: boolean;
 }
 
-/** A dialog. Esc and a click outside close it. */
+/** A modal dialog. The user can close it by pressing Esc or clicking outside it. */
 export function Modal(props: ModalProps): ReactNode {
   const { title, text, isWide = false, onClose, footer, children, initialFocus, returnTo } = props;
   const isAsked = usePasswordQuestion((state) => state.answer !== undefined);
@@ -54,7 +55,7 @@ interface FormButtonsProps {
 export function FormButtons({ formId, verb, isDisabled, onCancel }: FormButtonsProps): ReactNode {
   return (
     <>
-      <Button onClick={onCancel}>Cancel</Button>
+      <Button onClick={onCancel}>{t("Cancel")}</Button>
       <Button look="primary" type="submit" form={formId} disabled={isDisabled}>
         {verb}
       </Button>

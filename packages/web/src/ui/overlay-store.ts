@@ -14,7 +14,7 @@ export interface MenuItem {
 }
 
 export interface OpenMenu {
-  /** For screen readers. */
+  /** The name of the menu for screen readers. */
   readonly label: string;
   /** Shown above the items. Screen readers get `label` instead. */
   readonly heading?: { readonly title: string; readonly detail?: string };
@@ -22,13 +22,13 @@ export interface OpenMenu {
   readonly anchor: Element | { readonly x: number; readonly y: number };
   readonly items: readonly MenuItem[];
   readonly align?: "start" | "end";
-  /** Gets the focus after closing; default: the anchor. */
+  /** The element to focus when the menu closes. The default is the anchor. */
   readonly returnTo?: HTMLElement | undefined;
-  /** Called after the chosen item has run, or when none was chosen. */
+  /** Called when the menu has closed, after the action of any selected item. */
   readonly onClosed?: (() => void) | undefined;
 }
 
-/** The dialog to show, described as data, because the components are in a chunk that loads later. */
+/** Describes the open dialog. It is plain data, because the dialog components are loaded after the first view. */
 export type OpenDialog =
   | { readonly kind: "newFolder"; readonly parentId: number }
   | { readonly kind: "newFile"; readonly parentId: number; readonly extension: "txt" | "md" }

@@ -1,7 +1,9 @@
+import { Eye, EyeOff } from "lucide-react";
 import { useState, type ComponentProps, type ReactNode } from "react";
+import { t } from "../lib/i18n.ts";
 import styles from "./password-input.module.css";
 
-/** An input for a password, with a button that shows what was typed. */
+/** A password field with a button that reveals the password. */
 export function PasswordInput(props: Omit<ComponentProps<"input">, "type">): ReactNode {
   const [isShown, setShown] = useState(false);
   return (
@@ -21,8 +23,8 @@ export function PasswordInput(props: Omit<ComponentProps<"input">, "type">): Rea
         onMouseDown={(event) => event.preventDefault()}
         onClick={() => setShown(!isShown)}
       >
-        {isShown ? "Hide" : "Show"}
-        <span className="visually-hidden"> password</span>
+        {isShown ? <EyeOff size={18} aria-hidden /> : <Eye size={18} aria-hidden />}
+        <span className="visually-hidden">{isShown ? t("Hide password") : t("Show password")}</span>
       </button>
     </div>
   );

@@ -1,16 +1,16 @@
 import { create } from "zustand";
 
 interface PasswordQuestion {
-  /** Undefined if the user is not being asked. */
+  /** Closes the password prompt with its result. It is undefined while no prompt is open. */
   readonly answer: ((isGiven: boolean) => void) | undefined;
 }
 
-/** Whether the user is being asked for the password before a dangerous change. */
+/** The state of the prompt that asks for the user's password before a sensitive change. */
 export const usePasswordQuestion = create<PasswordQuestion>(() => ({ answer: undefined }));
 
 let asked: Promise<boolean> | undefined;
 
-/** Asks for the password and returns whether the right one was given. Calls at the same time share one question. */
+/** Asks for the user's password and returns whether it was entered correctly. Concurrent calls share one prompt. */
 export function askForPassword(): Promise<boolean> {
   asked ??= new Promise<boolean>((resolve) => {
     usePasswordQuestion.setState({

@@ -2,7 +2,7 @@ import type { ComponentType, ReactNode } from "react";
 import styles from "./switch.module.css";
 
 interface SwitchProps<Value extends string> {
-  /** For screen readers. */
+  /** The name of the group for screen readers. */
   readonly label: string;
   readonly value: Value;
   readonly options: readonly {
@@ -14,7 +14,7 @@ interface SwitchProps<Value extends string> {
   readonly onChange: (value: Value) => void;
 }
 
-/** A group of buttons of which one is selected. */
+/** A group of buttons in which exactly one button is selected. */
 export function Switch<Value extends string>({ label, value, options, onChange }: SwitchProps<Value>): ReactNode {
   return (
     <div role="group" aria-label={label} className={styles["switch"]}>

@@ -8,7 +8,7 @@ const key = "holdfast.theme";
 /** `public/theme.js` applies the stored theme before the first paint. */
 export const useTheme = create<{ readonly theme: Theme }>(() => ({ theme: storedTheme() }));
 
-/** Stores the theme in the browser. */
+/** Applies a theme and stores it in the browser. */
 export function setTheme(theme: Theme): void {
   if (theme === "system") delete document.documentElement.dataset["theme"];
   else document.documentElement.dataset["theme"] = theme;

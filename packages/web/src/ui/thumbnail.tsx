@@ -22,7 +22,10 @@ export interface Pictured extends FileVersion {
   readonly sizeBytes: number;
 }
 
-/** Returns the URL of a thumbnail once it is loaded; undefined if there is none. */
+/**
+ * Returns the URL of a thumbnail after it has loaded. Until then, and for an item without a thumbnail, returns
+ * undefined.
+ */
 export function useThumbnail(entry: Pictured): string | undefined {
   const mayHaveOne = kindsWithThumbnails.has(kindOf(entry)) || mayBeTransportStream(entry);
   const url = entry.sizeBytes > 0 && mayHaveOne ? thumbnailUrl(entry) : undefined;

@@ -8,8 +8,9 @@ export interface Toast {
   readonly isError: boolean;
   /** Whether it reports work in progress. Such a toast stays until it is closed. */
   readonly isBusy: boolean;
+  /** Reverses the action that the toast reports. */
   readonly undo: (() => Promise<void>) | undefined;
-  /** A button in addition to undo. */
+  /** An additional button. */
   readonly action: ToastAction | undefined;
 }
 
@@ -20,7 +21,7 @@ export interface ToastAction {
 
 interface ToastState {
   readonly toasts: readonly Toast[];
-  /** Messages whose actions Ctrl+Z can undo, newest last. */
+  /** The toasts whose actions Ctrl+Z can undo. The newest toast is last. */
   readonly undoStack: readonly Toast[];
 }
 
@@ -31,7 +32,8 @@ let nextId = 1;
 export const useToasts = create<ToastState>(() => ({ toasts: [], undoStack: [] }));
 
 /**
- * Shows a message and returns its id. With `undo`, the action can be undone in the message, and by Ctrl+Z also later.
+ * Shows a toast and returns its id. If `undo` is given, the toast has an Undo button, and Ctrl+Z works even after the
+ * toast has closed.
  */
 export function showToast(
   text: string,
@@ -59,25 +61,25 @@ export function showToast(
   return toast.id;
 }
 
-/** Replaces the text of a message that is on screen. */
+/** Replaces the text of a visible toast. */
 export function rewordToast(id: number, text: string): void {
   useToasts.setState((state) => ({
     toasts: state.toasts.map((toast) => (toast.id === id && toast.text !== text ? { ...toast, text } : toast)),
   }));
 }
 
-/** Removes a message and its undo, because the action did not happen. */
+/** Removes a toast and its undo action. Use it when the reported action did not happen after all. */
 export function withdrawToast(id: number): void {
   closeToast(id);
   useToasts.setState((state) => ({ undoStack: state.undoStack.filter((toast) => toast.id !== id) }));
 }
 
-/** Removes a message; Ctrl+Z can still undo its action. */
+/** Removes a toast. Ctrl+Z can still undo its action. */
 export function closeToast(id: number): void {
   useToasts.setState((state) => ({ toasts: state.toasts.filter((toast) => toast.id !== id) }));
 }
 
-/** Undoes the given action, or the last one. */
+/** Undoes the action of the given toast, or the most recent action. */
 export async function undo(id?: number): Promise<void> {
   const { undoStack } = useToasts.getState();
   const toast = id === undefined ? undoStack.at(-1) : undoStack.find((one) => one.id === id);

@@ -3,6 +3,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { after } from "../lib/time.ts";
 import { IconButton } from "./button.tsx";
 import { closeToast, undo, useToasts, type Toast } from "./toast-store.ts";
+import { t } from "../lib/i18n.ts";
 import styles from "./toasts.module.css";
 
 const showMs = 6000;
@@ -42,7 +43,7 @@ function ToastCard({ toast }: { readonly toast: Toast }): ReactNode {
       </div>
       {toast.undo !== undefined && (
         <button type="button" className={styles["undo"]} onClick={() => void undo(toast.id)}>
-          Undo
+          {t("Undo")}
         </button>
       )}
       {toast.action !== undefined && (
@@ -50,7 +51,7 @@ function ToastCard({ toast }: { readonly toast: Toast }): ReactNode {
           {toast.action.label}
         </button>
       )}
-      <IconButton label="Close" onClick={() => closeToast(toast.id)}>
+      <IconButton label={t("Close")} onClick={() => closeToast(toast.id)}>
         <X size={16} />
       </IconButton>
     </div>

@@ -4,8 +4,10 @@ import { after } from "../lib/time.ts";
 import styles from "./overlay.module.css";
 
 const hoverDelayMs = 500;
+/** Tooltips appear above menus and dialogs. */
+const tooltipZIndex = 60;
 
-/** Shows `data-tip` of the element under the pointer or with the focus. Esc hides it. */
+/** Shows the `data-tip` attribute of the hovered or focused element as a tooltip. Esc hides the tooltip. */
 export function TooltipHost(): ReactNode {
   const [target, setTarget] = useState<Element | undefined>(undefined);
   useEffect(() => watchTips(setTarget), []);
@@ -15,12 +17,12 @@ export function TooltipHost(): ReactNode {
     <Tooltip.Root open onOpenChange={(isOpen) => !isOpen && setTarget(undefined)}>
       <Tooltip.Portal>
         <Tooltip.Positioner
-          // Screen readers get the element's own label.
+          // Screen readers announce the element's own label instead.
           aria-hidden
           anchor={target}
           sideOffset={6}
           collisionPadding={8}
-          style={{ zIndex: 60, pointerEvents: "none" }}
+          style={{ zIndex: tooltipZIndex, pointerEvents: "none" }}
         >
           <Tooltip.Popup className={styles["tooltip"] ?? ""}>{text}</Tooltip.Popup>
         </Tooltip.Positioner>

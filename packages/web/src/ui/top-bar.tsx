@@ -1,4 +1,4 @@
-import { CircleHelp, Menu as MenuIcon, Monitor, Moon, Sun, WifiOff } from "lucide-react";
+import { BookOpen, CircleHelp, Keyboard, Menu as MenuIcon, Monitor, Moon, Sun, WifiOff } from "lucide-react";
 import { useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { initialsOf } from "../lib/initials.ts";
 import { after } from "../lib/time.ts";
@@ -8,21 +8,27 @@ import { openDialog, openMenu, type MenuItem, type OpenMenu } from "./overlay-st
 import styles from "./top-bar.module.css";
 import { setTheme, useTheme } from "./theme.ts";
 import { useIsNarrow, useMedia } from "./use-media.ts";
+import { t } from "../lib/i18n.ts";
+import { openDocumentation } from "./help-link.tsx";
 
-/** A shorter interruption of the connection is not shown. */
+/** The warning about a lost connection appears only after this delay. */
 const lostAfterMs = 1500;
 
-/** These items have their own button. On a phone they are in the account menu, to leave room for the search field. */
+/** The theme menu. On a phone, these items are in the account menu, which leaves more space for the search field. */
 const themeItems: readonly MenuItem[] = [
-  { label: "System theme", icon: Monitor, onSelect: () => setTheme("system") },
-  { label: "Light theme", icon: Sun, onSelect: () => setTheme("light") },
-  { label: "Dark theme", icon: Moon, onSelect: () => setTheme("dark") },
+  { label: t("System theme"), icon: Monitor, onSelect: () => setTheme("system") },
+  { label: t("Light theme"), icon: Sun, onSelect: () => setTheme("light") },
+  { label: t("Dark theme"), icon: Moon, onSelect: () => setTheme("dark") },
 ];
 
+const helpItems: readonly MenuItem[] = [
+  { label: t("Documentation"), icon: BookOpen, onSelect: openDocumentation },
+  { label: t("Keyboard shortcuts"), icon: Keyboard, onSelect: () => openDialog({ kind: "shortcuts" }) },
+];
 interface TopBarProps {
   readonly children: ReactNode;
   readonly bell: ReactNode;
-  /** Completes the menu of the account's button, and opens it. */
+  /** Adds the account's items to the given menu and opens it. */
   readonly onAccountMenu: (menu: OpenMenu) => void;
 }
 
@@ -32,7 +38,7 @@ export function TopBar({ children, bell, onAccountMenu }: TopBarProps): ReactNod
   return (
     <header className={styles["header"]}>
       <IconButton
-        label="Open the menu"
+        label={t("Open the menu")}
         className={styles["menu"] ?? ""}
         aria-expanded={isDrawerOpen}
         onClick={() => setDrawerOpen(true)}
@@ -42,9 +48,10 @@ export function TopBar({ children, bell, onAccountMenu }: TopBarProps): ReactNod
       {children}
       <ConnectionNote />
       <IconButton
-        label="Keyboard shortcuts"
+        label={t("Help")}
         className={styles["wideOnly"] ?? ""}
-        onClick={() => openDialog({ kind: "shortcuts" })}
+        aria-haspopup="menu"
+        onClick={(event) => openMenu({ label: t("Help"), anchor: event.currentTarget, align: "end", items: helpItems })}
       >
         <CircleHelp size={18} />
       </IconButton>
@@ -67,10 +74,10 @@ function ConnectionNote(): ReactNode {
       {isShown && (
         <span
           className={styles["lost"]}
-          data-tip="Your files are safe. What you see may be out of date until the connection is back."
+          data-tip={t("Your files are safe. This page may be out of date until the connection is restored.")}
         >
           <WifiOff size={14} aria-hidden />
-          Reconnecting…
+          {t("Reconnecting…")}
         </span>
       )}
     </div>
@@ -83,9 +90,9 @@ export function ThemeButton({ className = "" }: { readonly className?: string })
   const isSystemDark = useMedia("(prefers-color-scheme: dark)");
   const Icon = theme === "dark" || (theme === "system" && isSystemDark) ? Moon : Sun;
   const choose = (event: MouseEvent<HTMLButtonElement>) =>
-    openMenu({ label: "Theme", anchor: event.currentTarget, align: "end", items: themeItems });
+    openMenu({ label: t("Theme"), anchor: event.currentTarget, align: "end", items: themeItems });
   return (
-    <IconButton label="Theme" className={className} aria-haspopup="menu" onClick={choose}>
+    <IconButton label={t("Theme")} className={className} aria-haspopup="menu" onClick={choose}>
       <Icon size={18} />
     </IconButton>
   );
@@ -95,7 +102,7 @@ function AccountButton({ onAccountMenu }: Pick<TopBarProps, "onAccountMenu">): R
   const isNarrow = useIsNarrow();
   const email = useChrome((chrome) => chrome.email);
   const name = useChrome((chrome) => chrome.name);
-  const label = `Account ${name === "" ? email : `${name}, ${email}`}`;
+  const label = t("Account {user}", { user: name === "" ? email : `${name}, ${email}` });
   const open = (event: MouseEvent<HTMLButtonElement>) =>
     onAccountMenu({
       label,

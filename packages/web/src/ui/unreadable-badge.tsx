@@ -1,22 +1,23 @@
 import type { UnreadableReason } from "@holdfast/base";
 import { TriangleAlert } from "lucide-react";
 import type { ReactNode } from "react";
+import { t } from "../lib/i18n.ts";
 import styles from "./unreadable-badge.module.css";
 
-/** What the page says about a file that can't be read. */
+/** The label and the advice for each reason why a file cannot be read. */
 export const unreadableTexts: Readonly<Record<UnreadableReason, { readonly label: string; readonly advice: string }>> =
   {
     away: {
-      label: "Unavailable",
-      advice: "The disks with its content are not running. Try again later, or ask an administrator.",
+      label: t("Unavailable"),
+      advice: t("The machines that store this file are offline. Try again later, or contact your administrator."),
     },
     lost: {
-      label: "Lost",
-      advice: "Its content is lost. Upload it again, or restore an older version.",
+      label: t("Lost"),
+      advice: t("The content of this file has been lost. Upload the file again, or restore an older version."),
     },
   };
 
-/** Marks a file or version that can't be read. Shows nothing without a reason. */
+/** Marks a file or version that cannot be read. Renders nothing if `reason` is undefined. */
 export function UnreadableBadge({ reason }: { readonly reason: UnreadableReason | undefined }): ReactNode {
   if (reason === undefined) return null;
   const { label, advice } = unreadableTexts[reason];

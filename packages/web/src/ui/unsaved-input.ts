@@ -1,4 +1,7 @@
-/** Protects unsaved input in dialogs: any action that would lose or ignore it first lets the form ask the user. */
+/**
+ * Protects unsaved input in dialogs. Before an action would lose that input, the form asks the user to save or discard
+ * it.
+ */
 
 /** Asks the user to save or discard the input, and calls `proceed` once they have. */
 type Question = (proceed: () => void) => void;

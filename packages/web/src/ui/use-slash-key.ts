@@ -1,6 +1,9 @@
 import { useEffect, type RefObject } from "react";
 
-/** Lets "/" focus a search field. No name contains a slash, so the key is free although other characters jump to a name. */
+/**
+ * Focuses a search field when the user presses "/". Other characters jump to a file by its name, but names cannot
+ * contain a slash.
+ */
 export function useSlashKey(input: RefObject<HTMLInputElement | null>): void {
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {

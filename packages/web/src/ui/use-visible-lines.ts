@@ -11,7 +11,7 @@ interface Lines {
 }
 
 interface VisibleLines {
-  /** The visible lines. */
+  /** The numbers of the first and the last visible line. */
   readonly first: number;
   readonly last: number;
   /** The lines to render, in order. The position of a line is its number times the line height. */

@@ -1,7 +1,8 @@
 import { useEffectEvent, useLayoutEffect } from "react";
 
 /**
- * Listens on the window, starting before the first paint. With `isCapturing`, it gets events before their targets do.
+ * Listens for an event on the window, starting before the first paint. With `isCapturing`, the listener runs before the
+ * listeners of the event's target.
  */
 export function useWindowEvent<Type extends keyof WindowEventMap>(
   type: Type,
@@ -16,7 +17,10 @@ export function useWindowEvent<Type extends keyof WindowEventMap>(
   }, [type, isCapturing]);
 }
 
-/** Listens for keys before the focused element gets them. Dialogs stop arrow keys, so these never bubble to the window. */
+/**
+ * Listens for key presses before the focused element receives them. This is necessary because dialogs stop arrow keys
+ * from bubbling up to the window.
+ */
 export function useCapturedKeys(listener: (event: KeyboardEvent) => void): void {
   useWindowEvent("keydown", listener, true);
 }
@@ -30,14 +34,14 @@ export function isWithin({ target }: { readonly target: EventTarget | null }, se
 const inputMethodKeyCode = 229;
 
 /**
- * Whether a key belongs to an input method, like the Enter that accepts a Japanese word. Safari reveals this only
- * through the key code.
+ * Whether an input method is handling the key press, such as the Enter that confirms a Japanese word. Safari indicates
+ * this only through the key code.
  */
 export function isComposing(event: { readonly which: number; readonly nativeEvent: KeyboardEvent }): boolean {
   return event.nativeEvent.isComposing || event.which === inputMethodKeyCode;
 }
 
-/** Matches elements that need all keys, the clipboard and the browser's own menu. */
+/** Matches form fields. The web app leaves keys, the clipboard and the context menu to the browser inside them. */
 export const fields = "input, textarea, select";
 
 /** Matches dialogs and menus, which receive the keyboard input while they are open. */

@@ -36,7 +36,7 @@ describe("a prediction", () => {
     const wire = { filesLost: 10_000n, bytesToCopy: 3_900_000_000n, repairMs: 62_000n, isWritable: true };
     const prediction = predictionFromWire(create(PredictResponseSchema, wire));
     expect(copyText(prediction)).toBe("3.9 GB, about 1 min");
-    expect(absenceText(prediction, 3)).toBe("10\u202f000 files or more can’t be read meanwhile");
+    expect(absenceText(prediction, 3)).toBe("10,000 files or more can’t be read meanwhile");
     const short = { ...prediction, filesLost: 0, chunksByReplicas: [0, 1, 4, 90] };
     expect(absenceText(short, 3)).toBe("5 chunks lack a replica meanwhile");
     expect(firstSentence("node-4.old holds some. Drain it.")).toBe("node-4.old holds some.");

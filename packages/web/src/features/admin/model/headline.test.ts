@@ -8,7 +8,7 @@ import { snapshotFromWire } from "./snapshot.ts";
 
 const nodes = (liveness: Liveness) => ({ nodes: [{ nodeId: 1, name: "node-1", liveness }] });
 const dead = (subject: string) => ({ kind: "machine_away", severity: "warning", subject, title: `${subject} is dead` });
-const whole = "All 12\u202f480 files have 3 replicas.";
+const whole = "All 12,480 files have 3 replicas.";
 
 test.each([
   ["all is well", {}, [], "ok", whole],
@@ -17,7 +17,7 @@ test.each([
   ["many dead machines", {}, "abcde".split("").map(dead), "warn", `a, b, c and 2 more are dead. ${whole}`],
   ["a suspect node", nodes(Liveness.SUSPECT), [], "warn", `node-1 is suspect. ${whole}`],
   ["a master is away", {}, [{ kind: "master_away", title: "master-2 is away" }], "warn", `master-2 is away. ${whole}`],
-  ["too few", { chunks: { under: 14n } }, [], "warn", "All 12\u202f480 files can be read. 14 chunks lack a replica."],
+  ["too few", { chunks: { under: 14n } }, [], "warn", "All 12,480 files can be read. 14 chunks lack a replica."],
   [
     "none",
     { chunks: { under: 14n, missing: 2n } },
@@ -25,13 +25,7 @@ test.each([
     "crit",
     "attic is dead. Some files can't be read.",
   ],
-  [
-    "damage",
-    { chunks: { corrupt: 1n } },
-    [],
-    "warn",
-    "All 12\u202f480 files can be read. 1 chunk has a damaged replica.",
-  ],
+  ["damage", { chunks: { corrupt: 1n } }, [], "warn", "All 12,480 files can be read. 1 chunk has a damaged replica."],
   ["unknown is never green", nodes(Liveness.UNSPECIFIED), [], "unknown", "Waiting for the nodes to report."],
   ["empty", { files: {} }, [], "ok", "No files yet."],
   ["without nodes", { files: {}, nodes: [] }, [], "warn", "No node has joined yet."],

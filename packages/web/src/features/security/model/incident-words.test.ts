@@ -35,7 +35,7 @@ test("incidents become sentences, and a client that was not seen before is marke
   ]);
   expect(told.map(({ text, isWarning }) => [text, isWarning])).toEqual([
     ["3 wrong passwords in a row", true],
-    ["New sign-in with Firefox on a Mac", true],
+    ["New sign-in with Firefox on macOS", true],
     ["New app password “Backup”", false],
     ["Signed in with Firefox on Linux", false],
     ["Signed in with Firefox on Linux", false],

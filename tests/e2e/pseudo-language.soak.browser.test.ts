@@ -1,0 +1,131 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { must } from "@holdfast/base";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { toPseudoLanguage } from "../../packages/i18n/src/tooling/index.ts";
+import { mustSkipBrowser, rowOf } from "./src/browser.ts";
+import { buildPage } from "./src/built-page.ts";
+import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { findTextFaults } from "./src/text-faults.ts";
+
+const phone = { width: 390, height: 844 };
+
+/** Product names, key names and the names of the sample accounts. */
+const names = "Holdfast WebDAV PDF URL Chrome Linux Windows macOS Android iPhone iPad Ctrl Shift Alt Ada";
+/** The browser formats dates and lists in English, because the pseudo-language replaces only the messages. */
+const calendarWords = Array.from({ length: 366 }, (_, day) => new Date(2028, 0, day)).flatMap((date) =>
+  (["full", "medium"] as const).map((dateStyle) => date.toLocaleDateString("en-GB", { dateStyle })),
+);
+
+/** Matches a label that starts with these English words, in the pseudo-language. */
+function label(english: string): RegExp {
+  const pseudo = toPseudoLanguage(english) as string;
+  return new RegExp(`^\\${pseudo.slice(0, -1)}`);
+}
+
+describe.skipIf(mustSkipBrowser("pseudo-language"))(
+  "on a phone, text that is 40% longer is complete and translated",
+  () => {
+    let webDirectory: string;
+    let shown: ClusterPage;
+    let page: Page;
+    let allowedWords: readonly string[];
+
+    const namesBelow = async (path: string): Promise<readonly string[]> => {
+      const children = await shown.names(path || "/");
+      const folders = children.filter((name) => !name.includes("."));
+      return [...children, ...(await Promise.all(folders.map((name) => namesBelow(`${path}/${name}`)))).flat()];
+    };
+
+    beforeAll(async () => {
+      webDirectory = await mkdtemp(join(tmpdir(), "holdfast-pseudo-"));
+      await buildPage(["--outDir", webDirectory], { HOLDFAST_PSEUDO_LANGUAGE: "1" });
+      shown = await startClusterPage({ webDirectory });
+      const texts = [names, "and", ...calendarWords, ...(await namesBelow(""))];
+      allowedWords = [
+        ...new Set(
+          texts
+            .join(" ")
+            .toLowerCase()
+            .split(/[^a-z]+/),
+        ),
+      ];
+      ({ page } = await shown.enter(phone));
+    }, 300_000);
+    afterAll(async () => {
+      await shown.stop();
+      await rm(webDirectory, { recursive: true });
+    });
+
+    /** Waits until the page has loaded its content, then checks all text. */
+    const expectNoFaults = async (checked = page) => {
+      let previous = "";
+      const isSettled = async () => previous === (previous = await checked.locator("body").innerText());
+      await expect.poll(isSettled, { interval: 500 }).toBe(true);
+      expect.soft(await findTextFaults(checked, allowedWords)).toEqual([]);
+    };
+    const choose = (english: string) =>
+      page
+        .getByRole("menuitem", { name: label(english) })
+        .first()
+        .click();
+    const openMenuOf = async (name: string) => {
+      await page.goto("/");
+      await rowOf(page, name).click({ button: "right" });
+      await page.getByRole("menu").waitFor();
+    };
+
+    test.for(["/signin", "/forgotten"])("%s", async (path) => {
+      const visitor = await shown.visit(phone);
+      await visitor.page.goto(path);
+      await visitor.page.getByRole("heading").first().waitFor();
+      await expectNoFaults(visitor.page);
+      await visitor.leave();
+    });
+
+    const listPages = ["/", "/recent", "/starred", "/shared", "/shared-by-me", "/trash", "/search?q=design"];
+    test.for([...listPages, "/storage", "/profile", "/security", "/connect", "/nowhere"])("%s", async (path) => {
+      await page.goto(path);
+      await page.getByRole("main").waitFor();
+      await expectNoFaults();
+    });
+
+    test.for(["Open the menu", "Account", "Notifications", "New"])("the panel of the button %s", async (button) => {
+      await page.goto("/");
+      await page
+        .getByRole("button", { name: label(button) })
+        .last()
+        .click();
+      await expectNoFaults();
+    });
+
+    test.for(["Rename", "Move", "Copy", "Share", "Details"])("the action %s on a folder", async (action) => {
+      await openMenuOf("Design");
+      await expectNoFaults();
+      await choose(action);
+      await expectNoFaults();
+    });
+
+    test("the keyboard shortcuts", async () => {
+      await page.goto("/");
+      await page.getByRole("grid").press("?");
+      await page.getByRole("dialog").waitFor();
+      await expectNoFaults();
+    });
+
+    test("the settings and the page of a public link", async () => {
+      await openMenuOf("Design");
+      await choose("Share");
+      const dialog = page.getByRole("dialog");
+      await dialog.getByRole("switch").first().click();
+      const url = await dialog.locator("input[value*='/s/']").first().inputValue();
+      await expectNoFaults();
+      const visitor = await shown.visit(phone);
+      await visitor.page.goto(url);
+      await rowOf(visitor.page, must((await shown.names("/Design"))[0], "the folder has items")).waitFor();
+      await expectNoFaults(visitor.page);
+    });
+  },
+);
