@@ -1,6 +1,7 @@
-// The door for a newcomer's machine: plain JavaScript for Node 20, no dependency. Installs what is missing (the pinned
-// pnpm, a new enough Node, the dependencies), then runs the asked command under the pinned Node. It also restarts
-// the process of a machine after a crash (ADR 52).
+// The entry point of `npm start`, `npm test` and `npx holdfast`. It is plain JavaScript without dependencies, so that
+// it runs on Node 20 before anything is installed. It installs the pinned pnpm, Node and dependencies if they are
+// missing, and then runs the requested command with the pinned Node. It also restarts the supervisor after a crash (ADR
+// 52).
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,7 +15,7 @@ const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const nodeBinary = path.join(root, "node_modules", "nodejs", "bin", process.platform === "win32" ? "node.exe" : "node");
 const stampFile = path.join(root, "node_modules", ".holdfast-installed");
 
-/** What each command runs under the pinned Node. */
+/** The script that each command runs. */
 const commands = {
   start: ["packages/supervisor/src/main.ts"],
   build: ["tools/build.ts"],
@@ -36,7 +37,7 @@ const commands = {
   holdfast: ["packages/cli/src/main.ts"],
 };
 
-/** Hash of everything that decides what an install brings. */
+/** Hashes the platform and every file that determines which packages are installed. */
 function installFingerprint() {
   const hash = createHash("sha256");
   hash.update(`${process.platform}-${process.arch}`);
@@ -57,18 +58,21 @@ function isInstalled(fingerprint) {
   return existsSync(nodeBinary) && existsSync(stampFile) && readFileSync(stampFile, "utf8") === fingerprint;
 }
 
-/** The environment's variables: those that are not Holdfast's settings, or only those. Passwords are among the settings. */
+/**
+ * Returns either the environment variables that are Holdfast's settings, which can include passwords, or all the
+ * others.
+ */
 function variables({ areSettings }) {
   return Object.fromEntries(
     Object.entries(process.env).filter(([variable]) => /^(HOLDFAST|DFS)_/.test(variable) === areSettings),
   );
 }
 
-/** Runs the pinned pnpm through npx. Prints its output only when it fails or when this is a terminal. */
+/** Runs the pinned pnpm through npx. Its output is only printed if it fails. */
 function install(fingerprint) {
-  // Not in "packageManager": pnpm would then fetch and lock itself a second time.
+  // The version is not in "packageManager", because pnpm would then download and lock itself a second time.
   const manifest = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
-  console.error(`Installing dependencies with pnpm ${manifest.config.pnpm} (once; about half a minute) ...`);
+  console.error(`Installing dependencies with pnpm ${manifest.config.pnpm} (only needed once; takes about 30 seconds) ...`);
   const result = spawnSync("npx", ["--yes", `pnpm@${manifest.config.pnpm}`, "install", "--frozen-lockfile"], {
     cwd: root,
     encoding: "utf8",
@@ -78,7 +82,7 @@ function install(fingerprint) {
   if (result.status !== 0) {
     console.error(result.stdout ?? "", result.stderr ?? "");
     console.error(
-      `Could not install the dependencies (${result.error?.message ?? `exit ${result.status}`}). Nothing was started. Is the npm registry reachable?`,
+      `Could not install the dependencies (${result.error?.message ?? `exit ${result.status}`}). Nothing was started. Check that the npm registry is reachable.`,
     );
     process.exit(1);
   }
@@ -89,33 +93,35 @@ function install(fingerprint) {
 const [name, ...parameters] = process.argv.slice(2);
 const script = commands[name];
 if (script === undefined) {
-  console.error(`Unknown command "${name ?? ""}". One of: ${Object.keys(commands).join(", ")}.`);
+  console.error(`Unknown command "${name ?? ""}". Available commands: ${Object.keys(commands).join(", ")}.`);
   process.exit(2);
 }
 const fingerprint = installFingerprint();
 if (!isInstalled(fingerprint)) {
-  // A press of Tab must not wait for an installation.
+  // Tab completion must not wait for an installation.
   if (parameters[0] === "__complete") process.exit(0);
   install(fingerprint);
 }
 
-// Without bundles, for example in a checkout that can't be written, everything runs from its sources.
+// If the bundles cannot be built, for example in a read-only checkout, everything runs from source.
 const startsPrograms = ["start", "build", "test", "soak", "chaos"].includes(name) || parameters[0] === "join";
 if (startsPrograms && programs.some((program) => freshBundle(program) === undefined)) {
   const { status } = spawnSync(nodeBinary, [path.join(root, "tools/make-bundles.mjs")], {
     stdio: name === "build" ? "inherit" : "ignore",
     env: variables({ areSettings: false }),
   });
-  // An image would take an older bundle for a fresh one.
+  // Fail the build, because a container image would otherwise treat an outdated bundle as current.
   if (name === "build" && status !== 0) process.exit(1);
 }
 
 const isCluster = name === "start";
-/** The command runs a machine's roles, and may ask for restarts (packages/supervisor/src/launcher.ts). */
+/**
+ * Whether the command runs a machine's roles, and can therefore request restarts (packages/supervisor/src/launcher.ts).
+ */
 const isMachine = isCluster || parameters[0] === "join";
 const bulkOptionsFile = path.join(root, "packages/runtime/src/node/bulk-options.json");
 
-/** Undefined between a crash and the restart. */
+/** The running command. It is undefined between a crash and the restart. */
 let child;
 let isRestarted = false;
 let isStopping = false;
@@ -134,7 +140,7 @@ function run(restartReason) {
       ...(isMachine ? { HOLDFAST_PARENT_PID: String(process.pid), HOLDFAST_LAUNCHER_PID: String(process.pid) } : {}),
       HOLDFAST_RESTART_REASON: restartReason,
       HOLDFAST_CALLER_DIRECTORY: process.env.INIT_CWD ?? process.cwd(),
-      // Compiled code is kept between starts: a later start of the cluster takes three quarters of the time.
+      // Caching compiled code makes later starts of the cluster about a quarter faster.
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(root, "node_modules", ".cache", "compile"),
       NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=${new URL("bundles.mjs", import.meta.url).href}`.trim(),
       PATH: `${path.join(root, "node_modules", ".bin")}${path.delimiter}${process.env.PATH ?? ""}`,
@@ -152,7 +158,7 @@ function run(restartReason) {
   });
   child.on("exit", (code, signal) => {
     child = undefined;
-    // 0: stopped. 1 and 2: refused to start, or removed from its cluster.
+    // Exit code 0 is a clean stop. Codes 1 and 2 mean that the start was refused, or that the machine was removed.
     const isCrash = signal === null ? code > 2 : !["SIGINT", "SIGTERM", "SIGHUP"].includes(signal);
     if (!isCrash || !isRestarted || isStopping)
       process.exit(signal === null ? code : 128 + (constants.signals[signal] ?? 0));
@@ -160,15 +166,18 @@ function run(restartReason) {
   });
 }
 
-/** After 1 s, and up to 10 s if it keeps dying at once; as packages/supervisor/src/deaths.ts does for a role. */
+/**
+ * Restarts the command after 1 s, or up to 10 s if it keeps crashing immediately. packages/supervisor/src/deaths.ts
+ * uses the same delays for a role.
+ */
 function restartLater(reason, livedMs) {
   quickCrashCount = livedMs > 10_000 ? 0 : quickCrashCount + 1;
   const delaySeconds = Math.min(10, Math.max(1, quickCrashCount - 3));
-  console.error(`Holdfast ended (${reason}); starting it again in ${delaySeconds} s`);
+  console.error(`Holdfast exited (${reason}); restarting it in ${delaySeconds} s`);
   setTimeout(() => run(reason), delaySeconds * 1000);
 }
 
-/** Passes a signal on; the child ignores one that reaches it twice. */
+/** Forwards a signal to the command, which ignores a signal that it receives twice. */
 function stop(signal) {
   isStopping = true;
   if (child === undefined) process.exit(0);
@@ -177,9 +186,10 @@ function stop(signal) {
 
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, stop);
 if (isMachine) process.on("SIGUSR2", () => (isRestarted = true));
-// Node would open its debugger to every user of the machine.
+// By default, SIGUSR1 would open Node's debugger to every user of the machine.
 process.on("SIGUSR1", () => undefined);
-// npm can be killed without a word to what it started. Whoever starts this file without npm may go away.
+// npm can be killed without signalling its children, so the command is stopped when npm is gone. Any other parent
+// process may exit without stopping the command.
 const parent = process.ppid;
 let followsParent = process.env.npm_lifecycle_event !== undefined;
 setInterval(() => {
@@ -187,7 +197,8 @@ setInterval(() => {
   followsParent = false;
   stop("SIGTERM");
 }, 500);
-// A terminal that closes ends what it shows. With `nohup` it shows nothing: npm dies all the same, but the command goes on.
+// Closing the terminal stops the command. Under `nohup` there is no terminal: npm still exits, but the command
+// continues.
 const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
 process.on("SIGHUP", () => {
   if (hasTerminal) stop("SIGHUP");

@@ -27,7 +27,10 @@ interface OptionNames extends Parameter {
   readonly alias?: string;
 }
 
-/** What a command accepts. The key `readOnly` is the argument READ-ONLY, or the option `--read-only`. */
+/**
+ * The arguments and options that a command accepts. The key `readOnly` is written READ-ONLY for an argument, and
+ * `--read-only` for an option.
+ */
 export interface Syntax {
   /** The words after `holdfast`, such as "trash restore". */
   readonly name: string;
@@ -39,7 +42,7 @@ export interface Syntax {
 
 /** The options that every command accepts. */
 export const commonOptions = {
-  json: { help: "print JSON: one document, or JSON Lines for long work" },
+  json: { help: "print the result as JSON (JSON Lines for long operations)" },
   help: { short: "h", help: "show this help" },
 } as const satisfies Record<string, Option>;
 
@@ -51,7 +54,7 @@ export const optionName = (key: string): string => `--${dashed(key)}`;
 /** `versionId` -> `VERSION-ID`. */
 export const argumentName = (key: string): string => dashed(key).toUpperCase();
 
-/** The options of a command by their keys, the common ones included. */
+/** Returns a command's options with their keys, including the options that every command accepts. */
 export function optionsOf(syntax: Syntax): readonly (readonly [key: string, option: Option])[] {
   return Object.entries<Option>({ ...syntax.options, ...commonOptions });
 }
@@ -118,7 +121,7 @@ export function parseWords(syntax: Syntax, words: readonly string[]): Readonly<R
     return { ...optionValues(syntax, options), ...argumentValues(syntax, positionals) };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(`${error.message}\n${usageOf(syntax)}\nMore: holdfast help ${syntax.name}`);
+    throw new UsageError(`${error.message}\n${usageOf(syntax)}\nFor details, run: holdfast help ${syntax.name}`);
   }
 }
 
@@ -130,10 +133,10 @@ function optionValues(syntax: Syntax, typedOptions: readonly TypedOption[]): Rec
       throw new UsageError(`${syntax.name} has no option ${typed}.${didYouMean(typed, names)}`);
     }
     const { value } = known.option;
-    if (value === undefined && text !== undefined) throw new UsageError(`${typed} takes no value.`);
-    if (value !== undefined && text === undefined) throw new UsageError(`${typed} needs a value: ${value.name}.`);
+    if (value === undefined && text !== undefined) throw new UsageError(`${typed} does not take a value.`);
+    if (value !== undefined && text === undefined) throw new UsageError(`${typed} requires a value: ${value.name}.`);
     if (!isInline && /^-./.test(text ?? ""))
-      throw new UsageError(`${typed} needs a value. Give one that begins with a dash as ${typed}=VALUE.`);
+      throw new UsageError(`${typed} requires a value. If the value begins with a dash, write ${typed}=VALUE.`);
   }
   const values: Record<string, unknown> = {};
   for (const [key, option] of Object.entries(syntax.options ?? {})) {
@@ -145,7 +148,10 @@ function optionValues(syntax: Syntax, typedOptions: readonly TypedOption[]): Rec
   return values;
 }
 
-/** Required arguments get their words first, then optional ones from the left; a repeated one gets the rest. */
+/**
+ * Assigns words to the required arguments first, and then to the optional arguments from left to right. A repeated
+ * argument gets all remaining words.
+ */
 function argumentValues(syntax: Syntax, positionals: readonly string[]): Record<string, unknown> {
   const declared = Object.entries(syntax.arguments ?? {});
   const optional = declared.filter(([, argument]) => !isRequired(argument)).map(([key]) => key);
@@ -161,11 +167,11 @@ function argumentValues(syntax: Syntax, positionals: readonly string[]): Record<
       throw new UsageError(`${argumentName(key)} is missing: ${argument.help}.`);
     values[key] = valueOf(argumentName(key), argument, argument.value, texts);
   }
-  if (left.length > 0 && !syntax.passesWordsOn) throw new UsageError(`"${left[0]}" is one argument too many.`);
+  if (left.length > 0 && !syntax.passesWordsOn) throw new UsageError(`Unexpected argument "${left[0]}".`);
   return values;
 }
 
-/** Parses the texts given for a parameter. If there are several and it is not `isRepeated`, the last one counts. */
+/** Parses the texts that were given for a parameter. Unless the parameter is `isRepeated`, the last text wins. */
 function valueOf(name: string, parameter: Parameter, value: Value, texts: readonly string[]): unknown {
   try {
     const textsOrDefault = texts.length === 0 && parameter.default !== undefined ? [parameter.default] : texts;

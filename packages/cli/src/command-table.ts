@@ -7,7 +7,7 @@ import { adminFaultLs, adminFaultStop } from "./commands/admin-fault.ts";
 import { adminFsck } from "./commands/admin-fsck.ts";
 import { adminBalance, adminChunk, adminRepair, adminReplication, adminTrash } from "./commands/admin-housekeeping.ts";
 import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./commands/admin-join-token.ts";
-import { adminLinksLs, adminLinksPolicy, adminLinksRm } from "./commands/admin-links.ts";
+import { adminLinksLs, adminLinksPolicy, adminLinksRevoke } from "./commands/admin-links.ts";
 import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } from "./commands/admin-machine.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
 import {
@@ -28,7 +28,7 @@ import {
   appPasswordRevoke,
   s3KeyCreate,
   s3KeyLs,
-  s3KeyRm,
+  s3KeyRevoke,
 } from "./commands/app-password.ts";
 import { ls, stat } from "./commands/browse.ts";
 import { mkdir, mv, rm } from "./commands/change.ts";
@@ -39,7 +39,7 @@ import {
   groupAddMember,
   groupCreate,
   groupLs,
-  groupRemove,
+  groupDelete,
   groupRemoveMember,
   groupRename,
   groupShow,
@@ -54,20 +54,20 @@ import { adminMaxRetention, objectLockEnable } from "./commands/object-lock.ts";
 import { put } from "./commands/put.ts";
 import { search } from "./commands/search.ts";
 import { serviceInstall } from "./commands/service.ts";
-import { shareReview } from "./commands/share-review.ts";
-import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/share-transfer.ts";
 import {
   shareLink,
   shareLinksLs,
-  shareLinksRm,
+  shareLinksRevoke,
   shareLinksSet,
   shareLinksVisits,
   shareLinksTakeOver,
 } from "./commands/share-link.ts";
+import { shareReview } from "./commands/share-review.ts";
+import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/share-transfer.ts";
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
 import { star, unstar } from "./commands/stars.ts";
 import { suspendedConfirm, suspendedLs } from "./commands/suspended.ts";
-import { teamAppoint, teamCreate, teamLs, teamRemove, teamSet } from "./commands/team.ts";
+import { teamAppoint, teamCreate, teamLs, teamDelete, teamSet } from "./commands/team.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { uploadsCancel, uploadsLs } from "./commands/uploads.ts";
 import { df, du } from "./commands/usage.ts";
@@ -77,13 +77,13 @@ import {
   userInvite,
   userLs,
   userPasswordLink,
-  userRemove,
-  userRevokeSessions,
+  userDelete,
+  userSignOut,
   userSet,
   userShares,
   userTwoFactor,
 } from "./commands/user.ts";
-import { versionsGet, versionsKeep, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
+import { versionsGet, versionsPin, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
 import type { CommandGroup } from "./help.ts";
 
 /** All commands, as the help lists them. */
@@ -99,24 +99,24 @@ export const commandGroups: readonly CommandGroup[] = [
       appPasswordRevoke,
       s3KeyCreate,
       s3KeyLs,
-      s3KeyRm,
+      s3KeyRevoke,
       objectLockEnable,
       suspendedLs,
       suspendedConfirm,
     ],
   },
-  { title: "Looking around", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },
+  { title: "Browsing and searching", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak, metadataClear] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareReview, shareHide, shareUnhide] },
   { title: "Team folders and owners", commands: [teamLs, shareTransfer, shareOffers, shareAccept, shareDecline] },
   {
     title: "Trash and versions",
-    commands: [trashLs, trashRestore, trashPurge, versionsLs, versionsGet, versionsRestore, versionsKeep, versionsRm],
+    commands: [trashLs, trashRestore, trashPurge, versionsLs, versionsGet, versionsRestore, versionsPin, versionsRm],
   },
   {
-    title: "Links",
-    commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRm, shareLinksVisits],
+    title: "Public links",
+    commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRevoke, shareLinksVisits],
   },
   { title: "On this machine", commands: [join, serviceInstall, nodeStart, masterRecover, completion] },
   {
@@ -129,20 +129,20 @@ export const commandGroups: readonly CommandGroup[] = [
       userSet,
       userTwoFactor,
       userPasswordLink,
-      userRevokeSessions,
+      userSignOut,
       userShares,
       userDisable,
       userEnable,
-      userRemove,
+      userDelete,
     ],
   },
-  { title: "Everybody's links", isForAdministrators: true, commands: [adminLinksLs, adminLinksRm, adminLinksPolicy] },
+  { title: "Public links of all users", isForAdministrators: true, commands: [adminLinksLs, adminLinksRevoke, adminLinksPolicy] },
   {
     title: "Groups",
     isForAdministrators: true,
-    commands: [groupLs, groupShow, groupCreate, groupRename, groupAddMember, groupRemoveMember, groupRemove],
+    commands: [groupLs, groupShow, groupCreate, groupRename, groupAddMember, groupRemoveMember, groupDelete],
   },
-  { title: "Team folders", isForAdministrators: true, commands: [teamCreate, teamSet, teamAppoint, teamRemove] },
+  { title: "Team folders", isForAdministrators: true, commands: [teamCreate, teamSet, teamAppoint, teamDelete] },
   {
     title: "Health",
     isForAdministrators: true,

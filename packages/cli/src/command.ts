@@ -3,7 +3,7 @@ import type { Output } from "./output.ts";
 import type { Terminal } from "./terminal.ts";
 import type { Value } from "./values.ts";
 
-/** What a running command uses to talk to the user. */
+/** The input and output of a running command. */
 export interface CommandContext {
   readonly output: Output;
   readonly terminal: Terminal;
@@ -13,7 +13,7 @@ export interface CommandContext {
 
 /** Everything that the parser, the help, shell completion and the reference page know about a command. */
 interface Declaration extends Syntax {
-  /** Other names that work, such as older ones. */
+  /** Additional names for the command, such as its names in earlier versions. */
   readonly aliases?: readonly string[];
   /** For the list of commands: lower case, no full stop, one line if possible. */
   readonly summary: string;

@@ -9,7 +9,7 @@ import type { Value, ValueSource } from "./values.ts";
 /** How long a press of Tab waits for the server. */
 const serverTimeoutMs = 1_500;
 
-/** A whole word that could stand at the cursor. */
+/** A complete word that can be suggested at the cursor. */
 interface Candidate {
   readonly word: string;
   readonly description?: string;
@@ -19,11 +19,12 @@ interface Candidate {
 type Completion = readonly Candidate[] | "localPath" | "localFolder";
 
 /**
- * Answers the scripts of `holdfast completion`. The first line is "localPath", "localFolder", or "words" with one
- * candidate on each further line, in the form that this shell needs. A server that is away gives no candidates.
+ * Answers a request from the scripts that `holdfast completion` prints. The first line of the answer is "localPath",
+ * "localFolder" or "words". After "words", each line is a candidate in the format that the shell expects. There are no
+ * candidates from the server if it is unreachable.
  *
- * `line` is the command up to the cursor. Only bash passes two more arguments: the end of the line that it will replace,
- * and its COMP_TYPE, which is the character code of "?" when it only lists the candidates.
+ * `line` is the command up to the cursor. Only bash passes two more arguments: the end of the line that it will
+ * replace, and its COMP_TYPE, which is the character code of "?" when it only lists the candidates.
  */
 export async function answerShell(
   shell: Shell,
@@ -50,7 +51,7 @@ async function complete(words: readonly string[], current: string): Promise<Comp
   const isHelp = words[0] === "help";
   const { name, command, rest } = lookUp(isHelp ? words.slice(1) : words);
   const subcommands = [...subcommandsOf(name)].map(([word, description]) => ({ word, description }));
-  if (words.length === 0) subcommands.push({ word: "help", description: "explain a command" });
+  if (words.length === 0) subcommands.push({ word: "help", description: "show the help for a command" });
   if (rest.length === 0 && subcommands.length > 0 && !current.startsWith("-")) return matching(subcommands, current);
   return command === undefined || isHelp ? [] : completeWithin(command, rest, current);
 }
@@ -171,7 +172,7 @@ const listers: Record<ServerSource, (question: Question) => Promise<readonly str
   user: async ({ session, signal }) => (await session.admin.listUsers({}, { signal })).users.map(({ email }) => email),
 };
 
-/** What is in the folder that was typed so far. Folders end with "/". */
+/** Lists the items in the folder that has been typed so far. Folder paths end with "/". */
 async function remotePaths({ session, typed, signal }: Question): Promise<readonly string[]> {
   const folder = typed === "" ? "/" : typed.slice(0, typed.lastIndexOf("/") + 1);
   const { entry } = await session.drive.getEntry({ path: remotePath(`/${folder}`) }, { signal });
@@ -187,7 +188,7 @@ async function receivedNames({ session, signal }: Question, isHidden: boolean): 
   return shares.flatMap((share) => (share.isHidden === isHidden ? (share.entry?.name ?? []) : []));
 }
 
-/** What is in the trash, or in the trashed folder that was typed so far. Folders end with "/". */
+/** Lists the items in the trash, or in the trashed folder that has been typed so far. Folder paths end with "/". */
 async function trashedPaths({ session, typed, signal }: Question): Promise<readonly string[]> {
   const list = async (folderId: bigint) => {
     const { entries, cursor } = await session.drive.listTrash({ folderId, limit: 1_000 }, { signal });

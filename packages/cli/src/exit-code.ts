@@ -11,7 +11,7 @@ import {
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { localFailure } from "./local/local-failure.ts";
 
-/** Scripts rely on these numbers, so never change one. */
+/** Scripts rely on these numbers, so they must never change. */
 export const exitCodes = {
   ok: 0,
   other: 1,
@@ -59,7 +59,7 @@ export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
-/** Ends the command with an exit code that is a result and not an error (health: 12, partial transfer: 8). */
+/** Ends the command with an exit code that reports a result, such as 12 (unhealthy) or 8 (partial transfer). */
 export class ExitSignal extends Error {
   override readonly name = "ExitSignal";
   readonly code: number;
@@ -94,16 +94,16 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
   const cause = error.cause;
   const code = errorCodeOf(cause) ?? "";
   if (/CERT|LEAF_SIGNATURE/.test(code)) {
-    const advice =
-      "If the Drive has its own authority, its page /trust says how to install it (docs/administration/set-up-https.md).";
-    const message = `The server's certificate is not trusted: ${errorMessageOf(cause).replace(/;.*/, "")}. Nothing was sent. ${advice}`;
+    const reason = errorMessageOf(cause).replace(/;.*/, "");
+    const advice = "If the server uses a private certificate authority, open /trust on the server to install it.";
+    const message = `The server's certificate is not trusted: ${reason}. Nothing was sent. ${advice}`;
     return new HoldfastError("denied", message, { cause });
   }
   // Connect gives some errors of the connection, such as EPIPE, the status `Internal`. The cause tells them apart.
   if (code.startsWith("E")) {
     return new HoldfastError(
       "unavailable",
-      `The server cannot be reached (${code}). The request may or may not have been carried out. Try again.`,
+      `The server cannot be reached (${code}). The request may or may not have been completed. Try again.`,
       { cause },
     );
   }

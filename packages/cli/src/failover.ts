@@ -7,7 +7,7 @@ const probeIntervalMs = 1_000;
 /** The body with which a gateway answers each probe when it passes. */
 const probeAnswers = { readyz: "ready\n", healthz: "ok\n" } as const;
 
-/** Watches the gateway in use while a command runs, and moves on to another when it is not ready within 2 s. */
+/** Monitors the current gateway while a command runs, and switches to another gateway if it is not ready within 2 s. */
 export class Failover {
   /** The gateway for new requests. */
   server: string;
@@ -25,7 +25,7 @@ export class Failover {
     this.#notify = notify;
   }
 
-  /** Chooses a gateway, and goes on watching it. Costs nothing if only one is known. */
+  /** Chooses a gateway and starts monitoring it. If only one gateway is known, no requests are sent. */
   async start(): Promise<void> {
     if (this.#servers.length < 2) return;
     await this.#check();
@@ -38,7 +38,7 @@ export class Failover {
    */
   onLeft(listener: (error: HoldfastError) => void): () => void {
     const { signal } = this.#leaving;
-    const onAbort = (): void => listener(new HoldfastError("unavailable", "The gateway went away. Try again."));
+    const onAbort = (): void => listener(new HoldfastError("unavailable", "The gateway stopped responding. Try again."));
     setMaxListeners(0, signal);
     signal.addEventListener("abort", onAbort);
     return () => signal.removeEventListener("abort", onAbort);
@@ -53,12 +53,13 @@ export class Failover {
 
   async #check(): Promise<void> {
     if ((await firstToPass("readyz", [this.server])) !== undefined) return;
-    // The present one is asked again with the others: during an election none is ready, and then all are.
+    // Probe the current gateway again together with the others, because during an election all gateways become unready
+    // and then ready at the same time.
     let next = await firstToPass("readyz", this.#servers);
-    // With too few nodes for uploads none is ready either, but files can still be read.
+    // If too few nodes are online for uploads, no gateway is ready, but files can still be read.
     next ??= (await firstToPass("healthz", [this.server])) ?? (await firstToPass("healthz", this.#servers));
     if (next === undefined || next === this.server) return;
-    this.#notify(`${this.server} does not answer; going on with ${next}.`);
+    this.#notify(`${this.server} is not responding. Continuing with ${next}.`);
     this.server = next;
     this.#leaving.abort();
     this.#leaving = new AbortController();

@@ -11,7 +11,7 @@ const byName = new Map(
 
 /** The result of matching the first words of a line against the names of the commands. */
 interface Lookup {
-  /** The words that name a command or a family of commands, such as "admin node"; empty if none does. */
+  /** The words that name a command or a family of commands, such as "admin node". It is empty if nothing matches. */
   readonly name: string;
   /** Undefined for a family. */
   readonly command: Command | undefined;
@@ -50,11 +50,11 @@ export function requireCommand(words: readonly string[]): {
   const subcommands = [...subcommandsOf(name).keys()];
   if (word !== undefined && subcommands.length > 0) throw unknownCommand(name, word);
   if (command !== undefined) return { command, rest };
-  if (name === "") throw new UsageError("The command comes first, then its options. See: holdfast help");
-  throw new UsageError(`"${name}" needs one of: ${subcommands.join(", ")}.\nMore: holdfast help ${name}`);
+  if (name === "") throw new UsageError("Put the command before its options. To list the commands, run: holdfast help");
+  throw new UsageError(`"${name}" requires a subcommand: ${subcommands.join(", ")}.\nFor details, run: holdfast help ${name}`);
 }
 
-/** The help for the command or the family that the words name. Errors: `UsageError`. */
+/** Returns the help for the command or the family of commands that the words name. Errors: `UsageError`. */
 export function helpFor(words: readonly string[]): string {
   const { name, command, rest } = lookUp(words);
   const family = name === "" ? overviewHelp(commandGroups) : familyHelp(commandGroups, name);
@@ -64,35 +64,35 @@ export function helpFor(words: readonly string[]): string {
   return family;
 }
 
-/** What other programs call our commands. */
-const usualWords = new Map([
-  ["list", "ls"],
-  ["dir", "ls"],
-  ["upload", "put"],
-  ["download", "get"],
-  ["find", "search"],
-  ["move", "mv"],
-  ["rename", "mv"],
-  ["copy", "cp"],
-  ["delete", "rm"],
-  ["remove", "rm"],
-  ["rm", "remove"],
-  ["add", "create"],
-  ["empty", "purge"],
+/** Maps words that other tools use to the corresponding Holdfast commands. */
+const synonyms = new Map([
+  ["list", ["ls"]],
+  ["dir", ["ls"]],
+  ["upload", ["put"]],
+  ["download", ["get"]],
+  ["find", ["search"]],
+  ["move", ["mv"]],
+  ["rename", ["mv"]],
+  ["copy", ["cp"]],
+  ["delete", ["rm", "remove", "revoke"]],
+  ["remove", ["rm", "revoke"]],
+  ["rm", ["remove", "delete", "revoke"]],
+  ["add", ["create"]],
+  ["empty", ["purge"]],
 ]);
 
 /**
- * Returns the error for an unknown command. It suggests our name for the word, a command that ends with it, or a
- * similar word, in that order.
+ * Returns the error for an unknown command. It suggests a synonym of the word, a command that ends with the word, or a
+ * command with a similar spelling, in that order.
  */
 function unknownCommand(family: string, word: string): UsageError {
   const inFamily = (each: string): string => `${family} ${each}`.trimStart();
   const subcommands = [...subcommandsOf(family).keys(), ...(family === "" ? ["help"] : [])];
   const meant = [
-    subcommands.filter((each) => each === usualWords.get(word)).map(inFamily),
+    subcommands.filter((each) => synonyms.get(word)?.includes(each)).map(inFamily),
     commands.flatMap(({ name }) => (name.startsWith(family) && name.endsWith(` ${word}`) ? [name] : [])).slice(0, 3),
     closestWords(word, subcommands).map(inFamily),
   ].find((names) => names.length > 0);
   const question = meant === undefined ? "" : ` Did you mean "${meant.join('" or "')}"?`;
-  return new UsageError(`There is no command "${inFamily(word)}".${question}\nMore: holdfast help ${family}`.trimEnd());
+  return new UsageError(`There is no command "${inFamily(word)}".${question}\nFor details, run: holdfast help ${family}`.trimEnd());
 }

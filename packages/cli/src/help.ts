@@ -6,7 +6,7 @@ import type { Command } from "./command.ts";
 export interface CommandGroup {
   readonly title: string;
   readonly commands: readonly Command[];
-  /** The overview only names these commands. */
+  /** The overview lists the names of these commands without their summaries. */
   readonly isForAdministrators?: true;
 }
 
@@ -23,7 +23,7 @@ export function overviewHelp(groups: readonly CommandGroup[]): string {
     (words) => words.slice(0, -1).join(" "),
   );
   return [
-    "Keeps files in a Holdfast cluster.",
+    "Manage your files in Holdfast, and administer the cluster.",
     "Usage: holdfast COMMAND [OPTIONS] [ARGUMENTS]",
     ...groups.flatMap((group) =>
       group.isForAdministrators ? [] : section(group.title, group.commands.map(summaryRow)),
@@ -34,7 +34,7 @@ export function overviewHelp(groups: readonly CommandGroup[]): string {
     ),
     ...section("Options", [...Object.entries(commonOptions).map(optionRow), ["    --version", "show the version"]]),
     wrapText(
-      'Remote paths begin at the top of your Drive: /docs/a.txt, or docs/a.txt. "holdfast help COMMAND" explains a command, with examples.',
+      "Remote paths are relative to your root folder: /docs/a.txt and docs/a.txt are the same file. Run \"holdfast help COMMAND\" for details and examples.",
     ),
   ].join("\n\n");
 }
@@ -46,7 +46,7 @@ export function familyHelp(groups: readonly CommandGroup[], family: string): str
   return [
     `Usage: holdfast ${family} COMMAND [OPTIONS] [ARGUMENTS]`,
     ...groups.flatMap((group) => section(group.title, rowsOf(group))),
-    wrapText(`"holdfast help ${family} COMMAND" explains a command, with examples.`),
+    wrapText(`Run "holdfast help ${family} COMMAND" for details and examples.`),
   ].join("\n\n");
 }
 
@@ -63,14 +63,14 @@ export function commandHelp(command: Command): string {
     ),
     ...section("Options", optionsOf(command).map(optionRow)),
     `${examples.length === 1 ? "Example" : "Examples"}:\n${examples.map((line) => `  ${line}`).join("\n")}`,
-    ...aliases.map((alias) => `Also works as: holdfast ${alias}`),
+    ...aliases.map((alias) => `Alias: holdfast ${alias}`),
   ].join("\n\n");
 }
 
 function optionRow([key, option]: readonly [string, Option]): Row {
   const { short, value, alias } = option;
   const term = `${short === undefined ? "   " : `-${short},`} ${optionName(key)}${value ? ` ${value.name}` : ""}`;
-  return [term, explanationOf(option) + (alias === undefined ? "" : ` (also --${alias})`)];
+  return [term, explanationOf(option) + (alias === undefined ? "" : ` (alias: --${alias})`)];
 }
 
 function explanationOf(parameter: Pick<Option, "help" | "default">): string {

@@ -23,7 +23,7 @@ async function main(words: readonly string[]): Promise<number> {
     return exitCodes.ok;
   }
   const controller = new AbortController();
-  // At the first signal, the command removes unfinished files before it ends. A second signal ends it at once.
+  // After the first signal, the command deletes unfinished files and then exits. A second signal exits immediately.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
       if (controller.signal.aborted) process.exit(exitCodes.interrupted);
@@ -47,7 +47,7 @@ async function main(words: readonly string[]): Promise<number> {
   }
 }
 
-/** Whether the line has an option. Words after "--" are arguments, even if they look like options. */
+/** Whether the command line contains an option. Words after "--" are arguments, even if they look like options. */
 function hasOption(words: readonly string[], option: string): boolean {
   return words.find((word) => word === option || word === "--") === option;
 }
@@ -60,7 +60,7 @@ function describe(thrown: unknown): { kind: ErrorKind | "usage" | "outcome"; mes
 }
 
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-  // The reader has ended early (`| head`). The command goes on, because its work and its exit code still count.
+  // The reader has closed the pipe (`| head`). The command continues, because its work and its exit code still matter.
   if (error.code === "EPIPE") return;
   const failure = localFailure(error, "standard output", "written");
   process.stderr.write(`error: ${failure.message}\n`);
@@ -76,5 +76,5 @@ function flushed(stream: NodeJS.WriteStream): Promise<void> {
 process.exitCode = await main(process.argv.slice(2));
 // Wait for slow readers.
 await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
-// Open keep-alive connections would delay the end.
+// Exit explicitly, because open keep-alive connections would keep the process running.
 process.exit();

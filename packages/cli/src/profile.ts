@@ -9,13 +9,13 @@ export interface Profile {
   readonly server: string;
   /** Bearer token. */
   readonly token: string;
-  /** Further gateways of the same cluster. */
+  /** Additional gateways of the same cluster. */
   readonly gateways?: readonly string[];
   /** Only the profile of an open session has this. Its `server` is then whichever gateway the failover has chosen. */
   readonly failover?: Failover;
 }
 
-/** Where the command line keeps what it must remember of this user. */
+/** Returns the folder in which the command line stores this user's profile and other state. */
 export function profileFolder(): string {
   return path.join(process.env["XDG_CONFIG_HOME"] ?? path.join(homedir(), ".config"), "holdfast");
 }
@@ -24,7 +24,7 @@ function profilePath(): string {
   return path.join(profileFolder(), "profile.json");
 }
 
-/** A sign-in that waits for a code, so that a second call can go on with it. */
+/** A sign-in that is waiting for a two-factor code. A second run of `login` can finish it. */
 export interface PendingSignIn {
   readonly server: string;
   readonly email: string;
@@ -65,7 +65,7 @@ export async function loadProfile(): Promise<Profile> {
   if (server === undefined || token === undefined) {
     throw new HoldfastError(
       "unauthenticated",
-      "Not signed in. Run `holdfast login --server URL`, or set HOLDFAST_SERVER and HOLDFAST_TOKEN.",
+      "You are not signed in. Run `holdfast login --server URL`, or set HOLDFAST_SERVER and HOLDFAST_TOKEN.",
     );
   }
   const [first = "", ...others] = server.split(",").map(serverAddress);
@@ -83,7 +83,7 @@ export function serverAddress(server: string): string {
   if (isWeb && url.username === "") return url.origin + url.pathname.replace(/\/+$/, "");
   throw new HoldfastError(
     "invalidArgument",
-    `"${server}" is not the address of a server. Give one such as http://127.0.0.1:8080.`,
+    `"${server}" is not a valid server URL. Use a URL such as http://127.0.0.1:8080.`,
   );
 }
 
@@ -102,7 +102,7 @@ export async function saveProfile(profile: Profile): Promise<void> {
   await writePrivate(profilePath(), profile);
 }
 
-/** Stores the gateways that a server has named, if the token is that of the stored profile. */
+/** Stores the gateways that a server has announced, but only if `token` belongs to the stored profile. */
 export async function rememberGateways(token: string, gateways: readonly string[]): Promise<void> {
   const stored = await readPrivate<Profile>(profilePath());
   if (stored?.token === token && stored.gateways?.join() !== gateways.join())

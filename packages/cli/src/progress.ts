@@ -56,7 +56,7 @@ export class Progress {
     this.#timer.unref();
   }
 
-  /** Enables percentage and remaining time. */
+  /** Sets the size of the whole transfer, so that a percentage and the remaining time can be shown. */
   setTotals(files: number, bytes: number): void {
     this.#isTotalKnown = true;
     this.counts.filesTotal = files;
@@ -98,7 +98,7 @@ export class Progress {
     const bytesPerSecond = Math.round(counts.bytesDone / seconds);
     this.#output.record({ messageType: "summary", ...counts, seconds, bytesPerSecond });
     if (this.#output.isJson) return;
-    const unchanged = counts.filesUnchanged === 0 ? "" : `, ${counts.filesUnchanged} there already`;
+    const unchanged = counts.filesUnchanged === 0 ? "" : `, ${counts.filesUnchanged} unchanged`;
     const done = `${counts.filesDone} ${counts.filesDone === 1 ? "file" : "files"}, ${formatBytes(counts.bytesDone)}`;
     this.#output.note(`${done} in ${formatDuration(seconds)} (${formatBytes(bytesPerSecond)}/s)${unchanged}`);
   }

@@ -8,20 +8,22 @@ import type { Value } from "./values.ts";
 /** Normalises a remote path. It begins at the root, with or without "/", and has no "." or "..". Errors: `UsageError`. */
 export function remotePath(text: string): string {
   // A script with an unset variable must not act on the root folder by accident.
-  if (text === "") throw new UsageError('A remote path must not be empty; the top folder is "/".');
+  if (text === "") throw new UsageError("A remote path must not be empty. Use \"/\" for the root folder.");
   const parts = text.split("/").filter((part) => part !== "");
   if (parts.some((part) => part === "." || part === ".."))
     throw new UsageError(`The remote path "${text}" must not contain "." or "..".`);
   return `/${normaliseName(parts.join("/"))}`;
 }
 
-/** A file or folder in the Drive, as a value of a command. */
+/** A command-line value that names a remote file or folder. */
 export const remoteEntry: Value<string> = { name: "PATH", parse: remotePath, source: "remotePath" };
 
-/** A folder in the Drive, as a value of a command. */
+/** A command-line value that names a remote folder. */
 export const remoteFolderPath: Value<string> = { ...remoteEntry, source: "remoteFolder" };
 
-/** The folder of what others share with the user. The server does not list it among the children of the root. */
+/**
+ * The folder that lists the items shared with the user. The server does not include it in the root folder's listing.
+ */
 export const sharedWithMePath = `/${sharedWithMeName}`;
 
 /** Whether an id belongs to the "Shared with me" folder. */
@@ -35,7 +37,7 @@ export async function filledSharedWithMe(session: Session): Promise<readonly Ent
   return entry !== undefined && isSharedWithMe(entry.entryId) && entry.childCount > 0 ? [entry] : [];
 }
 
-/** Splits a path into its folder and its last name. Not for the root. */
+/** Splits a path into its parent folder and its last name. The path must not be the root folder. */
 export function splitPath(path: string): { readonly folder: string; readonly name: string } {
   const slash = path.lastIndexOf("/");
   return { folder: slash === 0 ? "/" : path.slice(0, slash), name: path.slice(slash + 1) };
@@ -78,7 +80,7 @@ export function isFolder(entry: Entry): boolean {
   return entry.kind === EntryKind.FOLDER;
 }
 
-/** Formats an entry's path for people: that of a folder ends with "/". */
+/** Appends "/" to the path if the entry is a folder. */
 export const markFolder = (entry: Entry, path: string): string => (isFolder(entry) ? `${path}/` : path);
 
 /** Yields all children of a folder in order. */

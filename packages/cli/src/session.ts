@@ -1,6 +1,6 @@
+import type { DescService } from "@bufbuild/protobuf";
 import { type Client, createClient, type Interceptor } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
-import type { DescService } from "@bufbuild/protobuf";
 import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
@@ -41,7 +41,9 @@ export interface Session {
   readonly fleet: Client<typeof FleetQueryService>;
 }
 
-/** Creates the clients for the stored profile. If it knows several gateways, they use one that answers. */
+/**
+ * Creates the clients for the stored profile. If the profile has several gateways, the clients use one that responds.
+ */
 export async function openSession(): Promise<Session> {
   const { server, token, gateways = [] } = await loadProfile();
   if ([server, ...gateways].some((url) => url.startsWith("https:"))) trustSystemAuthorities();
@@ -143,10 +145,10 @@ async function givePasswordAgain(profile: Target, refusal: HoldfastError): Promi
   if (!terminal.isInteractive) {
     throw new HoldfastError(
       refusal.kind,
-      `${refusal.message} Run \`holdfast login\` again, then repeat this command within 10 minutes.`,
+      `${refusal.message} Run \`holdfast login\` again, and then repeat this command within 10 minutes.`,
     );
   }
   terminal.progress("");
-  const password = await terminal.askSecret("This needs your password again: ");
+  const password = await terminal.askSecret("Confirm your password to continue: ");
   await edgeClient(SecurityService, profile).confirmPassword({ password });
 }

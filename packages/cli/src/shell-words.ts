@@ -1,4 +1,4 @@
-/** The shells that can complete. */
+/** The shells for which Tab completion is available. */
 export const shells = ["bash", "zsh", "fish"] as const;
 
 export type Shell = (typeof shells)[number];
@@ -38,14 +38,15 @@ export function splitLine(line: string, shell: Shell): TypedLine {
 }
 
 /**
- * Whether a backslash escapes this character. Inside quotes, that is true only of a few, which differ between shells.
+ * Whether a backslash escapes this character. Inside quotes only a few characters can be escaped, depending on the
+ * shell.
  */
 function canEscape(character: string, openQuote: string, shell: Shell): boolean {
   if (openQuote === "'") return shell === "fish" && /['\\]/.test(character);
   return openQuote === "" || /^["\\$`]?$/.test(character) || (shell === "zsh" && character === "!");
 }
 
-/** Quotes text for bash, to follow an open quotation mark or none. */
+/** Quotes text for bash. `openQuote` is the quotation mark that is already open, or an empty string. */
 export function quoteForBash(text: string, openQuote: string): string {
   if (openQuote === "") return text.replace(/[^\w@%+=:,./\u0080-\uffff-]/g, "\\$&");
   const quoted =

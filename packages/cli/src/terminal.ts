@@ -35,7 +35,7 @@ async function readLine(question: string, { isShown }: { readonly isShown: boole
     if (!isShown) process.stderr.write(question);
     return await lines.question(isShown ? question : "");
   } catch (cause) {
-    throw new HoldfastError("cancelled", "Stopped. Nothing was changed.", { cause });
+    throw new HoldfastError("cancelled", "Cancelled. Nothing was changed.", { cause });
   } finally {
     lines.close();
     if (!isShown) process.stderr.write("\n");

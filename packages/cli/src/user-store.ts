@@ -42,21 +42,21 @@ export class UserStore {
     if (!/^[^\s@]+@[^\s@]+$/.test(email) || email.length > 254)
       throw new HoldfastError("invalidArgument", `"${user.email}" is not an e-mail address.`);
     if (user.password.length < passwordMinLength)
-      throw new HoldfastError("invalidArgument", `A password has at least ${passwordMinLength} characters.`);
+      throw new HoldfastError("invalidArgument", `The password must have at least ${passwordMinLength} characters.`);
     const problem = user.isForced ? undefined : checkCommonPassword(user.password, email);
     if (problem !== undefined) throw new HoldfastError("invalidArgument", `${problem} Nothing was changed.`);
     const unknown = user.channels.find((channel) => !channelsKnown.includes(channel));
     if (unknown !== undefined)
       throw new HoldfastError(
         "invalidArgument",
-        `"${unknown}" is not a channel; known are ${channelsKnown.join(", ")}.`,
+        `"${unknown}" is not a valid channel. Choose from: ${channelsKnown.join(", ")}.`,
       );
     const users = await this.#read();
     const others = users.filter((stored) => stored.email !== email);
     if (others.length !== users.length && !user.isForced) {
       throw new HoldfastError(
         "nameTaken",
-        `${email} has an account in ${this.#file}. Nothing was changed; use --force to replace its password.`,
+        `${email} already has an account in ${this.#file}. Use --force to replace its password.`,
       );
     }
     const passwordHash = await hashPassword(user.password);
@@ -71,7 +71,7 @@ export class UserStore {
     if (text === undefined) return [];
     const { version, users } = parseObject(text) ?? {};
     if (version === 1 && Array.isArray(users)) return users as StoredUser[];
-    throw new HoldfastError("precondition", `${this.#file} is not an accounts file of Holdfast. It was left as it is.`);
+    throw new HoldfastError("precondition", `${this.#file} is not a Holdfast accounts file, so it was not changed.`);
   }
 
   async #write(users: readonly StoredUser[]): Promise<void> {

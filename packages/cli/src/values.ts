@@ -1,7 +1,7 @@
 import { dayMs, didYouMean, hourMs, minuteMs, secondMs } from "@holdfast/base";
 import { UsageError } from "./exit-code.ts";
 
-/** Where completion finds the values that exist. */
+/** The source from which Tab completion gets its suggestions for a value. */
 export type ValueSource =
   | "localPath"
   | "localFolder"
@@ -49,9 +49,10 @@ export function oneOf<const Word extends string>(...choices: readonly Word[]): V
 
 /** A whole number from 1 to `max`. */
 export function wholeNumber(max = Number.MAX_SAFE_INTEGER): Value<number> {
+  const limit = max < Number.MAX_SAFE_INTEGER ? ` up to ${max}` : "";
   const parse = (text: string): number => {
     if (/^[1-9][0-9]*$/.test(text) && Number(text) <= max) return Number(text);
-    throw new UsageError(`"${text}" is not a whole number from 1${max < Number.MAX_SAFE_INTEGER ? ` to ${max}` : ""}.`);
+    throw new UsageError(`"${text}" is not a positive whole number${limit}.`);
   };
   return { name: "N", parse };
 }
@@ -70,18 +71,18 @@ export const duration: Value<number> = {
     const [, amount, unit = "s"] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text) ?? [];
     const unitMs = msByUnit[unit];
     if (amount !== undefined && unitMs !== undefined) return Math.round(Number(amount) * unitMs);
-    throw new UsageError(`"${text}" is not a duration; give one such as 60s, 5m, 2h or 90d.`);
+    throw new UsageError(`"${text}" is not a valid duration. Use a value such as 60s, 5m, 2h or 90d.`);
   },
 };
 
-/** "50GB", "1.5 TB", "200MB" or plain bytes, as bytes; powers of 1000, as sizes are shown. */
+/** Parses "50GB", "1.5 TB", "200MB" or a plain number into bytes. Units are powers of 1000, as in the output. */
 export const size: Value<number> = {
   name: "SIZE",
   parse(text) {
     const [, amount, prefix = ""] = /^(\d+(?:\.\d+)?) ?([kmgt]?)b?$/i.exec(text) ?? [];
     const bytes = Number(amount) * 1000 ** ["", "k", "m", "g", "t"].indexOf(prefix.toLowerCase());
     if (!Number.isSafeInteger(Math.round(bytes)) || bytes < 1)
-      throw new UsageError(`"${text}" is not a size; give one such as 50GB.`);
+      throw new UsageError(`"${text}" is not a valid size. Use a value such as 50GB.`);
     return Math.round(bytes);
   },
 };
@@ -89,7 +90,7 @@ export const size: Value<number> = {
 /** Splits a list such as "email, sms" at its commas. */
 export const commaList = (text: string): string[] => text.split(",").map((word) => word.trim());
 
-/** Converts the value of an option that may be absent for a 64-bit field of a request. */
+/** Converts an optional number to the `bigint` that a 64-bit request field requires. */
 export const optionalBigInt = (value: number | undefined) => (value === undefined ? undefined : BigInt(value));
 
 /** A file or folder on this machine. */
@@ -98,11 +99,11 @@ export const localEntry = anyText("FILE", "localPath");
 /** A folder on this machine. */
 export const localFolder = anyText("DIR", "localFolder");
 
-/** A remote path as it was typed, for commands to which its first or last characters matter. */
+/** A remote path without normalisation, for commands that treat a leading "/" or a trailing "/." specially. */
 export const remoteText = anyText("PATH", "remotePath");
 
-/** The argument of every command for one node. */
+/** The argument of every command that acts on a single node. */
 export const nodeArgument = { value: anyText("NODE", "node"), help: "the name or id of a node" } as const;
 
 /** The option of every command that asks before it acts. */
-export const yesOption = { short: "y", help: "don't ask for confirmation" } as const;
+export const yesOption = { short: "y", help: "do not ask for confirmation" } as const;

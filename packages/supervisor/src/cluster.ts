@@ -31,7 +31,7 @@ import type { ClusterSettings } from "./settings.ts";
 export interface LocalCluster {
   /** URL for users, such as "http://127.0.0.1:8080"; undefined if this machine has no gateway. */
   readonly origin: string | undefined;
-  /** URL for S3 programs; undefined if this machine does not serve S3. */
+  /** URL for S3 clients; undefined if this machine does not serve S3. */
   readonly s3Endpoint: string | undefined;
   /** Resolves when an administrator has removed this machine. */
   readonly removed: Promise<void>;
@@ -47,7 +47,7 @@ export interface LocalCluster {
 
 /** The message for the operator of a machine that was removed. */
 export const removedMessage =
-  "An administrator removed this machine from the cluster. Delete its data folder; it can join again with a new token.";
+  "An administrator removed this machine from the cluster. To add it again, delete its data folder and join with a new token.";
 
 const readyTimeoutMs = 80_000;
 /** How long a start waits before it explains why it is not ready, and the minimum time between two explanations. */
@@ -79,7 +79,7 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   if (isFirstStart && moreData.length === 0)
     options.report(sentencesOf(describeOneDisk(Math.min(replication, chunkservers))));
   if (machine.roles.gateway !== undefined && data.settings.s3Port !== asked.values.s3Port)
-    options.report(`Port ${asked.values.s3Port} is taken, so S3 is off. Choose another port with --s3-port.`);
+    options.report(`S3 is turned off because port ${asked.values.s3Port} is already in use. Choose another port with --s3-port.`);
   const running = cleanup.move();
   return {
     origin: machine.roles.gateway === undefined ? undefined : urls.shown,
@@ -104,7 +104,7 @@ async function openData(
   const settings = await resolveSettings(asked, dataPath);
   const token = tokenOf(settings);
   if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
-    throw new HoldfastError("invalidArgument", "--name takes up to 63 letters, digits, dots, dashes and underscores.");
+    throw new HoldfastError("invalidArgument", "--name must consist of up to 63 letters, digits, dots, dashes and underscores.");
   const wantsGateway = token === undefined || asked.given.port !== undefined;
   if ((await readMachineState(dataPath))?.hasGateway ?? wantsGateway) await requirePort(settings.port, settings.host);
   if (settings.httpPort !== 0 || settings.https === "acme")
@@ -125,13 +125,15 @@ async function openData(
   return { ...data, settings: { ...resolved, s3Port } };
 }
 
-/** Ends processes of a previous supervisor that was killed. They would still use the ports and the data. */
+/**
+ * Kills the processes left behind by a supervisor that was killed, because they would still use the ports and the data.
+ */
 async function killLeftovers(data: DataDirectory, report: (line: string) => void): Promise<void> {
   const names = (await readdir(data.runPath)).filter((name) => name.endsWith(".pid") && name !== pidName);
   for (const name of names) {
     const pid = Number(((await readText(path.join(data.runPath, name))) ?? "").trim());
     if (await isOurProcess(pid, data.path)) {
-      report(`${path.basename(name, ".pid")} was left over from an earlier run (process ${pid}); ending it`);
+      report(`${path.basename(name, ".pid")} was left over from an earlier run (process ${pid}); stopping it`);
       process.kill(pid, "SIGKILL");
       while (await isOurProcess(pid, data.path)) await delay(20);
     }
@@ -151,7 +153,7 @@ async function waitUntilReady(
   let reported = { reason: "", atMs: performance.now() };
   for (;;) {
     if (signal.aborted)
-      throw new HoldfastError("cancelled", "Stopped before it was ready. Data that was there is safe.");
+      throw new HoldfastError("cancelled", "Holdfast was stopped before it was ready. Your data is safe.");
     if (roles.refusal !== "") throw new HoldfastError("precondition", roles.refusal);
     const gateway = roles.gateway && { origin, answer: await probeGateway(`${origin}/readyz`) };
     const isServing = gateway === undefined ? reporter.isSettled : gateway.answer?.isOk === true;
@@ -164,7 +166,7 @@ async function waitUntilReady(
     if (isStandalone && performance.now() > untilMs)
       throw new HoldfastError(
         "unavailable",
-        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Data that was there is safe. ${reason} If folders were lost, see docs/administration/recover-from-a-failure.md.`,
+        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Your data is safe. ${reason} If data folders were lost, see docs/administration/recover-from-a-failure.md.`,
       );
     if (reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs) {
       reported = { reason, atMs: performance.now() };

@@ -12,16 +12,16 @@ const waitingMax = 32;
 /** Reasons are truncated, because the size of a report is limited. */
 const reasonLengthMax = 200;
 
-/** How a process ended without being stopped. */
+/** Describes a process that ended unexpectedly. */
 export interface Crash {
-  /** Such as "node-2". */
+  /** The name of the process, such as "node-2". */
   readonly name: string;
   readonly reason: string;
   readonly isRestarted: boolean;
 }
 
 /** Describes a crash of the supervisor and of all roles embedded in it, which only the next start can report. */
-export function wholeCrash(reason = "it was killed or failed, or its machine went down"): Crash {
+export function wholeCrash(reason = "it was killed, it failed, or its machine went down"): Crash {
   return { name: "Holdfast", reason, isRestarted: true };
 }
 

@@ -17,13 +17,13 @@ import { lockRunFolder, pidName } from "./run-lock.ts";
 
 /** Content of `<data>/holdfast.json`. */
 export interface ClusterIdentity {
-  /** Format of the data. Versions of Holdfast that only know earlier formats refuse to start. */
+  /** The format of the data. A version of Holdfast that only knows earlier formats refuses to start. */
   readonly format: number;
   /** 32 random hex digits. Every node's identity and every chunk's footer contain it. */
   readonly clusterId: string;
   /** The number of masters that the cluster was founded with here: 1, 3 or 5. It is 0 on a machine that joined. */
   readonly masters: number;
-  /** Cannot be changed later. */
+  /** The size of a full chunk. It cannot be changed after the first start. */
   readonly chunkSizeBytes: number;
 }
 
@@ -111,7 +111,7 @@ async function ensureWritable(dataPath: string): Promise<void> {
     const reason = errorMessageOf(cause);
     throw new HoldfastError(
       "precondition",
-      `The data directory ${dataPath} cannot be written (${reason}). Nothing was changed. Choose another with --data, or mend its permissions.`,
+      `The data folder ${dataPath} cannot be written (${reason}). Fix its permissions, or choose another folder with --data.`,
       { cause },
     );
   }
@@ -141,7 +141,7 @@ async function refuseForeign(dataPath: string): Promise<void> {
   if (foreign.includes("join.secret")) throw lostIdentity(path.join(dataPath, identityName), "missing");
   throw new HoldfastError(
     "precondition",
-    `The directory ${dataPath} holds something that is not Holdfast's (${foreign.slice(0, 3).join(", ")}). Nothing was changed. Choose an empty one with --data.`,
+    `The folder ${dataPath} contains files that do not belong to Holdfast (${foreign.slice(0, 3).join(", ")}). Nothing was changed. Choose an empty folder with --data.`,
   );
 }
 
@@ -159,7 +159,7 @@ async function readOrCreateIdentity(
 
 /**
  * Records the format of the masters' data in the identity (docs/reference/formats/projections.md). Masters of an older
- * version would refuse it anyway, but here there is one clear message.
+ * version would refuse a newer format anyway, but the supervisor can report it in one clear message.
  */
 async function saveFormat(dataPath: string, identity: ClusterIdentity): Promise<ClusterIdentity> {
   const format = Math.max(identity.format, ...(await readMasterFormats(dataPath)));
@@ -185,13 +185,16 @@ async function readMasterFormats(dataPath: string): Promise<readonly number[]> {
   return formats;
 }
 
-/** Masters refuse such data too, but only after the other roles have started and written to their folders. */
+/**
+ * Refuses data in a format that is too old. The masters would refuse it too, but only after the other roles had started
+ * and written to their folders.
+ */
 async function refuseOlder(dataPath: string): Promise<void> {
   const format = Math.min(...(await readMasterFormats(dataPath)));
   if (format >= formatOldest) return;
   throw new HoldfastError(
     "precondition",
-    `The data in ${dataPath} is from a version of Holdfast before 0.1.0 (data format ${format}), which this version can't read. Nothing was changed. Start it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level 9, and then upgrade (docs/administration/upgrade.md).`,
+    `The data in ${dataPath} is from a version of Holdfast before 0.1.0 (data format ${format}), which this version cannot read. Nothing was changed. Start it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level 9, and then upgrade (docs/administration/upgrade.md).`,
   );
 }
 
@@ -200,7 +203,7 @@ async function refuseOlder(dataPath: string): Promise<void> {
  * file, which must never be overwritten.
  */
 export function reconcileIdentity(file: string, found: string, spare: string): string {
-  refuseNewer(file, found, ` If none ran here, ${file} is damaged: delete it, and its spare copy takes its place.`);
+  refuseNewer(file, found, ` If no newer version has run here, ${file} is damaged. Delete it, and it will be restored from its spare copy.`);
   return spare;
 }
 
@@ -209,14 +212,14 @@ function refuseNewer(file: string, text: string, advice = ""): void {
   if (typeof format !== "number" || format <= formatNewest) return;
   throw new HoldfastError(
     "precondition",
-    `The data in ${path.dirname(file)} was written by a newer version of Holdfast (data format ${format}; this one knows ${formatNewest}). Nothing was changed; start the newer version again.${advice}`,
+    `The data in ${path.dirname(file)} was written by a newer version of Holdfast (data format ${format}; this version supports up to ${formatNewest}). Nothing was changed. Start the newer version instead.${advice}`,
   );
 }
 
 function lostIdentity(file: string, state: "damaged" | "missing"): HoldfastError {
   return new HoldfastError(
     "precondition",
-    `${file} is ${state}, and has no sound spare copy. Nothing was changed. Write it anew, as docs/reference/formats/data-directory.md says.`,
+    `${file} is ${state}, and there is no intact spare copy. Nothing was changed. To recreate the file, see docs/reference/formats/data-directory.md.`,
   );
 }
 
@@ -228,7 +231,7 @@ function checkedIdentity(file: string, text: string, masters: number): ClusterId
   if (found.masters !== 0 && found.masters !== masters) {
     throw new HoldfastError(
       "precondition",
-      `This data belongs to a cluster of ${found.masters} masters, and ${masters} were asked for. Nothing was changed. Start with --masters ${found.masters}.`,
+      `This data belongs to a cluster of ${found.masters} masters, but the settings specify ${masters}. Nothing was changed. Start with --masters ${found.masters}.`,
     );
   }
   return found as ClusterIdentity;

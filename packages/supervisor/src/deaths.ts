@@ -4,7 +4,7 @@ const restartDelayMs = 1_000;
 const restartDelayMaxMs = 10_000;
 /** A process that ran for longer than this is restarted without a longer delay. */
 const healthyAfterMs = 10_000;
-/** After this many quick deaths in a row, each further one adds `restartDelayMs` to the delay. */
+/** After this many quick deaths in a row, each additional death adds `restartDelayMs` to the delay. */
 const quickDeathsAtFullSpeed = 4;
 const failing = { deathsMin: 5, withinMs: 10 * minuteMs };
 
@@ -33,7 +33,7 @@ export class Deaths {
   /** A message for administrators if the process keeps dying; otherwise empty. */
   get trouble(): string {
     const { length } = this.#recent();
-    return length < failing.deathsMin ? "" : `It ended ${length} times in ten minutes (${this.#description}).`;
+    return length < failing.deathsMin ? "" : `It exited ${length} times in ten minutes (${this.#description}).`;
   }
 
   #recent(): readonly number[] {

@@ -60,7 +60,8 @@ export class EmbeddedProcess implements Supervised {
       } catch (error) {
         if (this.#isStopping || ending.aborted) return;
         const reason = errorMessageOf(error);
-        // This rejection is deliberately unhandled: only restarting the whole process releases the leftovers.
+        // This rejection is deliberately unhandled, because only restarting the whole process releases the folder and
+        // ports that the failed run still holds.
         if (this.#hasLeftovers && isHoldfastError(error, "precondition"))
           throw new Error(`${name} cannot be restarted alone: ${reason}`, { cause: error });
         if (isLasting(error)) {
@@ -85,7 +86,7 @@ export class EmbeddedProcess implements Supervised {
     if (parsed.kind !== "values")
       throw new HoldfastError(
         "invalidArgument",
-        `Settings are wrong: ${parsed.kind === "problems" ? parsed.problems.join("; ") : "--help"}`,
+        `Invalid settings: ${parsed.kind === "problems" ? parsed.problems.join("; ") : "--help"}`,
       );
     using log = openLogFile(path.join(this.#options.runPath, `${name}.log`));
     const logger = program.createLogger(parsed.values, log.write);

@@ -5,7 +5,10 @@ import { formatBytes, HoldfastError, ignoreSystemError, masterReserveBytes } fro
 import { ballastFileName } from "@holdfast/runtime";
 import { toDiskError } from "@holdfast/runtime/node";
 
-/** More than the supervisor writes at a start: its lock, pid files, ports, a secret and a certificate. */
+/**
+ * An upper bound for the data that the supervisor writes at startup: its lock, pid files, ports, a secret and a
+ * certificate.
+ */
 const startBytes = 256 * 1024;
 
 /**
@@ -27,8 +30,8 @@ export async function makeRoomToStart(dataPath: string, report: (line: string) =
   ]);
   if (!(await hasRoomToStart(dataPath))) await removeAll(await inFolder(runPath, /\.log$/));
   report(
-    `The disk of ${dataPath} is full. Holdfast gives up the space that it held back. ` +
-      "Files can be read and deleted; uploads are refused until there is room.",
+    `The disk of ${dataPath} is full, so Holdfast has released its reserved space. ` +
+      "Users can read and delete files, but cannot upload until there is free space.",
   );
 }
 
@@ -46,39 +49,36 @@ async function hasRoomToStart(dataPath: string): Promise<boolean> {
   }
 }
 
-/** Ignores failures. If too little was removed, the start reports a full disk. */
+/** Deletes files and folders, ignoring failures. If too little space was freed, the start then reports a full disk. */
 async function removeAll(paths: readonly string[]): Promise<void> {
   await Promise.allSettled(paths.map((each) => rm(each, { recursive: true, force: true })));
 }
 
-/** The error for a start that failed because the disk is full; undefined for any other cause. */
+/** Returns the error for a start that failed because the disk is full, or undefined for any other cause. */
 export function explainFullDisk(cause: unknown, dataPath: string): HoldfastError | undefined {
   if (toDiskError("start", cause).kind !== "noSpace") return undefined;
   return new HoldfastError(
     "noSpace",
-    `The disk of ${dataPath} is full, and Holdfast has nothing more to give up. Its data is safe. ` +
-      "Free 50 MB there (an old folder in its backups may go), and start again.",
+    `The disk of ${dataPath} is full, and Holdfast has no more space to release. Your data is safe. ` +
+      "Free up at least 50 MB, for example by deleting an old backup from the backups folder, and start again.",
     { cause },
   );
 }
 
 /**
- * Checks that a postponable write leaves the masters' reserve untouched. Without the reserve they would fail, and
- * nobody could delete anything. Errors: `noSpace`, those of the file system.
+ * Checks that a non-urgent write leaves the masters' reserved space untouched. Without that space the masters would
+ * fail, and nobody could delete anything. Errors: `noSpace`, or a file system error.
  */
 export async function requireSpareRoom(folder: string, lengthBytes: number): Promise<void> {
   const { blocks, bavail, bsize } = await statfs(folder);
   if (bavail * bsize - lengthBytes >= masterReserveBytes(blocks * bsize)) return;
   throw new HoldfastError(
     "noSpace",
-    `The disk is nearly full; its last ${formatBytes(bavail * bsize)} are kept for the masters.`,
+    `The disk is nearly full. The remaining ${formatBytes(bavail * bsize)} are reserved for the masters.`,
   );
 }
 
-/**
- * Yields the pieces of a postponable write to `folder`, calling `requireSpareRoom` before each. Errors: those of that
- * function.
- */
+/** Yields the pieces of a non-urgent write to `folder`, and calls `requireSpareRoom` before each piece. */
 export async function* whileSpareRoom(folder: string, pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const piece of pieces) {
     await requireSpareRoom(folder, piece.length);

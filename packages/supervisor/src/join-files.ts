@@ -5,7 +5,7 @@ import { writeFileDurably } from "@holdfast/runtime/node";
 
 /** Join secrets and identities of this machine's chunkservers (docs/reference/formats/data-directory.md). */
 export interface JoinFiles {
-  /** Stores the secret of a join token for a new node; durable when it settles. */
+  /** Durably stores the secret of a join token for a new node. */
   keep(name: string, joinSecret: string): Promise<void>;
   /**
    * Returns the file with the join secret for starting a node. Once the node has joined, its own token is deleted and
@@ -23,9 +23,10 @@ export function nodeNameOf(fileName: string): string {
   return fileName.endsWith(suffix) ? fileName.slice(0, -suffix.length) : fileName;
 }
 
-/** `joinSecretFile` has the cluster's join secret, which every node of this machine may use. */
+/** `joinSecretFile` contains the cluster's join secret, which every node of this machine may use. */
 export function createJoinFiles(dataPath: string, joinSecretFile: string): JoinFiles {
-  // Not in `run`, which may be deleted: without its token, a replacement would join as an additional node.
+  // The file is not kept in `run`, which may be deleted. Without its token, a replacement node would join as an
+  // additional node.
   const ownFileOf = (name: string): string => path.join(dataPath, `${name}${suffix}`);
   const nodeIdOf = (name: string): Promise<number> => readNodeId(dataPath, name);
   return {

@@ -1,20 +1,20 @@
 import { inspect } from "node:util";
 import type { EnvironmentSettings } from "@holdfast/runtime/node";
 
-/** The exit code after an uncaught error. `tools/launch.mjs` takes every code above 2 for a crash. */
+/** The exit code after an uncaught error. `tools/launch.mjs` treats every code above 2 as a crash. */
 const exitCrashed = 70;
 
 /** Ends this process at an uncaught error, with an exit code that differs from that of a refused start. */
 export function crashOnUncaught(report: (line: string) => void): void {
   process.on("uncaughtException", (error) => {
-    report(`Holdfast failed; acknowledged data is safe. ${inspect(error)}`);
+    report(`Holdfast crashed. All stored data is safe. ${inspect(error)}`);
     process.exit(exitCrashed);
   });
 }
 
 /**
- * Asks the launcher to start this process again whenever it crashes from now on. Does nothing without a launcher: in a
- * container, the engine's restart policy does that.
+ * Asks the launcher to restart this process after any future crash. Without a launcher, as in a container, this does
+ * nothing and the container's restart policy applies.
  */
 export function requestRestarts(environment: EnvironmentSettings): void {
   if (environment["HOLDFAST_LAUNCHER_PID"] === String(process.ppid)) process.kill(process.ppid, "SIGUSR2");

@@ -25,7 +25,7 @@ export interface RecoveryPosition {
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
-  /** Like the next two methods, it calls the master that responded to the last report. */
+  /** This method and the next two call the master that responded to the last report. */
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
   fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
   /**

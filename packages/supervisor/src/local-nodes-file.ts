@@ -13,18 +13,20 @@ export interface LocalNodesContent {
 /** `<data>/local-nodes.json` (docs/reference/formats/data-directory.md). */
 export interface LocalNodesFile {
   readonly content: LocalNodesContent;
-  /** Durable when it settles. */
+  /** Durably replaces the content. */
   write(content: LocalNodesContent): Promise<void>;
 }
 
-/** Reads the file; a missing one is empty. Errors: precondition (damaged, or written by a newer version). */
+/**
+ * Reads the file, and treats a missing file as empty. Errors: precondition (damaged, or written by a newer version).
+ */
 export async function openLocalNodesFile(file: string): Promise<LocalNodesFile> {
   const text = await readFile(file, "utf8").catch(ignoringCodes("ENOENT"));
   const content = text === undefined ? { added: [], stopped: [] } : contentFrom(text);
   if (content === undefined) {
     throw new HoldfastError(
       "precondition",
-      `${file} is damaged or was written by another version of Holdfast. Nothing was changed. Remove it to run the nodes of --chunkservers.`,
+      `${file} is damaged or was written by another version of Holdfast. Nothing was changed. Delete it to start with the number of nodes that --chunkservers specifies.`,
     );
   }
   return {

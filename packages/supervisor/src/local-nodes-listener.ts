@@ -10,7 +10,7 @@ import { createLocalNodesService } from "./local-nodes-service.ts";
 
 export interface LocalNodesListenerDeps {
   readonly nodes: LocalNodes;
-  /** The gateway reads it from the run directory. */
+  /** The secret that callers must present. The gateway reads it from the run directory. */
   readonly secret: string;
   readonly nodeIdOf: JoinFiles["nodeIdOf"];
   /** Issues the supervisor's certificate. */

@@ -23,7 +23,7 @@ export function createLocalNodesService(
   const secretSha256 = sha256(secret);
   const requireSecret = (presented: string): void => {
     if (timingSafeEqual(sha256(presented), secretSha256)) return;
-    throw new HoldfastError("denied", "The supervisor's secret is another one. Nothing was changed.");
+    throw new HoldfastError("denied", "The supervisor's secret is incorrect. Nothing was changed.");
   };
   return {
     async listNodes(request) {

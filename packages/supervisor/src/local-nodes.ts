@@ -4,7 +4,7 @@ import type { LocalNodesFile } from "./local-nodes-file.ts";
 
 export interface NodeProcess {
   readonly state: "running" | "stopped" | "restarting";
-  /** 0 if it does not run. */
+  /** The process id, or 0 if the node is not running. */
   readonly pid: number;
   start(): void;
   stop(): Promise<void>;
@@ -20,7 +20,7 @@ export interface LocalNodesOptions {
   /** Names of existing data directories; new nodes must not reuse them. */
   readonly takenNames: readonly string[];
   readonly file: LocalNodesFile;
-  /** Stores the join secret for a new node; durable when it settles. */
+  /** Durably stores the join secret for a new node. */
   readonly saveJoinSecret: (name: string, joinSecret: string) => Promise<void>;
   /** Prepares a node's process with free ports, without starting it. */
   readonly makeProcess: (name: string) => Promise<NodeProcess>;
@@ -30,8 +30,8 @@ export interface LocalNodesOptions {
 export const localNodesMax = 64;
 
 /**
- * The chunkservers of this machine: those in the settings and those added later. Nodes that were stopped on purpose
- * stay stopped.
+ * The chunkservers of this machine, including any that were added after the first start. Nodes that an administrator
+ * has stopped remain stopped.
  */
 export class LocalNodes {
   readonly #options: LocalNodesOptions;
@@ -50,7 +50,7 @@ export class LocalNodes {
     this.#known = new Set([...options.plannedNames, ...added]);
   }
 
-  /** Starts all nodes except those stopped on purpose. */
+  /** Starts all nodes except the ones that an administrator has stopped. */
   async startAll(): Promise<void> {
     for (const name of this.#known) if (!this.#stopped.has(name)) await this.#run(name);
   }
@@ -76,7 +76,7 @@ export class LocalNodes {
       if (this.#processes.size >= localNodesMax) {
         throw new HoldfastError(
           "tooBusy",
-          `${localNodesMax} nodes run on this machine already. Nothing was changed; stop one first.`,
+          `This machine is already running the maximum of ${localNodesMax} nodes. Stop a node before you start another.`,
         );
       }
       const chosen = name === "" ? this.#newName() : name;
@@ -126,14 +126,14 @@ export class LocalNodes {
   /** Runs one change at a time, so that the file matches the running nodes. */
   #change<T>(work: () => Promise<T>): Promise<T> {
     return this.#lock.run(() => {
-      if (this.#isEnded) throw new HoldfastError("unavailable", "Everything on this machine is being stopped.");
+      if (this.#isEnded) throw new HoldfastError("unavailable", "This machine is shutting down.");
       return work();
     });
   }
 
   #assertKnown(name: string): void {
     if (this.#known.has(name)) return;
-    throw new HoldfastError("notFound", `There is no node "${name}" on this machine. Nothing was changed.`);
+    throw new HoldfastError("notFound", `There is no node named "${name}" on this machine. Nothing was changed.`);
   }
 
   #newName(): string {
@@ -146,7 +146,7 @@ function requireJoinSecret(name: string, joinSecret: string): void {
   if (joinSecret === "" || (name === "" && /^([0-9a-f]{32}){1,2}$/.test(joinSecret))) return;
   throw new HoldfastError(
     "invalidArgument",
-    "Only a new node joins with a join token, and its secret is 32 or 64 hex digits. Nothing was changed.",
+    "A join token can only be used for a new node, and its secret must have 32 or 64 hex digits. Nothing was changed.",
   );
 }
 

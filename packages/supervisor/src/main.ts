@@ -22,8 +22,8 @@ const root = path.resolve(import.meta.dirname, "../../..");
 /** npm and the launcher may each forward the same Ctrl+C, so a second signal only counts after this time. */
 const repeatedSignalMs = 2_000;
 
-// Errors of the output are ignored, because a full disk must not stop the cluster.
-const describeLoss = (lineCount: number): string => `(${lineCount} lines could not be written here)\n`;
+// Output errors are ignored, because a full disk must not stop the cluster.
+const describeLoss = (lineCount: number): string => `(${lineCount} lines could not be written)\n`;
 const output = openLogOutput(1, describeLoss);
 const errorOutput = openLogOutput(2, describeLoss);
 
@@ -45,18 +45,18 @@ function watchForStop(environment: EnvironmentSettings): AbortSignal {
   process.on("SIGTERM", onSignal);
   process.on("SIGHUP", isShownInTerminal() ? onSignal : () => undefined);
   followParent(environment, () => {
-    report("The process that started this cluster is gone.");
+    report("The process that started Holdfast has exited.");
     controller.abort();
   });
   return controller.signal;
 }
 
 function describeRecovery(email: string, link: string | undefined): string {
-  if (link === undefined) return `There is no account ${email}, or it is disabled. Nothing was changed.\n`;
-  return `This link gives ${email} a new password and switches its codes off (it works once, for an hour): ${link.trim()}\n`;
+  if (link === undefined) return `There is no account with the e-mail address ${email}, or it is disabled. Nothing was changed.\n`;
+  return `Use this link to set a new password for ${email} and turn off two-factor authentication (valid once, for one hour): ${link.trim()}\n`;
 }
 
-/** The settings that a flag or a variable has set. */
+/** Returns the settings that were set by a flag or an environment variable. */
 function givenOf(values: ClusterSettings, environment: EnvironmentSettings): Partial<ClusterSettings> {
   const flags = process.argv.map((word) => word.split("=")[0]);
   const given = Object.entries(clusterSettings.table).filter(
@@ -72,7 +72,7 @@ function givenOf(values: ClusterSettings, environment: EnvironmentSettings): Par
 function explainFailure(thrown: unknown, dataPath: string): HoldfastError {
   if (isHoldfastError(thrown)) return thrown;
   if (!isSystemError(thrown)) throw thrown;
-  const advice = `Data that was there is safe. Check that this user may read and write all of ${dataPath}, and that its disk works.`;
+  const advice = `Your data is safe. Check that this user can read and write everything in ${dataPath}, and that the disk is working.`;
   return explainFullDisk(thrown, dataPath) ?? new HoldfastError("precondition", `${thrown.message}. ${advice}`);
 }
 
@@ -89,7 +89,7 @@ async function main(): Promise<number> {
   }
   if (parsed.kind === "problems") {
     report(
-      `Holdfast cannot start; settings are wrong:\n${parsed.problems.map((problem) => `  ${problem}`).join("\n")}`,
+      `Holdfast cannot start because of invalid settings:\n${parsed.problems.map((problem) => `  ${problem}`).join("\n")}`,
     );
     return 2;
   }
@@ -111,22 +111,22 @@ async function main(): Promise<number> {
     return error.kind === "wrongCluster" ? 2 : 1;
   }
   if (cluster.siteAuthority !== undefined) {
-    output.write(`Let each device trust this Drive once (browsers warn until then): ${cluster.origin}/trust\n`);
-    output.write(`The SHA-256 fingerprint to compare: ${new X509Certificate(cluster.siteAuthority).fingerprint256}\n`);
+    output.write(`To stop browser warnings, install this server's certificate on each device: ${cluster.origin}/trust\n`);
+    output.write(`Check that its SHA-256 fingerprint is: ${new X509Certificate(cluster.siteAuthority).fingerprint256}\n`);
   }
   const setupLink = await cluster.setupLink();
-  if (setupLink !== undefined) output.write(`Make the first account here (the link works once): ${setupLink.trim()}\n`);
+  if (setupLink !== undefined) output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
   const { recoverAccount } = values;
   if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
   const missing = missingTransports(values);
   if (missing !== "" && cluster.origin !== undefined) {
     report(
-      `No way to send ${missing} is set (docs/administration/set-up-email.md): codes and links wait in the outbox, npx holdfast admin outbox.`,
+      `Sending ${missing} is not set up, so messages with codes and links are kept in the outbox (npx holdfast admin outbox). See ${cluster.origin}/help/administration/set-up-email`,
     );
   }
   if (cluster.s3Endpoint !== undefined)
-    output.write(`S3 is at ${cluster.s3Endpoint} (make a key: npx holdfast s3-key create NAME)\n`);
-  output.write(`Holdfast is ready: ${cluster.origin ?? "this machine has joined; the page is served by others."}\n`);
+    output.write(`S3 is at ${cluster.s3Endpoint} (create a key: npx holdfast s3-key create NAME)\n`);
+  output.write(`Holdfast is ready: ${cluster.origin ?? "this machine has joined, and other machines serve the web app."}\n`);
   if (!stopWanted.aborted) await Promise.race([once(stopWanted, "abort"), cluster.removed]);
   report("Stopping ...");
   await cluster.stop();

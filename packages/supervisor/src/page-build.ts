@@ -6,7 +6,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promise
 import path from "node:path";
 import { errorCodeOf, errorMessageOf, HoldfastError, ignoreMissingFile, ignoringCodes } from "@holdfast/base";
 
-/** A file in the built page with the hash of its sources. */
+/** The file in the built web app that contains the hash of its sources. */
 const stampName = "source.sha256";
 /** How much of the end of a failed build's output is shown. */
 const outputLengthMax = 8000;
@@ -15,7 +15,7 @@ const outputLengthMax = 8000;
 async function pageFingerprint(root: string): Promise<string> {
   const hash = createHash("sha256");
   const names = await readdir(path.join(root, "packages/web"));
-  // Generated folders are left out; another build may be changing them.
+  // Generated folders are skipped, because another build may be changing them.
   const sources = names.filter((name) => !["node_modules", "dist", ".holdfast"].includes(name)).sort();
   const imported = ["base/src", "proto/src", "text/src", "i18n/src", "i18n/locales"].map((name) => `packages/${name}`);
   const folders = [...sources.map((name) => `packages/web/${name}`), ...imported];
@@ -47,8 +47,9 @@ async function filesIn(place: string): Promise<readonly string[]> {
 }
 
 /**
- * Builds `packages/web/dist` if its sources have changed. Returns the folder. It is replaced as a whole, because other
- * processes may build or read it at the same time. Errors: `internal` with the output of the build; the old page stays.
+ * Builds `packages/web/dist` if its sources have changed, and returns its path. The folder is replaced as a whole,
+ * because other processes may build or read it at the same time. Errors: `internal`, with the output of the build; the
+ * previous build is then kept.
  */
 export async function ensurePageBuilt(root: string, nodePath: string, report: (line: string) => void): Promise<string> {
   const web = path.join(root, "packages/web");
@@ -58,7 +59,7 @@ export async function ensurePageBuilt(root: string, nodePath: string, report: (l
   const fingerprint = await pageFingerprint(root);
   const built = await readFile(path.join(output, stampName), "utf8").catch(ignoreMissingFile);
   if (built === fingerprint) return output;
-  report("Building the web page (once for each version) ...");
+  report("Building the web app (once for each version) ...");
   const scratch = path.join(web, ".holdfast", `${process.pid}-${randomBytes(4).toString("hex")}`);
   try {
     const draft = path.join(scratch, "new");
@@ -97,8 +98,8 @@ async function runBuild(cwd: string, nodePath: string, parameters: readonly stri
   child.stderr.on("data", collect);
   // Wait for "close" rather than "exit", which can come before the last output.
   await once(child, "close").catch((cause: unknown) => {
-    throw new HoldfastError("internal", `The page could not be built: ${errorMessageOf(cause)}`, { cause });
+    throw new HoldfastError("internal", `The web app could not be built: ${errorMessageOf(cause)}`, { cause });
   });
   if (child.exitCode === 0) return;
-  throw new HoldfastError("internal", `The page could not be built; no data was touched. The builder said:\n${output}`);
+  throw new HoldfastError("internal", `The web app could not be built. Your data was not changed. Build output:\n${output}`);
 }

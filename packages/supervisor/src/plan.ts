@@ -7,15 +7,15 @@ export interface ClusterShape {
   readonly clusterId: string;
   readonly host: string;
   readonly port: number;
-  /** URL for users; empty = the gateway's own address. */
+  /** The URL for users. If it is empty, the gateway uses its own address. */
   readonly publicUrl: string;
   readonly trustedProxies: readonly string[];
   /** Settings that only the gateway reads. */
   readonly gatewayFlags: readonly string[];
-  /** The name of a machine that joined; empty on the first one. */
+  /** The name of a machine that joined. It is empty on the machine that created the cluster. */
   readonly joinedName: string;
   readonly zone: string;
-  /** Further folders of the first node. */
+  /** Additional data folders of the first node. */
   readonly moreData: readonly string[];
   /** All masters of the cluster, with host:port. */
   readonly masters: readonly { readonly id: number; readonly address: string }[];
@@ -27,7 +27,10 @@ export interface ClusterShape {
   readonly chunkSizeBytes: number;
   readonly preset: string;
   readonly pagePath: string;
-  /** Nodes of this machine join with this secret instead of a token; empty = the machine does not have it. */
+  /**
+   * The file with the secret that lets this machine's nodes join without a token. It is empty if the machine has no
+   * such file.
+   */
   readonly joinSecretFile: string;
   /** The file with additional encryption keys; empty if the key was never rotated. */
   readonly encryptionKeysFile: string;
@@ -47,7 +50,7 @@ export interface PlannedProcess {
   readonly parameters: readonly string[];
 }
 
-/** The names under which the ports of a process are stored. */
+/** Returns the names under which a process's two ports are stored. */
 export function portNamesOf(name: string): readonly [grpc: string, health: string] {
   return [name, `${name}-health`];
 }
@@ -57,7 +60,7 @@ export function plannedNodeNames(chunkservers: number): readonly string[] {
   return Array.from({ length: chunkservers }, (_, index) => `node-${index + 1}`);
 }
 
-/** Flags of a master. `ports` has the names of `portNamesOf`. */
+/** Plans a master's process. `ports` must contain the names from `portNamesOf`. */
 export function planMaster(shape: ClusterShape, id: number, ports: Readonly<Record<string, number>>): PlannedProcess {
   const name = `master-${id}`;
   const peers = shape.masters.map((peer) => `${peer.id}=${peer.address}`).join(",");
@@ -74,7 +77,7 @@ export function planMaster(shape: ClusterShape, id: number, ports: Readonly<Reco
   return { name, package: "master", parameters };
 }
 
-/** Flags of a chunkserver. `ports` has the names of `portNamesOf`. */
+/** Plans a chunkserver's process. `ports` must contain the names from `portNamesOf`. */
 export function planNode(shape: ClusterShape, name: string, ports: Readonly<Record<string, number>>): PlannedProcess {
   const parameters = [
     ...["--name", nodeName(shape, name), "--listen", addressOf(shape, ports, name)],
@@ -87,7 +90,7 @@ export function planNode(shape: ClusterShape, name: string, ports: Readonly<Reco
   return { name, package: "chunkserver", parameters };
 }
 
-/** Flags of the gateway. */
+/** Plans the gateway's process. */
 export function planGateway(shape: ClusterShape): PlannedProcess {
   const parameters = [
     ...["--name", shape.joinedName || "gateway-1", "--host", shape.host, "--port", String(shape.port)],

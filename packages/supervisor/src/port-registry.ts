@@ -4,7 +4,7 @@ import { choosePorts } from "./ports.ts";
 import { writeFileDurably } from "@holdfast/runtime/node";
 
 export interface PortRegistryOptions {
-  /** Use ports from here upwards; undefined = any free ports. */
+  /** The lowest port to use. If it is undefined, any free ports are used. */
   readonly basePort?: number | undefined;
   /** Addresses on which the ports must be free. Default loopback. */
   readonly hosts?: readonly string[];
@@ -27,7 +27,7 @@ export class PortRegistry {
     this.#previous = previous;
   }
 
-  /** Returns free ports for these names, if possible the same as before. Errors: precondition. */
+  /** Returns a free port for each name, preferring the port that the name had before. Errors: precondition. */
   async take(names: readonly string[]): Promise<Readonly<Record<string, number>>> {
     const others = Object.entries(this.#given).filter(([name]) => !names.includes(name));
     const chosen = await choosePorts(names, {

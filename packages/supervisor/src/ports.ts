@@ -21,14 +21,14 @@ export async function requirePort(port: number, host: string, flag = "--port"): 
   const probe = await probePort(port, host);
   if ("port" in probe) return;
   const reasonByCode: Readonly<Record<string, string>> = {
-    EADDRINUSE: "another program is listening on it",
-    EACCES: "this user may not listen on it",
+    EADDRINUSE: "another application is listening on it",
+    EACCES: "this user does not have permission to listen on it",
     EADDRNOTAVAIL: `${host} is not an address of this machine`,
   };
   const reason = reasonByCode[probe.code] ?? probe.code;
   throw new HoldfastError(
     "precondition",
-    `Port ${port} on ${host} cannot be used: ${reason}. Nothing was started. Choose another with ${flag}.`,
+    `Port ${port} on ${host} cannot be used: ${reason}. Nothing was started. Choose another port with ${flag}.`,
   );
 }
 
@@ -44,7 +44,7 @@ export async function chooseS3Port(
   const isUsedByGateway = s3Port === port || s3Port === httpPort;
   if (!isAskedFor) return !isUsedByGateway && "port" in (await probePort(s3Port, host)) ? s3Port : 0;
   if (isUsedByGateway) {
-    const message = `S3 needs a port of its own, and the page has ${s3Port}. Nothing was started. Choose another with --s3-port.`;
+    const message = `S3 needs its own port, but the web app already uses ${s3Port}. Nothing was started. Choose another port with --s3-port.`;
     throw new HoldfastError("precondition", message);
   }
   await requirePort(s3Port, host, "--s3-port");
@@ -62,7 +62,7 @@ export async function requireOwnAddress(host: string): Promise<void> {
   if ("port" in probe) return;
   throw new HoldfastError(
     "precondition",
-    `${host} cannot be listened on (${probe.code}). Nothing was started. Say with --advertise-host at which address of this machine others reach it.`,
+    `Holdfast cannot listen on ${host} (${probe.code}). Nothing was started. Set --advertise-host to an address of this machine that the other machines can reach.`,
   );
 }
 

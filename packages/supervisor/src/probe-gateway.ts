@@ -6,14 +6,14 @@ import { connect } from "node:tls";
 const timeoutMs = 2000;
 
 export interface GatewayAnswer {
-  /** The status is 200. */
+  /** Whether the HTTP status is 200. */
   readonly isOk: boolean;
   readonly text: string;
 }
 
 /**
- * Reads a public text from the supervisor's own gateway; undefined without an answer. The certificate is not checked:
- * it is for the public name, and the request does not leave this machine.
+ * Requests a public page from the supervisor's own gateway, and returns undefined if there is no response. The
+ * certificate is not checked, because it is issued for the public name and the request does not leave this machine.
  */
 export function probeGateway(url: string): Promise<GatewayAnswer | undefined> {
   const get = url.startsWith("https:") ? getSecure : getPlain;

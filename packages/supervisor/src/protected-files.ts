@@ -42,7 +42,7 @@ async function repair(dataPath: string, names: readonly string[], report: Report
     };
     if (await spareCopies.repair(file, special[name]))
       report(
-        `${file} was damaged or missing, and was repaired from its spare copy. Check this disk. (To change the file by hand, delete ${sparePathOf(name)} first.)`,
+        `${file} was damaged or missing, and was repaired from its spare copy. Check this disk for errors. (To edit the file manually, delete ${sparePathOf(name)} first.)`,
       );
   }
 }
@@ -60,7 +60,7 @@ export async function requireSoundKeys(dataPath: string, required: readonly stri
     if (exists ? isSound(await readFile(file, "utf8")) : !required.includes(name)) continue;
     throw new HoldfastError(
       "dataLoss",
-      `${file} is ${exists ? "damaged" : "missing"}, and has no sound spare copy. Nothing was changed. Copy it from another machine with a master. If there is none, move it and the masters' folders away, and start with --restore BACKUP: backups hold the keys (docs/administration/recover-from-a-failure.md).`,
+      `${file} is ${exists ? "damaged" : "missing"}, and there is no intact spare copy. Nothing was changed. Copy the file from another machine that runs a master. If there is no such machine, move the file and the masters' folders away, and start with --restore BACKUP, because backups include the keys. See docs/administration/recover-from-a-failure.md.`,
     );
   }
 }

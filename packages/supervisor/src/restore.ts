@@ -35,7 +35,7 @@ export interface RestoreOptions {
    * directory.
    */
   readonly keyFile: string;
-  /** The number of masters that is about to start. */
+  /** The number of masters that are about to start. */
   readonly masters: number;
   /** The address at which other machines reach this one. */
   readonly host: string;
@@ -53,13 +53,13 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
   const [master] = await mastersIn(dataPath);
   if (master !== undefined)
     refuse(
-      `${dataPath} has a ${master}. Start without --restore, or move the masters' folders away; a start without --restore makes an empty one.`,
+      `${dataPath} already contains ${master}, which may have been created by a start without --restore. To restore, move the masters' folders away first. Otherwise, start without --restore.`,
     );
   if (!existsSync(file))
     refuse(
-      `${backupPath} is no backup: it has no metadata.age. Of scheduled backups, name one folder; if its file is lost, restore another backup.`,
+      `${backupPath} is not a backup, because it does not contain metadata.age. For automatic backups, specify one of the dated folders. If the file is lost, restore another backup.`,
     );
-  if (!existsSync(keyFile)) refuse(`The backup's key is not in ${keyFile}. Name its file with --restore-key-file.`);
+  if (!existsSync(keyFile)) refuse(`The backup key was not found at ${keyFile}. Specify its location with --restore-key-file.`);
   const presentKeys = await readPresentKeys(dataPath);
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
@@ -90,11 +90,11 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     report(describeAccess(header));
     if (records.length === 0)
       report(
-        "This machine has no recovery records, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/administration/recover-from-a-failure.md).",
+        "This machine has no recovery records, so uploads, moves and deletions made after the backup were not restored. Other machines may have these records. See docs/administration/recover-from-a-failure.md.",
       );
     if ((await joinedNodesIn(dataPath)).length === 0)
       report(
-        `The contents of files are on the nodes, and ${dataPath} has none of their folders. Waiting for nodes of other machines at ${addresses.join(", ")}.`,
+        `File contents are stored on the nodes, and ${dataPath} has no node folders. Waiting for the nodes of other machines to connect to ${addresses.join(", ")}.`,
       );
   } finally {
     // A failure here must not hide the outcome of the restore. The next restore removes the folder first.
@@ -103,8 +103,9 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
 }
 
 /**
- * Tells the masters of a locked data directory that it was rolled back. Each removes its file when the cluster has begun a
- * new epoch, so an interrupted start loses nothing. See `StartRecord` in packages/master.
+ * Tells the masters of a locked data directory that it was rolled back. Each master deletes its marker file once the
+ * cluster has begun a new epoch, so the information survives an interrupted start. See `StartRecord` in
+ * packages/master.
  */
 export async function markRolledBack(dataPath: string, report: (line: string) => void): Promise<void> {
   const masters = await mastersIn(dataPath);
@@ -126,7 +127,7 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   if ((await readKnownAddresses(dataPath, [])).masters.some(({ id }) => !masterIds.includes(id))) return;
   if ((await mastersIn(dataPath)).length > 0 || (await joinedNodesIn(dataPath)).length === 0) return;
   refuse(
-    `The nodes in ${dataPath} are there, but none of their masters. Bring their folders back, or start with --restore BACKUP; without one, --restore ${path.join(dataPath, "node-1")} (docs/administration/recover-from-a-failure.md).`,
+    `${dataPath} contains nodes, but the folders of their masters are missing. Put the folders back, or start with --restore BACKUP. If you have no backup, use --restore ${path.join(dataPath, "node-1")}. See docs/administration/recover-from-a-failure.md.`,
   );
 }
 
@@ -152,17 +153,17 @@ function describeFiles(restored: Restored): string {
   const { index, madeAtMs, fileCount, replacedCount, movedCount, deletedCount, damagedCount } = restored;
   const origin =
     restored.accessThroughMs === undefined
-      ? "Began anew without a backup, so no account has a password: see --recover-account."
+      ? "Restored without a backup, so no account has a password. Use --recover-account to set one."
       : "Restored from the recovery records alone, without a backup.";
   const sentences = [
     index > 0n ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.` : origin,
     fileCount > 0 &&
       `Files found on the nodes: ${fileCount}. They are back in their folders, or in "Recovered" if a folder is unknown.`,
     replacedCount + movedCount + deletedCount > 0 &&
-      `Changes since the backup were repeated: ${replacedCount} replaced, ${movedCount} moved, ${deletedCount} deleted.`,
+      `Changes made after the backup were reapplied: ${replacedCount} replaced, ${movedCount} moved, ${deletedCount} deleted.`,
     damagedCount > 0 &&
-      "Some recovery records on this machine are damaged, so files may be lacking, and deleted ones are in the trash; other machines have their own.",
-    "Leave --restore out from now on.",
+      "Some recovery records on this machine are damaged, so some files may be missing, and deleted files were put in the trash. Other machines have their own records.",
+    "Omit --restore from now on.",
   ];
   return sentences.filter((sentence) => sentence !== false).join(" ");
 }
@@ -171,7 +172,7 @@ function describeAccess({ suspension, accessThroughMs }: Restored): string {
   const repeated =
     accessThroughMs === undefined
       ? "Changes to accounts, shares, links and keys after the backup are unknown."
-      : `Changes to accounts, shares, links and keys were repeated up to ${new Date(accessThroughMs).toISOString()}, the last that this machine recorded.`;
+      : `Changes to accounts, shares, links and keys were reapplied up to ${new Date(accessThroughMs).toISOString()}, the last change that this machine recorded.`;
   const advice = suspension && describeSuspension(suspension);
   const suspended = advice === undefined ? "" : ` ${advice.title}. ${advice.cause} ${advice.action}`;
   return `${repeated} Unused join tokens were revoked.${suspended}`;
@@ -193,10 +194,13 @@ function filesOf(header: BackupHeader, masters: number, oldPorts: readonly numbe
 async function requireSameCluster(dataPath: string, clusterId: string): Promise<void> {
   const names = ["holdfast.json", ...(await joinedNodesIn(dataPath)).map((node) => `${node}/node.json`)];
   for (const file of names.map((name) => path.join(dataPath, name)).filter(existsSync))
-    if (!(await readFile(file, "utf8")).includes(clusterId)) refuse(`${file} is of another cluster than this backup.`);
+    if (!(await readFile(file, "utf8")).includes(clusterId)) refuse(`${file} and this backup belong to different clusters.`);
 }
 
-/** The files of recovery records that exist: that of `namedNode` first, then those in the data directory, newest first. */
+/**
+ * Lists the existing files of recovery records. The file of `namedNode` comes first, followed by the files in the data
+ * directory, newest first.
+ */
 async function recoveryFilesIn(dataPath: string, namedNode: string | undefined): Promise<readonly string[]> {
   const filesOfNodes = (nodes: readonly string[]) =>
     nodes.map((node) => path.join(node, "labels", "files")).filter(existsSync);

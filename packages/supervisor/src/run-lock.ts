@@ -50,11 +50,13 @@ async function readOwnerPid(dataPath: string): Promise<number> {
 function alreadyRunning(dataPath: string, owner: number): HoldfastError {
   return new HoldfastError(
     "precondition",
-    `Holdfast is already running on ${dataPath}${owner === 0 ? "" : ` (process ${owner})`}. Its data is safe. Stop that one first, or choose another directory with --data.`,
+    `Holdfast is already running on ${dataPath}${owner === 0 ? "" : \` (process ${owner})\`}. Stop it first, or choose another folder with --data.`,
   );
 }
 
-/** Whether the process runs and its command line contains `word`; otherwise its pid was reused by another program. */
+/**
+ * Whether the process is running and its command line contains `word`. If not, another program may have reused the pid.
+ */
 export async function isOurProcess(pid: number, word: string): Promise<boolean> {
   if (!Number.isSafeInteger(pid) || pid <= 1 || pid === process.pid) return false;
   try {

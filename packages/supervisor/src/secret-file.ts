@@ -4,7 +4,7 @@ import { saveFile, writeFileDurably } from "@holdfast/runtime/node";
 
 const secretPattern = /^[0-9a-f]{64}$/;
 
-/** 64 random hex digits. */
+/** Returns 64 random hex digits. */
 export const newSecret = (): string => randomBytes(32).toString("hex");
 
 /**
@@ -16,11 +16,11 @@ export async function saveSecretFile(file: string): Promise<string> {
   if (secretPattern.test(text.trim())) return text.trim();
   throw new HoldfastError(
     "precondition",
-    `${file} holds no secret. Nothing was changed. Restore it, or remove it to make a new one.`,
+    `${file} does not contain a valid secret. Nothing was changed. Restore the file, or delete it to create a new secret.`,
   );
 }
 
-/** Replaces the secret by a new one, durably. */
+/** Durably replaces the secret in a file with a new secret, and returns it. */
 export async function writeSecretFile(file: string): Promise<string> {
   const secret = newSecret();
   await writeFileDurably(file, `${secret}\n`);

@@ -9,28 +9,28 @@ const gatewaySettings = {
     type: "choice",
     choices: ["off", "acme", "private"],
     default: "off",
-    help: "serve HTTPS with certificates from Let's Encrypt, or from an own authority (docs/administration/set-up-https.md)",
+    help: "serve HTTPS with certificates from Let's Encrypt (acme) or from a private certificate authority",
   },
   tlsCertificate: {
     type: "text",
     default: "",
     valueName: "FILE",
-    help: "or with the certificate in this PEM file",
+    help: "serve HTTPS with the certificate in this PEM file",
   },
-  tlsKey: { type: "text", default: "", valueName: "FILE", help: "PEM file of its key" },
-  acmeUrl: { type: "text", default: "", help: "ACME directory to use instead of Let's Encrypt" },
+  tlsKey: { type: "text", default: "", valueName: "FILE", help: "the PEM file with the certificate's private key" },
+  acmeUrl: { type: "text", default: "", help: "the ACME directory to use instead of Let's Encrypt" },
   httpPort: {
     type: "integer",
     unit: "TCP port",
     min: 0,
     max: 65_535,
     default: 0,
-    help: "port on which plain HTTP is led to HTTPS; 0 = none, or 80 with ACME",
+    help: "the port that redirects HTTP to HTTPS; 0 means none, or 80 with ACME",
   },
   passkeyDomain: {
     type: "text",
     default: "",
-    help: "the Drive's name before a move, so that passkeys go on working",
+    help: "the server's previous domain, so that existing passkeys continue to work",
   },
   searchIndexBytes: {
     heading: "Search",
@@ -39,64 +39,64 @@ const gatewaySettings = {
     min: 0,
     max: 2 ** 40,
     default: 4 * 2 ** 30,
-    help: "most room for the words inside files; 0 = only names are searched",
+    help: "the maximum size of the search index; 0 searches names only",
   },
   ocr: {
     type: "choice",
     choices: ["auto", "off"],
     default: "auto",
-    help: "whether search reads pictures and scanned pages; auto = if tesseract is installed",
+    help: "whether to search the text in images and scans; auto means if tesseract is installed",
   },
   smtpHost: {
     heading: "E-mail and SMS",
     type: "text",
     default: "",
-    help: "mail server for codes and links (docs/administration/set-up-email.md)",
+    help: "the mail server for sending e-mail",
   },
-  smtpPort: { type: "integer", unit: "TCP port", min: 1, max: 65_535, default: 587, help: "port of the mail server" },
-  smtpUser: { type: "text", default: "", help: "user at the mail server" },
-  smtpPasswordFile: { type: "text", default: "", help: "file with that user's password" },
+  smtpPort: { type: "integer", unit: "TCP port", min: 1, max: 65_535, default: 587, help: "the port of the mail server" },
+  smtpUser: { type: "text", default: "", help: "the user name for the mail server" },
+  smtpPasswordFile: { type: "text", default: "", help: "the file that contains the password for the mail server" },
   smtpAuthorityFile: {
     type: "text",
     default: "",
-    help: "authority of the mail server's certificate, a PEM file, if it is not a usual one",
+    help: "the PEM file of a private certificate authority for the mail server",
   },
   mailFrom: {
     type: "text",
     default: "",
     valueName: "EMAIL",
-    help: "sender of e-mail; empty = the user",
+    help: "the sender address; defaults to --smtp-user",
   },
-  smsUrl: { type: "text", default: "", help: "web address of an SMS provider" },
-  smsHeadersFile: { type: "text", default: "", help: "file with headers for it, one a line" },
-  smsBody: { type: "text", default: "", help: "body for it, with {to} and {text}" },
+  smsUrl: { type: "text", default: "", help: "the URL of the SMS provider" },
+  smsHeadersFile: { type: "text", default: "", help: "the file with HTTP headers for the SMS provider, one per line" },
+  smsBody: { type: "text", default: "", help: "the request body for the SMS provider; {to} and {text} are replaced" },
   oidcIssuer: {
     heading: "Single sign-on",
     type: "text",
     default: "",
     valueName: "URL",
-    help: "OpenID Connect provider with which people can sign in (docs/administration/set-up-single-sign-on.md)",
+    help: "the issuer URL of the OpenID Connect provider",
   },
-  oidcName: { type: "text", default: "", help: "its name on the sign-in page" },
-  oidcClientId: { type: "text", default: "", help: "id of this Drive there" },
-  oidcClientSecretFile: { type: "text", default: "", help: "file with the secret for it" },
+  oidcName: { type: "text", default: "", help: "the provider's name on the sign-in page" },
+  oidcClientId: { type: "text", default: "", help: "the client id that the provider issued for Holdfast" },
+  oidcClientSecretFile: { type: "text", default: "", help: "the file that contains the client secret" },
   oidcClientAuthentication: {
     type: "choice",
     choices: ["basic", "post"],
     default: "basic",
-    help: "how the provider wants the secret",
+    help: "how to send the client secret to the provider",
   },
-  oidcScopes: { type: "text", default: "openid email profile", help: "scopes to ask for" },
-  oidcGroupsClaim: { type: "text", default: "groups", isEmptyAllowed: true, help: "claim with a person's groups" },
-  oidcAdminGroup: { type: "text", default: "", help: "group whose members are administrators" },
-  oidcGroups: { type: "text", default: "", help: 'its groups to share with, such as "staff,team-*"' },
-  oidcMakesAccounts: { type: "boolean", default: false, help: "a first sign-in with the provider makes the account" },
+  oidcScopes: { type: "text", default: "openid email profile", help: "the scopes to request" },
+  oidcGroupsClaim: { type: "text", default: "groups", isEmptyAllowed: true, help: "the claim that lists a user's groups" },
+  oidcAdminGroup: { type: "text", default: "", help: "the group whose members are administrators" },
+  oidcGroups: { type: "text", default: "", help: "the provider's groups that users can share with, such as \"staff,team-*\"" },
+  oidcMakesAccounts: { type: "boolean", default: false, help: "create an account automatically when a user first signs in through the provider" },
   recoverAccount: {
     heading: "Backup and recovery",
     type: "text",
     default: "",
     valueName: "EMAIL",
-    help: "print a link that gives the account with this e-mail address a new password and no second factor",
+    help: "print a link that resets this account's password and turns off its two-factor authentication",
   },
 } as const satisfies SettingsTable;
 
@@ -108,13 +108,13 @@ const role = { type: "choice", choices: ["auto", "yes", "no"], default: "auto" }
 /** Settings of `npm start`, as flags after `npm start --` or as environment variables. */
 export const clusterSettings = defineSettings({
   port: {
-    heading: "Where it serves and stores",
+    heading: "Network and storage",
     type: "integer",
     unit: "TCP port",
     min: 1,
     max: 65_535,
     default: 8080,
-    help: "the gateway's port",
+    help: "the port of the web app",
   },
   s3Port: {
     type: "integer",
@@ -122,62 +122,62 @@ export const clusterSettings = defineSettings({
     min: 0,
     max: 65_535,
     default: usualS3Port,
-    help: "the gateway's port for S3; 0 = none",
+    help: "the port for S3; 0 turns S3 off",
   },
-  host: { type: "text", default: "127.0.0.1", help: "the address the gateway listens on" },
+  host: { type: "text", default: "127.0.0.1", help: "the address on which the web app and S3 listen" },
   data: {
     type: "text",
     default: "data",
     valueName: "DIR",
-    help: "folder of everything on disk, relative to where npm was called",
+    help: "the folder for all data, relative to the folder in which you run npm",
   },
   publicUrl: {
     type: "text",
     default: "",
-    help: "address people use, such as https://drive.example.org behind a proxy (docs/administration/use-a-reverse-proxy.md)",
+    help: "the URL that users open, such as https://drive.example.org behind a reverse proxy",
   },
   s3PublicUrl: {
     type: "text",
     default: "",
-    help: "address S3 programs use, such as https://s3.example.org behind a proxy",
+    help: "the URL that S3 clients use, such as https://s3.example.org behind a reverse proxy",
   },
   trustedProxies: {
     type: "list",
     default: [],
     valueName: "ADDRESS,...",
-    help: "addresses and networks of proxies that are believed about whom they ask for, with commas",
+    help: "the addresses or networks of reverse proxies that are trusted to report the client's address",
   },
   advertiseHost: {
     heading: "This machine",
     type: "text",
     default: "127.0.0.1",
-    help: "address of this machine at which machines that join reach it",
+    help: "the address that other machines use to reach this machine",
   },
   name: {
     type: "text",
     default: "",
-    help: "this machine's name, at its first start; empty = its host name",
+    help: "this machine's name, set at the first start; defaults to the host name",
   },
   zone: {
     type: "text",
     default: "",
-    help: "where it stands, at its first start; replicas are spread over zones",
+    help: "this machine's zone, set at the first start; replicas are spread across zones",
   },
   moreData: {
     type: "list",
     default: [],
     valueName: "DIR,...",
-    help: "further folders for its first node, one for each further disk, with commas",
+    help: "additional data folders for this machine's first node, one for each additional disk",
   },
   small: {
     type: "boolean",
     default: false,
-    help: "a new cluster gets one master and one node; chosen by itself below 2 GB of memory",
+    help: "create a new cluster with one master and one node; automatic with less than 2 GB of memory",
   },
   processes: {
     type: "boolean",
     default: false,
-    help: "a process and a pid file for every role, instead of one process for all",
+    help: "run each role in its own process with its own pid file",
   },
   join: {
     heading: "Joining a cluster",
@@ -185,25 +185,25 @@ export const clusterSettings = defineSettings({
     default: "",
     isSecret: true,
     valueName: "TOKEN",
-    help: "join token of another machine's cluster",
+    help: "the join token of the cluster to join",
   },
-  master: { ...role, help: "whether a joining machine runs a master; auto = if the cluster lacks one" },
-  gateway: { ...role, help: "the same for a gateway" },
+  master: { ...role, help: "whether a joining machine runs a master; auto adds one if the cluster needs it" },
+  gateway: { ...role, help: "whether a joining machine runs a gateway; auto adds one if the cluster needs it" },
   moved: {
     type: "list",
     default: [],
     valueName: "OLD=NEW,...",
-    help: "OLD=NEW for each other machine with a new address, if this one can't find them",
+    help: "the old and new addresses of other machines, if this machine can no longer reach them",
   },
   masters: {
     heading: "The cluster",
     type: "choice",
     choices: ["1", "3", "5"],
     default: "3",
-    help: "how many masters the cluster begins with",
+    help: "the number of masters in a new cluster",
   },
-  chunkservers: { type: "integer", unit: "nodes", min: 1, max: 64, default: 4, help: "how many chunkservers" },
-  replication: { type: "integer", unit: "replicas", min: 1, max: 10, default: 3, help: "replicas of a chunk" },
+  chunkservers: { type: "integer", unit: "nodes", min: 1, max: 64, default: 4, help: "the number of storage nodes on this machine" },
+  replication: { type: "integer", unit: "replicas", min: 1, max: 10, default: 3, help: "the number of replicas of each chunk" },
   noLeaderLease: {
     type: "boolean",
     default: false,
@@ -215,7 +215,7 @@ export const clusterSettings = defineSettings({
     min: 0,
     max: 65_000,
     default: 0,
-    help: "first of the inner ports; 0 = any free ones",
+    help: "the first port for traffic within the cluster; 0 uses any free ports",
   },
   chunkSizeBytes: {
     type: "integer",
@@ -223,15 +223,15 @@ export const clusterSettings = defineSettings({
     min: 1_048_576,
     max: 67_108_864,
     default: 4_194_304,
-    help: "bytes of a full chunk; fixed by the first start",
+    help: "the size of a full chunk; cannot be changed after the first start",
   },
   preset: {
     type: "choice",
     choices: presetChoices,
     default: "auto",
-    help: "times and rates; auto = demo while the cluster is one machine, then production",
+    help: "the preset for timeouts and rates; auto means demo for one machine and production for several",
   },
-  noRestart: { type: "boolean", default: false, help: "leave a process or a role that died as it is" },
+  noRestart: { type: "boolean", default: false, help: "do not restart a process or role that fails" },
   ...gatewaySettings,
   backupIntervalSeconds: {
     type: "integer",
@@ -239,23 +239,23 @@ export const clusterSettings = defineSettings({
     min: 0,
     max: 31_536_000,
     default: 86_400,
-    help: "time between the backups that this machine keeps; 0 = none",
+    help: "the time between automatic backups on this machine; 0 turns them off",
   },
   newBackupKey: {
     type: "boolean",
     default: false,
-    help: "encrypt backups for backup.key in the data folder from now on; it is made if absent",
+    help: "encrypt future backups with backup.key in the data folder, creating it if necessary",
   },
   restore: {
     type: "text",
     default: "",
     valueName: "BACKUP",
-    help: "begin new masters from this backup (docs/administration/recover-from-a-failure.md)",
+    help: "restore the masters from this backup",
   },
   restoreKeyFile: {
     type: "text",
     default: "",
-    help: "its key; empty = backup.key in the backup",
+    help: "the backup key; defaults to backup.key in the backup",
   },
   rolledBack: {
     type: "boolean",
@@ -264,14 +264,16 @@ export const clusterSettings = defineSettings({
   },
 });
 
-/** The text of `npm start -- --help`. */
+/** Returns the text that `npm start -- --help` prints. */
 export function startHelp(): string {
-  return `Runs a whole Holdfast cluster on this machine, until Ctrl+C.
+  return `Runs a Holdfast cluster on this machine until you press Ctrl+C.
 
 Usage: npm start -- [SETTINGS]
 
 ${clusterSettings.help()}
 
+For details, see docs/reference/settings.md, or /help/reference/settings in the
+web app.
 Examples:
   npm start -- --port 8081 --data /srv/holdfast
   npm start -- --host 0.0.0.0 --advertise-host 192.168.1.20  # for your network`;
@@ -279,7 +281,7 @@ Examples:
 
 export type ClusterSettings = SettingsOf<typeof clusterSettings.table>;
 
-/** The flags that are passed on to the gateway. Relative paths of files begin at `directory`. */
+/** Returns the flags to pass on to the gateway. Relative file paths are resolved from `directory`. */
 export function gatewayFlags(settings: ClusterSettings, directory: string): readonly string[] {
   const passed = Object.keys(gatewaySettings).flatMap((key) => {
     const value = String(settings[key as keyof typeof gatewaySettings]);

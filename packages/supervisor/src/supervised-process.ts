@@ -10,7 +10,7 @@ import { logSizeMaxBytes } from "./log-files.ts";
 export interface ProcessPlan {
   /** For example "master-1", "node-3" or "gateway-1"; also the name of its pid file and log. */
   readonly name: string;
-  /** Path of its `main.ts`. */
+  /** The path of the process's `main.ts`. */
   readonly script: string;
   /** The command-line arguments, which are read again for each restart. */
   readonly parameters: readonly string[];
@@ -64,7 +64,7 @@ export class SupervisedProcess {
     return this.#refusal;
   }
 
-  /** 0 if it does not run. */
+  /** The process id, or 0 if the process is not running. */
   get pid(): number {
     return this.#child?.pid ?? 0;
   }
@@ -96,7 +96,7 @@ export class SupervisedProcess {
         // A service manager may have signalled all processes at once.
         if (this.#isStopping || this.#options.ending.aborted) return;
         const message = code === null ? undefined : readLastError(logPath, logStart);
-        if (code === exitLasting) this.#giveUp(message ?? `${logPath} says why.`);
+        if (code === exitLasting) this.#giveUp(message ?? `See ${logPath} for the reason.`);
         else this.#scheduleRestart(message ?? description, performance.now() - startedAtMs);
       };
       child.once("exit", (code, signal) => ended(signal === null ? `exit code ${code}` : `signal ${signal}`, code));
@@ -126,7 +126,7 @@ export class SupervisedProcess {
     try {
       writeFileSync(this.#pidPath(), `${child.pid}\n`);
     } catch (error) {
-      report(`${this.plan.name} runs, but its pid file cannot be written: ${String(error)}`);
+      report(`${this.plan.name} is running, but its pid file cannot be written: ${String(error)}`);
       setTimeout(() => this.#writePid(child, () => undefined), pidRetryMs).unref();
     }
   }
@@ -136,7 +136,7 @@ export class SupervisedProcess {
     try {
       rmSync(this.#pidPath(), { force: true });
     } catch (error) {
-      this.#options.report(`${this.plan.name} ended, but its pid file cannot be removed: ${String(error)}`);
+      this.#options.report(`${this.plan.name} exited, but its pid file cannot be removed: ${String(error)}`);
     }
   }
 
@@ -179,8 +179,8 @@ export function recordDeath(
 ): number | undefined {
   const delayMs = deaths.note(reason, livedMs);
   onCrash({ name, reason, isRestarted });
-  const next = isRestarted ? `starting it again in ${delayMs / secondMs} s` : "not started again (--no-restart)";
-  report(`${name} ended (${reason}); ${next}`);
+  const next = isRestarted ? `restarting it in ${delayMs / secondMs} s` : "not restarting it (--no-restart)";
+  report(`${name} exited (${reason}); ${next}`);
   return isRestarted ? delayMs : undefined;
 }
 

@@ -1,6 +1,6 @@
-// The cluster in compose/compose.yaml has no supervisor. This program performs the two steps that would need one:
-//   keys GATEWAY_URL...        writes what all processes need into the data folder, unless it is there
-//   welcome SHOWN_URL OWN_URL  waits for the gateway whose run directory is the data folder, and says that it is ready
+// The cluster in compose/compose.yaml has no supervisor, so this program performs two of the supervisor's tasks:
+//   keys GATEWAY_URL...        creates the missing keys and the address list in the data folder
+//   welcome SHOWN_URL OWN_URL  waits until the gateway is ready, and then prints the set-up link and the ready line
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -26,11 +26,11 @@ async function saveKeys(gateways: readonly string[]): Promise<void> {
 
 async function welcome([shownUrl, ownUrl]: readonly string[]): Promise<void> {
   while ((await probeGateway(`${ownUrl}/readyz`))?.isOk !== true) {
-    if (performance.now() > readyTimeoutMs) fail(`Holdfast is not ready. "docker compose logs" tells why.`);
+    if (performance.now() > readyTimeoutMs) fail("Holdfast is not ready. Run \"docker compose logs\" to find out why.");
     await delay(250);
   }
   const link = await readFile(path.join(dataPath, "setup-url"), "utf8").catch(ignoringCodes("ENOENT"));
-  if (link !== undefined) process.stdout.write(`Make the first account here (the link works once): ${link}`);
+  if (link !== undefined) process.stdout.write(`Create the first account (this link works once): ${link}`);
   process.stdout.write(`Holdfast is ready: ${shownUrl}\n`);
 }
 

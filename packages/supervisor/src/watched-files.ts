@@ -5,8 +5,9 @@ import { errorCodeOf } from "@holdfast/base";
 const ageMsMax = 10_000;
 
 /**
- * Caches what was read from some folders until the system reports a change in one of them, so that the report every
- * second needs no disk reads. If the folders cannot be watched, nothing is cached.
+ * Caches data that was read from a set of folders until the system reports a change in one of them. The supervisor's
+ * report to the leader, which is sent every second, therefore needs no disk reads. If the folders cannot be watched,
+ * nothing is cached.
  */
 export class WatchedFiles implements Disposable {
   readonly #folders: () => readonly string[];
@@ -33,7 +34,7 @@ export class WatchedFiles implements Disposable {
     if (performance.now() - this.#watchedAtMs >= ageMsMax) this.#restartWatchers();
     const text = JSON.stringify(inputs);
     const known = this.#results.get(name);
-    // A name always comes with the same work.
+    // The cast is safe because callers always pass the same work for a name.
     if (known?.inputs === text) return known.value as Promise<T>;
     const value = work();
     this.#results.set(name, { inputs: text, value });

@@ -20,7 +20,7 @@ export const askAbout = (command: AdminCommand) => ({ case: "command", value: { 
 /** What to predict and to ask before a command is executed. */
 export interface Consent {
   readonly question: NonNullable<MessageInitShape<typeof PredictRequestSchema>["question"]>;
-  /** The action in words, such as "drain node-2". It completes the question "Really ...?". */
+  /** The action in words, such as "drain node-2". It completes the question "Do you want to ...?". */
   readonly action: string;
   /** Whether `--yes` was given, which skips the question. */
   readonly isYes: boolean;
@@ -44,10 +44,10 @@ export async function requireConsent(
   if (!terminal.isInteractive) {
     if (!isLossy(prediction)) return prediction;
     throw new UsageError(
-      `To ${action} would leave files without a readable replica, and there is no terminal to ask on. Nothing was changed; say --yes if it is meant.`,
+      `Some files would have no readable replica afterwards, so nothing was changed. To ${action} anyway, add --yes.`,
     );
   }
-  await confirm(terminal, `Really ${action}?`);
+  await confirm(terminal, `Do you want to ${action}?`);
   return prediction;
 }
 

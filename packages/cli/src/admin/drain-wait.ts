@@ -36,7 +36,7 @@ export async function waitForDrain(
     if (isDrained) return terminal.progress("");
     if (intent === Intent.ACTIVE) throw new ExitSignal(exitCodes.conflict, `The drain of ${node.name} was cancelled.`);
     if (performance.now() > untilMs)
-      throw new ExitSignal(exitCodes.unavailable, `${node.name} is not drained yet; it goes on.`);
+      throw new ExitSignal(exitCodes.unavailable, `${node.name} is still draining. To check its progress, run: holdfast admin node show ${node.name}`);
     await delay(pollMs, undefined, { signal });
   }
 }

@@ -32,7 +32,7 @@ export function fleetDocument(fleet: GetFleetResponse, status: GetClusterStatusR
   };
 }
 
-/** Describes the repair and retention times in force, followed by one line for each task, drill or pause. */
+/** Describes the current repair and retention times, followed by one line for each task, drill or pause. */
 export function fleetSentences(fleet: GetFleetResponse, status: GetClusterStatusResponse): readonly string[] {
   return [
     timesSentence(fleet),
@@ -47,9 +47,9 @@ export function fleetSentences(fleet: GetFleetResponse, status: GetClusterStatus
 }
 
 function timesSentence({ preset, isPresetChosen, repairDelayMs, trashRetentionMs }: GetFleetResponse): string {
-  const byMachines = preset === "demo" ? "while the cluster is one machine" : "since the cluster has several machines";
+  const automaticReason = `chosen because the cluster has ${preset === "demo" ? "one machine" : "several machines"}`;
   return (
-    `Times: ${preset}, ${isPresetChosen ? "set by --preset" : byMachines}. ` +
-    `Repair waits ${spanText(Number(repairDelayMs))} for a dead node; deleted replicas are kept ${spanText(Number(trashRetentionMs))}.`
+    `Preset: ${preset} (${isPresetChosen ? "set by --preset" : automaticReason}). ` +
+    `Repair starts after a node has been offline for ${spanText(Number(repairDelayMs))}. Deleted replicas are kept for ${spanText(Number(trashRetentionMs))}.`
   );
 }

@@ -22,7 +22,7 @@ export interface FsckRun extends CommandContext {
   readonly includeAway: boolean;
 }
 
-/** The ids and counts of what `fsck` has listed, which are all that is needed to give it up. */
+/** The ids and counts of the problems that `fsck` has listed. `--give-up` deletes exactly these items. */
 export interface Findings {
   readonly versionIds: Record<UnreadableReason, bigint[]>;
   /** Each unreadable upload is identified by one of its chunks. */
@@ -45,7 +45,7 @@ export async function awaitStatus(
     const status = await withRetries(() => session.fsck.getFsckStatus({ includeAway }, { signal }), signal);
     if (isFinal(status) || performance.now() >= untilMs) return status;
     if (polls === pollsBeforeNote && status.checkingNodes.length > 0)
-      output.note(`Waiting until the leader has checked ${listWords(status.checkingNodes)} ...`);
+      output.note(`Waiting for the leader to check ${listWords(status.checkingNodes)} ...`);
     await delay(pollMs, undefined, { signal });
   }
 }

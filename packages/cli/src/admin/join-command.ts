@@ -14,18 +14,18 @@ export function joinTokenDocument(issued: CreateJoinTokenResponse): Record<strin
 export function showJoinCommand(issued: CreateJoinTokenResponse, { output }: Pick<CommandContext, "output">): void {
   const until = formatTime(issued.expiresAtMs);
   output.note(
-    `Type this on the new machine, in a checkout after \`npm run build\`; it works once, until ${until}, and is not shown again:`,
+    `Run this join command on the new machine, in a checkout of Holdfast after \`npm run build\`. You can use it once, and it expires on ${until}. It will not be shown again.`,
   );
   const token = decodeJoinToken(issued.joinToken);
   if (token.ok && isOnLoopback(token.value))
     output.note(
-      "The masters listen on loopback, so it works on their machine only. For others start the cluster with --advertise-host ADDRESS.",
+      "The masters are listening on localhost only, so other machines cannot join yet. To allow that, restart the cluster with --advertise-host ADDRESS.",
     );
   output.line(issued.command);
 }
 
-/** The options of the commands that make a join token. */
+/** The options of the commands that create a join token. */
 export const joinTokenOptions = {
-  ttl: { value: duration, default: "1h", help: "how long the token works" },
-  nodeOnly: { help: "the machine only stores chunks, and does not get the cluster's keys" },
+  ttl: { value: duration, default: "1h", help: "how long the join token is valid" },
+  nodeOnly: { help: "let the machine store file data only, without receiving the cluster's keys" },
 } as const;

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { formatBytes, HoldfastError, listFewWords, must } from "@holdfast/base";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { formatTable, formatTime } from "../output.ts";
 import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
@@ -26,9 +26,9 @@ export async function readSnapshot(session: Session, signal?: AbortSignal): Prom
 }
 
 /**
- * Like `readSnapshot`, but waits until a new leader has either heard from every machine and node or declared it dead.
- * If that has not happened by `untilMs` (a `performance.now` time), `isComplete` is false and problems may be missing.
- * Errors: denied, unavailable.
+ * Like `readSnapshot`, but waits until a new leader has either heard from every machine and node or declared it
+ * offline. If that has not happened by `untilMs` (a `performance.now` time), `isComplete` is false and problems may be
+ * missing. Errors: denied, unavailable.
  */
 export async function readCompleteSnapshot(
   session: Session,
@@ -43,19 +43,19 @@ export async function readCompleteSnapshot(
   }
 }
 
-/** Names the dead machines and nodes, with a space after the sentence; empty if there are none. */
-export function deadSentence({ problems }: GetOverviewResponse): string {
-  const dead = problems.filter(({ kind }) => kind === "machine_away" || kind === "node_away");
-  if (dead.length < 2) return dead.map(({ title }) => `${title}. `).join("");
-  return `${listFewWords(dead.map(({ subject }) => subject))} are dead. `;
+/** Names the offline machines and nodes, with a space after the sentence. The result is empty if there are none. */
+export function offlineSentence({ problems }: GetOverviewResponse): string {
+  const offline = problems.filter(({ kind }) => kind === "machine_away" || kind === "node_away");
+  if (offline.length < 2) return offline.map(({ title }) => `${title}. `).join("");
+  return `${listFewWords(offline.map(({ subject }) => subject))} are offline. `;
 }
 
 /** Says how much space is left for files. The result is empty while that is not known. */
 export function roomForFilesSentence({ capacity }: GetOverviewResponse): string {
   if (capacity?.roomBytes === undefined) return "";
-  const room = `Room for ${formatBytes(Number(capacity.zoneRoomBytes ?? capacity.roomBytes))} more files`;
+  const room = `Free space for new files: ${formatBytes(Number(capacity.zoneRoomBytes ?? capacity.roomBytes))}`;
   if (capacity.zoneRoomBytes === undefined) return `${room}.`;
-  return `${room} with every replica in another zone; ${capacity.firstFullZone || "the unnamed zone"} fills first.`;
+  return `${room}, with each replica in a different zone. The first zone to fill up will be ${capacity.firstFullZone || "the unnamed zone"}.`;
 }
 
 /**
@@ -67,12 +67,12 @@ export function findMachine({ machines }: GetOverviewResponse, name: string): Ma
   if (machine === undefined)
     throw new HoldfastError(
       "notFound",
-      `There is no machine "${name}"; there are: ${machines.map((each) => each.name).join(", ")}.`,
+      `There is no machine named "${name}". Existing machines: ${machines.map((each) => each.name).join(", ")}.`,
     );
   if (machine.machineId === 0)
     throw new HoldfastError(
       "precondition",
-      `${name} was not started by \`holdfast join\`. Use \`holdfast admin node\` for its nodes.`,
+      `${name} was not started with \`holdfast join\`, so it cannot be managed as a machine. Use \`holdfast admin node\` to manage its nodes.`,
     );
   return machine;
 }
@@ -94,20 +94,23 @@ export function toleranceText({ tolerance }: GetOverviewResponse): string {
   return [sentence, detail, nextStep && `Next step: ${nextStep}`].filter((part) => part !== "").join(" ");
 }
 
-/** Formats each problem as two lines: its cause, and what to do about it. */
+/** Formats each problem as two lines: its cause, and the recommended action. */
 export function problemLines({ problems }: GetOverviewResponse): readonly string[] {
   return problems.map(({ severity, title, cause, action }) => `${severity}: ${title}. ${cause}\n  ${action}`);
 }
 
+/** Translates the protocol's words for the state of a machine or of its master into those of the Admin pages. */
+const stateLabels: Readonly<Record<string, string>> = { live: "online", away: "offline" };
+
 /** Formats all machines as a table. */
 export function machinesTable({ machines }: GetOverviewResponse): string {
   return formatTable(
-    ["MACHINE", "ADDRESS", "STATE", "MASTER", "NODES", "GATEWAY", "FREE", "VERSION", "BACKUP", "MUST STAY"],
+    ["MACHINE", "ADDRESS", "STATE", "MASTER", "NODES", "GATEWAY", "FREE", "VERSION", "BACKUP", "SINGLE POINT OF FAILURE"],
     machines.map(({ name, host, liveness, masterRole, nodeIds, gatewayUrl, condition, mustStayReason }) => [
       name,
       host,
-      liveness,
-      masterRole || "-",
+      stateLabels[liveness] ?? liveness,
+      stateLabels[masterRole] ?? (masterRole || "-"),
       nodeIds.length,
       gatewayUrl || "-",
       condition === undefined || liveness !== "live" ? "?" : formatBytes(Number(condition.diskFreeBytes)),

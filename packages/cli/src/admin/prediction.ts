@@ -46,13 +46,13 @@ export function predictionText(prediction: PredictResponse, status: GetClusterSt
   const time = repairMs > 0n ? `, about ${timeText(Number(repairMs))}` : "";
   const lostCount = filesLost >= filesCountedMax ? `${filesCountedMax} or more` : String(filesLost);
   const rows: readonly (readonly [name: string, value: string])[] = [
-    ["chunks by replicas left", byReplicaCount.join(", ")],
-    ["to copy", bytesToCopy === 0n ? "nothing" : `${formatBytes(Number(bytesToCopy))}${time}`],
+    ["chunks by remaining replicas", byReplicaCount.join(", ")],
+    ["data to copy", bytesToCopy === 0n ? "nothing" : `${formatBytes(Number(bytesToCopy))}${time}`],
     ["all replicas can be restored", prediction.isRepairable ? "yes" : "NO"],
-    ["writes go on", prediction.isWritable ? "yes" : "NO"],
-    ["fill afterwards", fills.map((fill) => `${nodeName(status, fill.nodeId)} ${percentOf(fill)}`).join(", ")],
+    ["uploads remain possible", prediction.isWritable ? "yes" : "NO"],
+    ["node capacity used by replicas", fills.map((fill) => `${nodeName(status, fill.nodeId)} ${percentOf(fill)}`).join(", ")],
   ];
-  const formatRow = (name: string, value: string): string => `  ${name.padEnd(30)} ${value}`;
+  const formatRow = (name: string, value: string): string => `  ${name.padEnd(32)} ${value}`;
   return [
     ...(prediction.summary === "" ? [] : [prediction.summary]),
     formatRow("files without a readable replica", filesLost === 0n ? "none" : lostCount),

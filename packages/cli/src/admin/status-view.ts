@@ -10,7 +10,7 @@ import { withRetries } from "../transfer/retry.ts";
 export async function readStatus(session: Session): Promise<GetClusterStatusResponse> {
   const { status } = await withRetries(() => session.admin.getStatus({}));
   if (status === undefined)
-    throw new HoldfastError("unavailable", "The cluster did not answer with its status. Try again.");
+    throw new HoldfastError("unavailable", "The cluster did not return its status. Try again.");
   return status;
 }
 
@@ -113,24 +113,35 @@ export function nodeDocument(node: Node): Record<string, unknown> {
   };
 }
 
-/** Formats a node as pairs of name and value; lines without a value are omitted. */
+const livenessLabels = { live: "online", suspect: "not responding", dead: "offline", unknown: "unknown" } as const;
+
+/**
+ * Names a node's state for people, such as "online" or "offline, draining". The cluster does not use a node that was
+ * marked as failed, so its heartbeats do not affect its label.
+ */
+function stateLabel(node: Node): string {
+  const intent = intentWord(node.intent);
+  if (intent === "failed") return "marked as failed";
+  const liveness = livenessLabels[livenessWord(node.liveness)];
+  return intent === "active" ? liveness : `${liveness}, ${intent}`;
+}
+
+/** Formats a node as pairs of name and value. Lines without a value are omitted. */
 export function nodeLines(node: Node): readonly (readonly [string, string])[] {
-  const heard =
-    sinceText(node) || (node.heartbeatAgeMs === 0n ? "not heard yet" : `heard ${Number(node.heartbeatAgeMs)} ms ago`);
-  const known = (text: string): string => (node.isSilent ? "not known" : text);
+  const heartbeat = node.heartbeatAgeMs === 0n ? "no heartbeat yet" : `last heartbeat ${node.heartbeatAgeMs} ms ago`;
+  const known = (text: string): string => (node.isSilent ? "unknown" : text);
   const used = `${formatBytes(Number(node.usedBytes))} of ${formatBytes(Number(node.capacityBytes))}`;
   const slowest = (kind: string, tenthMs: number): string =>
     tenthMs === 0 ? `${kind} -` : `${kind} ${tenthMs / 10} ms`;
   const rate = (bytes: bigint): string => `${formatBytes(Number(bytes))}/s`;
   const lines: readonly (readonly [string, string])[] = [
     ["node", `${node.name} (id ${node.nodeId})`],
-    ["liveness", `${livenessWord(node.liveness)}, ${heard}`],
-    ["intent", intentWord(node.intent)],
-    ["caution", node.caution],
-    ["place", [node.zone, node.rack].filter((part) => part !== "").join(" / ")],
+    ["state", `${stateLabel(node)} (${sinceText(node) || heartbeat})`],
+    ["warning", node.caution],
+    ["location", [node.zone, node.rack].filter((part) => part !== "").join(" / ")],
     ["chunks", known(`${node.chunkCount}, ${used}; ${formatBytes(Number(node.freeBytes))} free`)],
-    ["waiting to be deleted", node.waitingBytes === 0n ? "" : formatBytes(Number(node.waitingBytes))],
-    ["slowest 5 %", `${slowest("write", node.writeP95TenthMs)}, ${slowest("read", node.readP95TenthMs)}`],
+    ["to delete", node.waitingBytes === 0n ? "" : formatBytes(Number(node.waitingBytes))],
+    ["p95 latency", `${slowest("write", node.writeP95TenthMs)}, ${slowest("read", node.readP95TenthMs)}`],
     ["traffic", known(`in ${rate(node.writeBytesPerSecond)}, out ${rate(node.readBytesPerSecond)}`)],
     ["address", `${node.address}, ip ${node.ip}, mac ${node.mac}`],
     ["drills", node.drillIds.join(", ")],
@@ -162,19 +173,18 @@ export function mastersTable(status: GetClusterStatusResponse): string {
 /** Shows the log index of the master's snapshot, or its progress while it joins or receives one. */
 function snapshotCell(master: Master): string {
   if (master.isReceivingSnapshot) return `receiving, ${master.snapshotPercent} %`;
-  if (master.standing === "undecided" || master.standing === "joining") return "waits to be taken in";
+  if (master.standing === "undecided" || master.standing === "joining") return "joining";
   return master.snapshotIndex === 0n ? "" : String(master.snapshotIndex);
 }
 
-/** Formats all chunkservers as a table. */
+/** Formats all nodes as a table. */
 export function nodesTable(status: GetClusterStatusResponse): string {
   return formatTable(
-    ["NODE", "ID", "LIVENESS", "INTENT", "CHUNKS", "USED", "CAPACITY", "ZONE", "IP", "MAC", "NOTE"],
+    ["NODE", "ID", "STATE", "CHUNKS", "USED", "CAPACITY", "ZONE", "IP", "MAC", "NOTE"],
     status.nodes.map((node) => [
       node.name,
       String(node.nodeId),
-      livenessWord(node.liveness),
-      intentWord(node.intent),
+      stateLabel(node),
       node.isSilent ? "?" : Number(node.chunkCount),
       node.isSilent ? "?" : formatBytes(Number(node.usedBytes)),
       node.isSilent ? "?" : formatBytes(Number(node.capacityBytes)),
@@ -202,7 +212,7 @@ export function healthSentence(status: GetClusterStatusResponse): string {
   const { total, missing, under } = chunksDocument(status);
   if (missing > 0) return `${missing} of ${total} chunks have no readable replica now.`;
   if (under > 0)
-    return `${under} of ${total} chunks have fewer than ${status.replication} confirmed replicas; none is lost.`;
+    return `${under} of ${total} chunks have fewer than ${status.replication} confirmed replicas. No data is lost.`;
   return total === 0
     ? "No chunks are stored yet."
     : `All ${total} chunks have ${counted(status.replication, "confirmed replica")}.`;
@@ -212,13 +222,13 @@ export function healthSentence(status: GetClusterStatusResponse): string {
 export function roomSentence(status: GetClusterStatusResponse): string {
   const { usedBytes, waitingBytes, freeBytes } = sumDisks(measureDisks(status.nodes));
   const waiting = waitingBytes === 0 ? "" : `, ${formatBytes(waitingBytes)} waiting to be deleted`;
-  return `Disks: ${formatBytes(usedBytes)} of replicas${waiting}, ${formatBytes(freeBytes)} free.${deadPacksSentence(status)}`;
+  return `Disks: ${formatBytes(usedBytes)} used by replicas${waiting}, ${formatBytes(freeBytes)} free.${deadPacksSentence(status)}`;
 }
 
 function deadPacksSentence({ deadPackBytes }: GetClusterStatusResponse): string {
-  if (deadPackBytes === undefined) return " Deleted small files in packs are not counted yet.";
+  if (deadPackBytes === undefined) return " The space used by deleted small files has not been calculated yet.";
   if (deadPackBytes === 0n) return "";
-  return ` ${formatBytes(Number(deadPackBytes))} of the replicas are deleted small files in packs, freed when space runs low.`;
+  return ` Deleted small files still use ${formatBytes(Number(deadPackBytes))}, which is reclaimed automatically when free space runs low.`;
 }
 
 /** Describes the repair in progress; empty if there is none. */
@@ -226,8 +236,8 @@ export function repairSentence({ repair }: GetClusterStatusResponse): string {
   if (repair === undefined) return "";
   if (repair.stoppedReason !== "") return `Repair is stopped: ${repair.stoppedReason}`;
   if (repair.waitingChunks + repair.activeChunks === 0n) return "";
-  const work = `Repair: ${repair.activeChunks} chunks are being copied, ${repair.waitingChunks} wait`;
+  const work = `Repair: ${repair.activeChunks} chunks are being copied and ${repair.waitingChunks} are queued`;
   const amount = `${formatBytes(Number(repair.doneBytes))} of ${formatBytes(Number(repair.doneBytes + repair.leftBytes))} done`;
-  const time = `${formatBytes(Number(repair.bytesPerSecond))} a second, about ${spanText(Math.max(secondMs, Number(repair.remainingMs)))} left`;
+  const time = `${formatBytes(Number(repair.bytesPerSecond))} per second, about ${spanText(Math.max(secondMs, Number(repair.remainingMs)))} left`;
   return `${work}; ${amount}${repair.bytesPerSecond === 0n ? "" : `, ${time}`}. ${repair.limit}`.trimEnd();
 }

@@ -22,9 +22,9 @@ export function taskDocument(task: NodeTask): Record<string, unknown> {
 /** Describes a node's task in one line. */
 export function taskSentence(task: NodeTask): string {
   const why = task.reason === "" ? "" : ` (${task.reason})`;
-  const end = task.replacedByNodeId === 0 ? "safe to switch off permanently" : "is removed in a moment";
+  const end = task.replacedByNodeId === 0 ? "safe to switch off permanently" : "will be removed shortly";
   const safe = task.isSafeToRemove ? `; ${end}` : "";
-  const blocked = task.blockedReasons.length === 0 ? "" : `; waits: ${task.blockedReasons.join(" ")}`;
+  const blocked = task.blockedReasons.length === 0 ? "" : `; blocked: ${task.blockedReasons.join(" ")}`;
   if (task.kind !== "drain") {
     const until = task.endsAtMs === 0n ? "" : ` until ${formatTime(task.endsAtMs)}`;
     return `${task.kind}${until}${why}${safe}${blocked}`;
@@ -36,5 +36,5 @@ export function taskSentence(task: NodeTask): string {
       ? ""
       : `, about ${formatDuration(Number(task.remainingMs) / secondMs)} left`;
   const left = `${task.copiesLeft} of ${task.copiesTotal} replicas (${formatBytes(Number(task.bytesLeft))}) left`;
-  return `drain ${percent} %: ${left}${time}${why}${safe}${blocked}`;
+  return `drain ${percent} % complete: ${left}${time}${why}${safe}${blocked}`;
 }

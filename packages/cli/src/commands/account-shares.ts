@@ -1,4 +1,7 @@
-/** What `user disable` and `user remove` do about the shares and links of the account. */
+/**
+ * Shared by `user disable` and `user delete`: shows an account's shares and public links, and asks whether to revoke
+ * them.
+ */
 import { counted, listWords } from "@holdfast/base";
 import type { AccountShares } from "@holdfast/proto/master/v1/shares";
 import type { User } from "@holdfast/proto/master/v1/users";
@@ -10,10 +13,12 @@ import { withRetries } from "../transfer/retry.ts";
 import { oneOf } from "../values.ts";
 import { profileLabel } from "./share-words.ts";
 
-/** The `--shares` option of `user disable` and `user remove`. */
+const sharesChoice = oneOf("keep", "revoke");
+
+/** The `--shares` option of `user disable` and `user delete`. It also accepts "end", the former name of "revoke". */
 export const sharesOption = {
-  value: oneOf("keep", "end"),
-  help: "what becomes of the shares and links of its own files; a terminal asks, elsewhere they are kept",
+  value: { ...sharesChoice, parse: (text: string) => sharesChoice.parse(text === "end" ? "revoke" : text) },
+  help: "whether to keep or revoke the shares and public links of the user's files (default: ask on a terminal, otherwise keep)",
 } as const;
 
 /** Requests a summary of what an account shares. Returns undefined if the server's answer lacks one. */
@@ -28,13 +33,13 @@ export function describeShares({ email }: User, shares: AccountShares | undefine
   const others = granteeCount > grantees.length ? [`${granteeCount - grantees.length} more`] : [];
   const ways = [
     granteeCount > 0 && `with ${listWords([...grantees.map(profileLabel), ...others])}`,
-    linkCount > 0 && `by ${counted(linkCount, "link")}`,
+    linkCount > 0 && `through ${counted(linkCount, "public link")}`,
   ];
   const what = entryCount === 1 ? "1 file or folder" : `${entryCount} files and folders`;
   const teams = listWords(soleTeamFolders.map(({ name }) => name));
   return [
     ...(entryCount === 0 ? [] : [`${email} shares ${what} ${ways.filter(Boolean).join(" or ")}.`]),
-    ...(teams === "" ? [] : [`Nobody else manages ${teams}. Without this account, use "holdfast team appoint".`]),
+    ...(teams === "" ? [] : [`This account is the only manager of ${teams}. Use "holdfast team appoint" to appoint a new manager.`]),
   ];
 }
 
@@ -42,18 +47,18 @@ export function describeShares({ email }: User, shares: AccountShares | undefine
 export async function askAboutShares(
   session: Session,
   user: User,
-  given: { readonly shares: "keep" | "end" | undefined; readonly yes?: boolean },
+  given: { readonly shares: "keep" | "revoke" | undefined; readonly yes?: boolean },
   { output, terminal }: CommandContext,
 ): Promise<boolean> {
   // Disabling an account must work even when this request fails, for example during an upgrade.
   const shares = await accountSharesOf(session, user).catch((error: unknown) => {
-    output.note(`What ${user.email} shares is unknown. ${toHoldfastError(error).message}`);
+    output.note(`The shares of ${user.email} could not be loaded. ${toHoldfastError(error).message}`);
     return undefined;
   });
   for (const sentence of describeShares(user, shares)) output.note(sentence);
-  if (given.shares !== undefined || (shares?.entryCount ?? 0) === 0) return given.shares === "end";
+  if (given.shares !== undefined || (shares?.entryCount ?? 0) === 0) return given.shares === "revoke";
   if (terminal.isInteractive && given.yes !== true)
-    return askYesOrNo(terminal, "End these shares and links permanently?");
-  output.note("These are kept; --shares end would end them.");
+    return askYesOrNo(terminal, "Permanently revoke these shares and public links?");
+  output.note("These shares and public links will be kept. To revoke them, use --shares revoke.");
   return false;
 }

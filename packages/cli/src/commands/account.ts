@@ -19,13 +19,13 @@ export async function readPassword(terminal: Terminal): Promise<string> {
     if (text.length > passwordInputLengthMax) throw new UsageError("The password on standard input is too long.");
   }
   const password = text.replace(/\r?\n$/, "");
-  if (password === "") throw new UsageError("No password arrived on standard input.");
+  if (password === "") throw new UsageError("No password was provided on standard input.");
   return password;
 }
 
 export const logout = defineCommand({
   name: "logout",
-  summary: "end the session and forget it",
+  summary: "sign out and delete the saved session",
   examples: ["holdfast logout"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -38,12 +38,12 @@ export const logout = defineCommand({
 
 export const whoami = defineCommand({
   name: "whoami",
-  summary: "show who is signed in, and where",
+  summary: "show the current user and server",
   examples: ["holdfast whoami"],
   async run(_given, { output }) {
     const session = await openSession();
     const { account, version } = await session.account.whoAmI({});
-    if (account === undefined) throw new HoldfastError("unauthenticated", "The session ended. Sign in again.");
+    if (account === undefined) throw new HoldfastError("unauthenticated", "Your session has expired. Sign in again.");
     output.document({
       server: session.profile.server,
       email: account.email,
@@ -57,21 +57,21 @@ export const whoami = defineCommand({
 
 export const userCreate = defineCommand({
   name: "user create",
-  summary: "make an account with a password that you choose",
-  details: 'With "holdfast user invite", people choose their own.',
-  arguments: { email: { value: anyText(), help: "the address with which they sign in" } },
+  summary: "create an account with a password that you choose",
+  details: "To let the user choose their own password, use \"holdfast user invite\" instead.",
+  arguments: { email: { value: anyText(), help: "the e-mail address that the user signs in with" } },
   options: {
-    password: { value: anyText("PASSWORD"), help: "without it, the password is asked for or read from standard input" },
-    phone: { value: anyText("NUMBER"), help: "for codes by SMS, with the country code" },
+    password: { value: anyText("PASSWORD"), help: "the password (default: prompt for it, or read it from standard input)" },
+    phone: { value: anyText("NUMBER"), help: "the phone number for SMS codes, including the country code" },
     channels: {
       value: { ...anyText("email,sms"), choices: ["email", "sms", "email,sms"] },
-      help: "turn on two-factor authentication, with codes sent these ways",
+      help: "turn on two-factor authentication, and send codes through these channels",
     },
-    admin: { help: "make them an administrator" },
-    force: { help: "give an existing account the new password; accept a common one" },
+    admin: { help: "make the user an administrator" },
+    force: { help: "replace the password of an existing account, and allow a commonly used password" },
     store: {
       value: localEntry,
-      help: "write to this accounts file, which a cluster imports at its start; when signed out, DFS_USER_STORE names one too",
+      help: "write the account to this file, which the cluster imports at startup (default when signed out: DFS_USER_STORE)",
     },
   },
   examples: [
@@ -99,7 +99,7 @@ export const userCreate = defineCommand({
     const session = await openSession();
     const { userId } = await session.admin.createUser(account);
     output.document({ email, userId });
-    output.line(`${email} was made.`);
+    output.line(`Created the account ${email}.`);
   },
 });
 

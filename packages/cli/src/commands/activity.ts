@@ -6,16 +6,16 @@ import { edgeClient, openSession } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf, wholeNumber } from "../values.ts";
 
-/** Replaces control characters, because other people chose these names and could put terminal escapes into them. */
+/** Formats an activity. Control characters are replaced, because other users could put terminal escapes into names. */
 function sentenceOf({ who, text }: { readonly who: string; readonly text: string }): string {
   return `${who} ${text}`.replaceAll(/\p{Cc}/gu, " ");
 }
 
 export const activity = defineCommand({
   name: "activity",
-  summary: "show who did what to a file, or in a folder, the newest first",
+  summary: "show the activity of a file or folder, newest first",
   arguments: { path: { value: remoteEntry, help: "a file or a folder" } },
-  options: { limit: { value: wholeNumber(1000), help: "show at most so many lines; default 50" } },
+  options: { limit: { value: wholeNumber(1000), help: "the maximum number of lines to show (default: 50)" } },
   examples: ["holdfast activity /Projects"],
   async run({ path, limit = 50 }, { output, signal }) {
     const session = await openSession();
@@ -35,16 +35,16 @@ export const activity = defineCommand({
     });
     for (const line of lines) output.line(`${formatTime(line.atMs)}  ${sentenceOf(line)}`);
     if (lines.length === 0) output.line("No activity.");
-    if (hasMore) output.line("There is older activity; --limit shows more.");
+    if (hasMore) output.line("There is older activity. Use --limit to show more.");
   },
 });
 
 export const notifications = defineCommand({
   name: "notifications",
-  summary: "list what was shared with you or sent to you; * marks what is unread",
+  summary: "list your notifications; unread ones are marked with *",
   options: {
-    read: { help: "mark them as read" },
-    email: { value: oneOf("on", "off"), help: "get them by e-mail too, or not" },
+    read: { help: "mark all notifications as read" },
+    email: { value: oneOf("on", "off"), help: "turn e-mail notifications on or off" },
   },
   examples: ["holdfast notifications --read", "holdfast notifications --email off"],
   async run({ read, email }, { output, signal }) {
@@ -66,7 +66,7 @@ export const notifications = defineCommand({
       unreadCount: unread.length,
       wantsEmails: answer.wantsEmails,
     });
-    if (email !== undefined) return output.line(`Notifications by e-mail are ${email}.`);
+    if (email !== undefined) return output.line(`E-mail notifications are ${email}.`);
     for (const one of answer.notifications)
       output.line(`${one.isUnread ? "*" : " "} ${formatTime(one.atMs)}  ${sentenceOf(one)}`);
     if (answer.notifications.length === 0) output.line("No notifications.");

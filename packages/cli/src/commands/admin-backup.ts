@@ -1,5 +1,6 @@
 import { existsSync, openAsBlob } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import path from "node:path";
 import { formatBytes, HoldfastError, ignoreSystemError, isSystemError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { localFailure, locally } from "../local/local-failure.ts";
@@ -7,7 +8,6 @@ import { openSession, withPasswordAgain } from "../session.ts";
 import { sendBytes } from "../transfer/http-bytes.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { localEntry } from "../values.ts";
-import path from "node:path";
 
 /** The library is loaded on demand, so that other commands start faster. */
 const age = () => import("age-encryption");
@@ -15,14 +15,14 @@ const secretFile = { mode: 0o600, flag: "wx", flush: true } as const;
 
 export const adminBackup = defineCommand({
   name: "admin backup",
-  summary: "save what the masters know, encrypted",
+  summary: "create an encrypted backup of the cluster's metadata",
   details:
-    "A backup holds names, accounts and keys, and not the contents of files. See docs/administration/back-up-and-restore.md.",
+    "The backup contains names, folders, accounts and keys, but not the contents of files. See /help/administration/back-up-and-restore in the web app.",
   arguments: { target: { value: localEntry, help: "a new folder, or a new file whose name ends in .age" } },
   options: {
     keyFile: {
       value: localEntry,
-      help: "the key to encrypt for; it is made if absent (default: backup.key beside the backup)",
+      help: "the backup key, which is created if it does not exist (default: backup.key next to the backup)",
     },
   },
   examples: ["holdfast admin backup /mnt/usb/monday --key-file ~/backup.key"],
@@ -45,7 +45,7 @@ export const adminBackup = defineCommand({
       await writeFile(unfinished, response, secretFile).catch((cause: unknown) => {
         // Only the connection is read here, so every other system call belongs to the local file.
         if (isSystemError(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
-        throw new HoldfastError("unavailable", "The backup broke off, and was not kept. Try again.", { cause });
+        throw new HoldfastError("unavailable", "The backup was interrupted and has been discarded. Try again.", { cause });
       });
       await verify(unfinished, key);
       if (isKeyNew) await locally(keyFile, "written", () => writeFile(keyFile, `${key}\n`, secretFile));
@@ -60,23 +60,23 @@ export const adminBackup = defineCommand({
     const sizeBytes = (await stat(file)).size;
     output.document({ path: target, keyFile, sizeBytes });
     output.line(
-      `The backup is in ${target} (${formatBytes(sizeBytes)}), and was read back. The contents of files stay on the nodes.`,
+      `The backup was saved to ${target} (${formatBytes(sizeBytes)}) and verified. It does not include the contents of files.`,
     );
     if (path.dirname(keyFile) === folder)
       output.note(
-        `Its key lies beside it, so whoever has this folder can take over the cluster. Move ${keyFile} to a safe place.`,
+        `The backup key is stored next to the backup, so anyone with this folder can take over the cluster. Move ${keyFile} to a safe place.`,
       );
     else if (isKeyNew)
-      output.note(`A new key is in ${keyFile}. Keep a copy elsewhere: nothing can be restored without it.`);
+      output.note(`A new backup key was saved to ${keyFile}. Keep a copy in a safe place, because you cannot restore the backup without it.`);
   },
 });
 
 /** A backup never replaces anything: its target must be a new file, or a folder that is new or empty. */
 async function requireUnused(target: string, { isFile }: { readonly isFile: boolean }): Promise<void> {
   if (!existsSync(target)) return;
-  if (isFile) throw new HoldfastError("nameTaken", `${target} exists. Nothing was changed.`);
+  if (isFile) throw new HoldfastError("nameTaken", `${target} already exists. Choose a new file name for the backup.`);
   if ((await locally(target, "read", () => readdir(target))).length > 0)
-    throw new HoldfastError("notEmpty", `${target} is not empty. Nothing was changed; each backup gets a new folder.`);
+    throw new HoldfastError("notEmpty", `${target} is not empty. Choose a new or empty folder for the backup.`);
 }
 
 async function readKey(keyFile: string): Promise<string> {
@@ -84,7 +84,7 @@ async function readKey(keyFile: string): Promise<string> {
   if (key !== undefined) return key;
   throw new HoldfastError(
     "invalidArgument",
-    `${keyFile} holds no key. Name a file that does not exist to get a new one.`,
+    `${keyFile} does not contain a backup key. To create a new key, specify a file that does not exist yet.`,
   );
 }
 
@@ -96,6 +96,6 @@ async function verify(file: string, key: string): Promise<void> {
     const content = await decrypter.decrypt((await openAsBlob(file)).stream());
     await content.pipeTo(new WritableStream());
   } catch (cause) {
-    throw new HoldfastError("checksumMismatch", "The backup arrived damaged, and was not kept. Try again.", { cause });
+    throw new HoldfastError("checksumMismatch", "The backup was damaged during the download and has been discarded. Try again.", { cause });
   }
 }

@@ -1,22 +1,22 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chown, readFile, stat } from "node:fs/promises";
+import path from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { localFolder } from "../values.ts";
-import path from "node:path";
 
 export const adminNewEncryptionKey = defineCommand({
   name: "admin new-encryption-key",
   aliases: ["admin new-sealing-key"],
-  summary: "make a new key for the secrets of authenticator apps",
-  details: "Run it on the machine of npm start. The key is used from the next start.",
+  summary: "create a new encryption key for authenticator app secrets",
+  details: "Run this command on the machine that created the cluster. The new key takes effect at the next restart.",
   options: { data: { value: localFolder, help: "the data folder (default: HOLDFAST_DATA, or data)" } },
   examples: ["holdfast admin new-encryption-key --data /srv/holdfast"],
   async run({ data }, { output }) {
     const dataPath = path.resolve(data ?? process.env["HOLDFAST_DATA"] ?? "data");
     const owner = await stat(path.join(dataPath, "holdfast.json")).catch((cause: unknown) => {
-      const message = `${dataPath} is no data folder of Holdfast that you may read. Nothing was changed. Name it with --data.`;
+      const message = `${dataPath} is not a Holdfast data folder, or you do not have permission to read it. Specify the data folder with --data.`;
       throw new HoldfastError("notFound", message, { cause });
     });
     const file = path.join(dataPath, "sealing.keys");
@@ -28,7 +28,7 @@ export const adminNewEncryptionKey = defineCommand({
     if (process.getuid?.() === 0) await chown(file, owner.uid, owner.gid);
     output.document({ file });
     output.line(
-      `A new key is in ${file}. Keep that file with your backups, copy it to every other machine that has authority.pem, and restart Holdfast.`,
+      `A new key was added to ${file}. Keep this file with your backups, copy it to every other machine that has authority.pem, and then restart Holdfast.`,
     );
   },
 });

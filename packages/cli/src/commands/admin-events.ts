@@ -2,8 +2,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { LoggedEvent } from "@holdfast/proto/master/v1/status";
 import { defineCommand } from "../command.ts";
 import { formatTime, isoTime, stdoutUntilClosed } from "../output.ts";
-import { withRetries } from "../transfer/retry.ts";
 import { openSession } from "../session.ts";
+import { withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf, wholeNumber } from "../values.ts";
 
 const limitMax = 1_000;
@@ -11,20 +11,20 @@ const pollMs = 1_000;
 
 export const adminEvents = defineCommand({
   name: "admin events",
-  summary: "show what happened, the newest last",
-  details: "Each filter also leaves out the events of files and replicas, as --cluster does.",
+  summary: "show the cluster's event log, newest last",
+  details: "Every filter implies --cluster.",
   options: {
     follow: { short: "f", help: "keep printing new events" },
-    limit: { value: wholeNumber(), default: "50", help: "how many to begin with, up to 1000" },
-    cluster: { help: "leave out the events of files and replicas" },
+    limit: { value: wholeNumber(), default: "50", help: "the number of past events to show, up to 1000" },
+    cluster: { help: "hide events about individual files and replicas" },
     kind: {
       value: { ...oneOf("failure", "election", "repair", "change", "account"), name: "KIND" },
       isRepeated: true,
-      help: "only this kind: failure, election, repair, change or account",
+      help: "show only this kind of event: failure, election, repair, change or account",
     },
-    machine: { value: anyText("MACHINE", "machine"), help: "only events about this machine and its processes" },
-    node: { value: anyText("NODE", "node"), help: "only events about the node of this name" },
-    text: { value: anyText(), help: "only events that contain all these words" },
+    machine: { value: anyText("MACHINE", "machine"), help: "show only events about this machine and its processes" },
+    node: { value: anyText("NODE", "node"), help: "show only events about this node" },
+    text: { value: anyText(), help: "show only events that contain all of these words" },
   },
   examples: ["holdfast admin events --cluster -f", "holdfast admin events --machine attic --kind failure"],
   async run(given, { output, signal }) {

@@ -11,16 +11,16 @@ import { anyText, nodeArgument } from "../values.ts";
 
 export const adminFaultStop = defineCommand({
   name: "admin fault stop",
-  summary: "end failure drills now",
+  summary: "stop failure drills immediately",
   arguments: { node: { ...nodeArgument, isOptional: true } },
   options: {
-    all: { help: "end the drills of all nodes" },
-    kind: { value: anyText("KIND"), help: "has no effect: drills of every kind end" },
+    all: { help: "stop the drills on all nodes" },
+    kind: { value: anyText("KIND"), help: "ignored; drills of every kind are stopped" },
   },
   examples: ["holdfast admin fault stop node-2", "holdfast admin fault stop --all"],
   async run({ node: word, all }, context) {
     const isNodeNamed = word !== undefined;
-    if (isNodeNamed === all) throw new UsageError("Name one node, or give --all.");
+    if (isNodeNamed === all) throw new UsageError("Specify either a node or --all.");
     const session = await openSession();
     const nodeId = isNodeNamed ? findNode(await readStatus(session), word).nodeId : undefined;
     // Without a node id and a drill id, the command stops every drill.
@@ -30,13 +30,13 @@ export const adminFaultStop = defineCommand({
       context,
     );
     context.output.document({ nodeId, index });
-    context.output.line(word === undefined ? "No drill runs any more." : `No drill runs on ${word} any more.`);
+    context.output.line(word === undefined ? "All drills have been stopped." : `Stopped the drills on ${word}.`);
   },
 });
 
 export const adminFaultLs = defineCommand({
   name: "admin fault ls",
-  summary: "list the drills that run",
+  summary: "list running failure drills",
   examples: ["holdfast admin fault ls"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -51,7 +51,7 @@ export const adminFaultLs = defineCommand({
       actor: drill.actor,
     }));
     output.document({ drills: rows });
-    if (rows.length === 0) return output.line("No drill runs.");
+    if (rows.length === 0) return output.line("No drills are running.");
     output.line(
       formatTable(
         ["DRILL", "NODE", "KIND", "ENDS", "BY"],

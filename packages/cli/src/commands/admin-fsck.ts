@@ -14,17 +14,17 @@ const releaseWaitMs = 10_000;
 
 export const adminFsck = defineCommand({
   name: "admin fsck",
-  summary: "find unreadable files, and chunks that nothing holds",
-  details: "It ends with 12 if something is left to do. See docs/administration/recover-from-a-failure.md.",
+  summary: "find unreadable files and unused chunks",
+  details: "The command exits with code 12 if it finds a problem that needs attention. See /help/administration/recover-from-a-failure in the web app.",
   options: {
-    giveUp: { help: "permanently delete what is lost or left over" },
-    includeAway: { help: "with --give-up: also what a node that is away may still have" },
-    timeout: { value: duration, default: "2m", help: "how long to wait for the nodes' answers" },
+    giveUp: { help: "permanently delete lost files and unused chunks" },
+    includeOffline: { alias: "include-away", help: "with --give-up, also delete files that may still exist on an offline node" },
+    timeout: { value: duration, default: "2m", help: "how long to wait for the nodes to respond" },
     yes: yesOption,
   },
   examples: ["holdfast admin fsck", "holdfast admin fsck --give-up"],
-  async run({ giveUp: isGivingUp, includeAway, timeout: timeoutMs, yes }, context) {
-    if (includeAway && !isGivingUp) throw new UsageError("--include-away goes with --give-up.");
+  async run({ giveUp: isGivingUp, includeOffline: includeAway, timeout: timeoutMs, yes }, context) {
+    if (includeAway && !isGivingUp) throw new UsageError("--include-offline requires --give-up.");
     const run: FsckRun = { ...context, session: await openSession(), includeAway };
     const before = await awaitStatus(run, { timeoutMs, isFinal: ({ checkingNodes }) => checkingNodes.length === 0 });
     const findings = await listFindings(run, before.runningNodes);
@@ -58,39 +58,40 @@ function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStat
   const [lost, away] = [countOf(findings, "lost"), countOf(findings, "away")];
   const sentences = [
     lost + away === 0
-      ? "No file lacks a chunk."
-      : `Lost: ${lost}. Unavailable, because a node may still have them: ${away}.`,
+      ? "No files have missing chunks."
+      : `Lost: ${lost}. Unavailable, but possibly still stored on a node: ${away}.`,
     orphanChunkCount === 0
-      ? "No chunk is left over."
-      : `Nothing holds ${counted(orphanChunkCount, "chunk")}, whose replicas take ${formatBytes(orphanBytes)}.`,
+      ? "There are no unused chunks."
+      : `Found ${counted(orphanChunkCount, "unused chunk")}, taking up ${formatBytes(orphanBytes)} including replicas.`,
   ];
   if (unexplainedChunkCount > 0)
     sentences.push(
-      `The masters never issued the ids of ${counted(unexplainedChunkCount, "chunk")}. These stay: the masters' folders may be older than the nodes' (docs/administration/recover-from-a-failure.md).`,
+      `Found ${counted(unexplainedChunkCount, "chunk")} that the masters never created. Such chunks are kept, because the masters' data may be older than the nodes' data. See /help/administration/recover-from-a-failure in the web app.`,
     );
   if (awayNodes.length > 0)
-    sentences.push(`Away, and so not checked: ${listWords(awayNodes.map(({ name }) => name))}.`);
-  if (checkingNodes.length > 0) sentences.push(`This list is not final: still checking ${listWords(checkingNodes)}.`);
+    sentences.push(`Offline nodes were not checked: ${listWords(awayNodes.map(({ name }) => name))}.`);
+  if (checkingNodes.length > 0) sentences.push(`This list may be incomplete. Still checking ${listWords(checkingNodes)}.`);
   return sentences;
 }
 
 /** Lists what the administrator should do next. The list is empty if nothing is wrong. */
 function nextSteps(findings: Findings, status: GetFsckStatusResponse): readonly string[] {
-  if (status.checkingNodes.length > 0) return ["Run it again in a moment, or with a longer --timeout."];
+  if (status.checkingNodes.length > 0) return ["Run the command again in a moment, or use a longer --timeout."];
   const steps = countOf(findings, "away") > 0 ? [awayStep(status)] : [];
   if (countOf(findings, "lost") + findings.orphanChunkCount > 0)
-    steps.push("To delete what is lost or left over: holdfast admin fsck --give-up");
-  return findings.unexplainedChunkCount > 0 ? ["Some chunks are unexplained.", ...steps] : steps;
+    steps.push("To delete the lost files and unused chunks, run: holdfast admin fsck --give-up");
+  return findings.unexplainedChunkCount > 0 ? ["Some chunks are unknown to the masters.", ...steps] : steps;
 }
 
 function awayStep({ awayNodes }: GetFsckStatusResponse): string {
   if (awayNodes.length === 0) return "Some nodes have not been searched since the restore.";
   const names = listWords(awayNodes.map(({ name }) => name));
-  return `Bring back ${names}. What is gone permanently is given up with \`holdfast admin fsck --give-up --include-away\`.`;
+  return `Bring ${names} back online. If that is not possible, delete the unavailable files with \`holdfast admin fsck --give-up --include-offline\`.`;
 }
 
 /**
- * Deletes what this run has listed, but nothing that was lost since then. Returns the steps that remain for the user.
+ * Deletes the items that this run has listed, but nothing that was lost later. Returns the remaining steps for the
+ * user.
  */
 async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolean): Promise<readonly string[]> {
   const { output, includeAway } = run;
@@ -102,7 +103,7 @@ async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolea
   // Orphan chunks are kept while an unreadable file may still need them.
   const orphanCount = isAwayLeft ? 0 : findings.orphanChunkCount;
   if (count + orphanCount > 0 && !isYes)
-    await ask(run, `permanently delete ${count} of the above that can't be read, and ${counted(orphanCount, "chunk")}`);
+    await ask(run, `permanently delete ${counted(count, "unreadable item")} and ${counted(orphanCount, "unused chunk")}`);
   const given = await giveUp(run, { versionIds, uploadChunkIds });
   const status = await awaitStatus(run, {
     timeoutMs: orphanCount > 0 && count > 0 ? releaseWaitMs : 0,
@@ -112,20 +113,20 @@ async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolea
   output.record({ messageType: "givenUp", ...given, freedReplicaCount });
   const done = [
     [given.deletedFileCount, "file", "deleted"],
-    [given.revertedFileCount, "file", "put back to an older version"],
+    [given.revertedFileCount, "file", "reverted to an older version"],
     [given.olderVersionCount, "older version", "deleted"],
     [given.uploadCount, "upload", "cancelled"],
     [freedReplicaCount, "replica", "freed"],
   ] as const;
-  const told = done.filter(([number]) => number > 0).map(([number, noun, verb]) => `${counted(number, noun)} ${verb}`);
-  output.line(told.length === 0 ? "Nothing was given up." : `Given up: ${listWords(told)}.`);
+  const results = done.filter(([number]) => number > 0).map(([number, noun, verb]) => `${counted(number, noun)} ${verb}`);
+  output.line(results.length === 0 ? "Nothing was deleted." : `Result: ${listWords(results)}.`);
   if (isAwayLeft) return [awayStep(status)];
-  return orphanCount > 0 && status.orphansKeptReason !== "" ? [`The chunks stay. ${status.orphansKeptReason}`] : [];
+  return orphanCount > 0 && status.orphansKeptReason !== "" ? [`The unused chunks were kept. ${status.orphansKeptReason}`] : [];
 }
 
 async function ask({ terminal }: FsckRun, action: string): Promise<void> {
   if (!terminal.isInteractive) throw new UsageError(`Nothing was changed. Add --yes to ${action}.`);
-  await confirm(terminal, `Really ${action}?`);
+  await confirm(terminal, `Do you want to ${action}?`);
 }
 
 function giveUp({ session, signal, includeAway }: FsckRun, ids: Parameters<typeof giveUpAll>[1]) {
@@ -148,11 +149,12 @@ function free({ session, signal, includeAway }: FsckRun, { orphans }: Findings):
 }
 
 /**
- * Rewords the error of a later request. Its message says that nothing was changed, but earlier requests have succeeded.
+ * Rewords the error of a request other than the first. The server's message says that nothing was changed, but the
+ * earlier requests have already deleted items.
  */
 function asPartialFailure(error: unknown): unknown {
   if (!(error instanceof HoldfastError)) return error;
-  return new HoldfastError(error.kind, `A part was given up, and then: ${error.message} Run it again for the rest.`, {
+  return new HoldfastError(error.kind, `Some items were deleted before this error occurred: ${error.message} Run the command again to delete the rest.`, {
     cause: error,
   });
 }

@@ -1,4 +1,4 @@
-import { formatBytes, secondMs, trashDaysMax } from "@holdfast/base";
+import { counted, formatBytes, secondMs, trashDaysMax } from "@holdfast/base";
 import { askAbout, requireConsent, sendCommand, type AdminCommand } from "../admin/carry-out.ts";
 import { nodeName } from "../admin/find-node.ts";
 import { readFleet } from "../admin/fleet-view.ts";
@@ -8,11 +8,11 @@ import { formatDuration, formatTable, formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { oneOf, orZero, wholeNumber, yesOption } from "../values.ts";
-import { replicaCount } from "./admin-what-if.ts";
+import { replicaCount, replicaCountMax } from "./admin-what-if.ts";
 
 export const adminBalance = defineCommand({
   name: "admin balance",
-  summary: "show how evenly the nodes are filled, and what moves",
+  summary: "show, pause or resume the balancing of data across nodes",
   arguments: { action: { value: oneOf("pause", "resume"), isOptional: true, help: "pause or resume balancing" } },
   examples: ["holdfast admin balance", "holdfast admin balance pause"],
   async run({ action }, context) {
@@ -34,23 +34,23 @@ export const adminBalance = defineCommand({
     };
     context.output.document(document);
     context.output.line(
-      `Balancing ${document.isPaused ? "is paused" : "is on"}: the fullest and the emptiest node are ${document.spreadPercent} % apart; ${document.activeMoves} replicas move, ${document.plannedMoves} wait, ${document.doneMoves} done.`,
+      `Balancing is ${document.isPaused ? "paused" : "on"}. The fullest and the emptiest node differ by ${document.spreadPercent} % of their capacity. Replica moves: ${document.activeMoves} running, ${document.plannedMoves} queued, ${document.doneMoves} done.`,
     );
     const { bytesPerSecond, remainingMs } = document;
     const timeLeft = remainingMs < secondMs ? "" : `, about ${formatDuration(remainingMs / secondMs)} left`;
-    if (bytesPerSecond > 0) context.output.line(`${formatBytes(bytesPerSecond)} a second${timeLeft}.`);
+    if (bytesPerSecond > 0) context.output.line(`${formatBytes(bytesPerSecond)} per second${timeLeft}.`);
     if (document.stoppedReason !== "") context.output.line(document.stoppedReason);
   },
 });
 
 export const adminRepair = defineCommand({
   name: "admin repair",
-  summary: "show how the repair of missing replicas is going",
+  summary: "show, pause or resume the repair of missing replicas",
   arguments: {
     action: {
       value: oneOf("pause", "resume", "accept-loss"),
       isOptional: true,
-      help: "pause or resume repair; accept-loss lets it go on although many nodes vanished at once",
+      help: "pause or resume repair; accept-loss continues a repair that stopped because many nodes went offline together",
     },
   },
   examples: ["holdfast admin repair", "holdfast admin repair resume"],
@@ -63,7 +63,7 @@ export const adminRepair = defineCommand({
     const status = await readStatus(session);
     const { isRepairPaused } = await readFleet(session);
     context.output.document({ isPaused: isRepairPaused, ...repairDocument(status) });
-    if (isRepairPaused) context.output.line("Repair is paused by an administrator.");
+    if (isRepairPaused) context.output.line("Repair was paused by an administrator.");
     const sentence = repairSentence(status);
     context.output.line(sentence === "" ? "There is nothing to repair." : sentence);
   },
@@ -71,9 +71,9 @@ export const adminRepair = defineCommand({
 
 export const adminReplication = defineCommand({
   name: "admin replication",
-  summary: "set how many replicas every chunk has",
-  details: "It applies to the files that exist, too.",
-  arguments: { count: { value: replicaCount, help: "the number of replicas, from 1 to 9" } },
+  summary: "set the number of replicas of each chunk",
+  details: "The new number also applies to existing files.",
+  arguments: { count: { value: replicaCount, help: `the number of replicas, from 1 to ${replicaCountMax}` } },
   options: { yes: yesOption },
   examples: ["holdfast admin replication 2"],
   async run({ count: replication, yes }, context) {
@@ -84,14 +84,14 @@ export const adminReplication = defineCommand({
     await requireConsent(session, consent, { context, status });
     const { index } = await sendCommand(session, command, context);
     context.output.document({ replication, index });
-    context.output.line(`Every chunk is to have ${replication} replicas.`);
+    context.output.line(`Each chunk will be stored with ${counted(replication, "replica")}.`);
   },
 });
 
 export const adminTrash = defineCommand({
   name: "admin trash",
-  summary: "show or set how long everybody's trash keeps files",
-  details: "After that they are deleted permanently. A shorter time counts from now for what is in the trash already.",
+  summary: "show or set how long deleted files stay in the trash",
+  details: "The setting applies to all users. Files are deleted permanently when the time is up. If you shorten the time, it is counted from now for files that are already in the trash.",
   arguments: {
     days: {
       value: orZero("off", wholeNumber(trashDaysMax)),
@@ -105,14 +105,14 @@ export const adminTrash = defineCommand({
     if (days !== undefined) await sendCommand(session, { case: "setTrashRetention", value: { days } }, context);
     const { trashDays = 0 } = await readFleet(session);
     context.output.document({ days: trashDays });
-    const time = trashDays === 0 ? "until it is emptied" : trashDays === 1 ? "for a day" : `for ${trashDays} days`;
+    const time = trashDays === 0 ? "until it is emptied" : `for ${counted(trashDays, "day")}`;
     context.output.line(`Deleted files stay in the trash ${time}.`);
   },
 });
 
 export const adminChunk = defineCommand({
   name: "admin chunk",
-  summary: "show why the replicas of a chunk came and went",
+  summary: "show the history of a chunk's replicas",
   arguments: { id: { value: wholeNumber(), help: "the id of a chunk" } },
   examples: ["holdfast admin chunk 1042"],
   async run({ id }, { output }) {
@@ -139,9 +139,9 @@ export const adminChunk = defineCommand({
       entry.index,
       entry.kind,
       entry.node,
-      entry.evidence === undefined ? entry.reason : `${entry.reason}; others then: ${entry.evidence.join(", ")}`,
+      entry.evidence === undefined ? entry.reason : `${entry.reason}; other replicas at that time: ${entry.evidence.join(", ")}`,
       entry.actor,
     ]);
-    output.line(formatTable(["AT", "INDEX", "WHAT", "NODE", "WHY", "BY"], rows));
+    output.line(formatTable(["TIME", "INDEX", "EVENT", "NODE", "REASON", "BY"], rows));
   },
 });

@@ -9,13 +9,15 @@ import { formatTable, formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
 import { anyText, wholeNumber } from "../values.ts";
 
+/** The largest number with nine digits, which always fits the protocol's 32-bit token id. */
+const joinTokenIdMax = 999_999_999;
 export const adminJoinTokenCreate = defineCommand({
   name: "admin node join-token",
   aliases: ["admin node join-token create"],
-  summary: "make a token that lets one new node in",
+  summary: "create a token that lets one new node join",
   options: {
     ...joinTokenOptions,
-    label: { value: anyText(), help: "a note for the list of tokens" },
+    label: { value: anyText(), help: "a label to show in the list of tokens" },
     rotate: { help: "revoke all earlier tokens first" },
   },
   examples: ['holdfast admin node join-token --ttl 2h --label "new NAS"'],
@@ -30,7 +32,7 @@ export const adminJoinTokenCreate = defineCommand({
 
 export const adminJoinTokenLs = defineCommand({
   name: "admin node join-token ls",
-  summary: "list the join tokens that are out",
+  summary: "list join tokens",
   examples: ["holdfast admin node join-token ls"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -46,10 +48,10 @@ export const adminJoinTokenLs = defineCommand({
       actor: token.actor,
     }));
     output.document({ joinTokens: rows });
-    if (rows.length === 0) return output.line("No join token is out.");
+    if (rows.length === 0) return output.line("There are no join tokens.");
     output.line(
       formatTable(
-        ["ID", "LABEL", "EXPIRES", "REPLACES", "USED BY", "MADE BY"],
+        ["ID", "LABEL", "EXPIRES", "REPLACES", "USED BY", "CREATED BY"],
         rows.map((token) => [
           token.joinTokenId,
           token.label,
@@ -65,16 +67,16 @@ export const adminJoinTokenLs = defineCommand({
 
 export const adminJoinTokenRevoke = defineCommand({
   name: "admin node join-token revoke",
-  summary: "make a join token useless",
-  arguments: { id: { value: wholeNumber(999_999_999), isOptional: true, help: "its id in the list of tokens" } },
-  options: { all: { help: "revoke all of them" } },
+  summary: "revoke a join token",
+  arguments: { id: { value: wholeNumber(joinTokenIdMax), isOptional: true, help: "the id of the join token" } },
+  options: { all: { help: "revoke all join tokens" } },
   examples: ["holdfast admin node join-token revoke 3"],
   async run({ id, all }, context) {
     const isTokenNamed = id !== undefined;
-    if (isTokenNamed === all) throw new UsageError("Name one token by its id, or give --all.");
+    if (isTokenNamed === all) throw new UsageError("Specify either the id of a join token or --all.");
     const value = { joinTokenId: id ?? 0, isAll: all };
     const { index } = await sendCommand(await openSession(), { case: "revokeJoinToken", value }, context);
     context.output.document({ ...value, index });
-    context.output.line(all ? "No join token works any more." : `Join token ${id} no longer works.`);
+    context.output.line(all ? "All join tokens were revoked." : `Join token ${id} was revoked.`);
   },
 });

@@ -1,4 +1,4 @@
-import { HoldfastError, listWords, must } from "@holdfast/base";
+import { counted, HoldfastError, listWords, must } from "@holdfast/base";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -12,7 +12,7 @@ import { profileLabel } from "./share-words.ts";
 
 export const adminLinksLs = defineCommand({
   name: "admin links ls",
-  summary: "list everybody's links, without their addresses",
+  summary: "list the public links of all users, without their URLs",
   examples: ["holdfast admin links ls"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -27,46 +27,47 @@ export const adminLinksLs = defineCommand({
       link.visitCount,
       settingsLabel(link),
     ]);
-    const table = formatTable(["LINK", "TO", "OWNER", "STATE", "VISITS", "SETTINGS"], rows);
-    output.line(links.length === 0 ? "There is no link." : table);
+    const table = formatTable(["LINK", "ITEM", "OWNER", "STATE", "VISITS", "SETTINGS"], rows);
+    output.line(links.length === 0 ? "There are no public links." : table);
   },
 });
 
-export const adminLinksRm = defineCommand({
-  name: "admin links rm",
-  summary: "end anybody's link permanently",
+export const adminLinksRevoke = defineCommand({
+  name: "admin links revoke",
+  aliases: ["admin links rm"],
+  summary: "permanently revoke any user's public link",
   arguments: { link: linkArgument },
-  examples: ["holdfast admin links rm 12"],
+  examples: ["holdfast admin links revoke 12"],
   async run({ link }, { output, signal }) {
     const session = await openSession();
     const linkId = typedLinkId(link) ?? (await linkIdAt(session, link));
     await sendChange(session.linkAdmin.removeAnyLink, { linkId }, signal);
     output.document({ linkId: String(linkId), ended: true });
-    output.line(`Link ${linkId} has ended.`);
+    output.line(`Link ${linkId} was revoked.`);
   },
 });
 
 async function linkIdAt(session: Session, address: string): Promise<bigint> {
   const [link] = (await withRetries(() => session.linkAdmin.listAllLinks({ address }))).links;
-  if (link === undefined) throw new HoldfastError("notFound", "No link has this address.");
+  if (link === undefined) throw new HoldfastError("notFound", "No public link has this URL.");
   return link.linkId;
 }
 
 export const adminLinksPolicy = defineCommand({
   name: "admin links policy",
-  summary: "show or change what is demanded of links",
+  summary: "show or change the requirements for public links",
   details:
-    "A link that does not comply stops working at once. It works again when it complies, or when the demand is dropped.",
+    "A link that does not meet the requirements stops working immediately. It works again when it meets them, or when you remove the requirement.",
   options: {
-    links: { value: oneOf("allowed", "forbidden"), help: "whether there may be links at all" },
-    password: { value: oneOf("optional", "required"), help: "whether links need a password" },
-    expiry: { value: oneOf("optional", "required"), help: "whether links need an end date" },
-    maxDays: { value: orZero("any", wholeNumber(3650)), help: "links need an end date within this many days" },
+    links: { value: oneOf("allowed", "forbidden"), help: "whether users can share with public links" },
+    password: { value: oneOf("optional", "required"), help: "whether links require a password" },
+    expiry: { value: oneOf("optional", "required"), help: "whether links require an expiry date" },
+    maxDays: { value: orZero("any", wholeNumber(3650)), help: "require links to expire within this many days" },
   },
   examples: ["holdfast admin links policy", "holdfast admin links policy --password required --max-days 30"],
   async run({ links, password, expiry, maxDays }, { output, signal }) {
     if (expiry === "optional" && maxDays !== undefined && maxDays > 0)
-      throw new UsageError("--max-days demands an end date, so it can't go with --expiry optional.");
+      throw new UsageError("--max-days requires an expiry date, so you cannot combine it with --expiry optional.");
     const session = await openSession();
     const answer = await withRetries(() => session.linkAdmin.listAllLinks({ limit: 1 }));
     const before = must(answer.policy, "the policy is in the answer");
@@ -86,9 +87,9 @@ export const adminLinksPolicy = defineCommand({
 
 function policySentence(policy: Omit<LinkPolicy, "$typeName">): string {
   const { expiryDaysMax: days } = policy;
-  if (policy.isForbidden) return "Links are forbidden. None works, and none can be made.";
-  const expiry = days === 0 ? "an end date" : `an end date within ${days} ${days === 1 ? "day" : "days"}`;
-  const demands = [...(policy.requiresPassword ? ["a password"] : []), ...(policy.requiresExpiry ? [expiry] : [])];
-  if (demands.length === 0) return "Links are allowed without conditions.";
-  return `Links need ${listWords(demands)}. Others don't work; \`holdfast admin links ls\` shows which.`;
+  if (policy.isForbidden) return "Public links are turned off. Existing links do not work, and new links cannot be created.";
+  const expiry = days === 0 ? "an expiry date" : `an expiry date within ${counted(days, "day")}`;
+  const required = [...(policy.requiresPassword ? ["a password"] : []), ...(policy.requiresExpiry ? [expiry] : [])];
+  if (required.length === 0) return "Public links are allowed without restrictions.";
+  return `Public links require ${listWords(required)}. To see which links have stopped working, run: holdfast admin links ls`;
 }

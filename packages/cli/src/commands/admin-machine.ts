@@ -12,11 +12,11 @@ import { anyText, duration, oneOf, yesOption } from "../values.ts";
 const pollMs = 500;
 
 const machineArgument = { machine: { value: anyText("MACHINE", "machine"), help: "the name of a machine" } } as const;
-const timeoutOption = { value: duration, default: "5m", help: "how long to wait until it is done" } as const;
+const timeoutOption = { value: duration, default: "5m", help: "how long to wait for the change to finish" } as const;
 
 export const adminMachineLs = defineCommand({
   name: "admin machine ls",
-  summary: "list machines, their roles, and which can fail now",
+  summary: "list machines, their roles and single points of failure",
   examples: ["holdfast admin machine ls"],
   async run(_given, context) {
     show(await readOverview(await openSession(), context.signal), context);
@@ -25,7 +25,7 @@ export const adminMachineLs = defineCommand({
 
 export const adminMachineAdd = defineCommand({
   name: "admin machine add",
-  summary: "print the line to run on a new machine",
+  summary: "print the join command for a new machine",
   options: joinTokenOptions,
   examples: ["holdfast admin machine add"],
   async run({ ttl, nodeOnly }, context) {
@@ -39,12 +39,12 @@ export const adminMachineAdd = defineCommand({
 
 export const adminMachineSet = defineCommand({
   name: "admin machine set",
-  summary: "give a machine a role, or take it away",
-  details: "The cluster serves meanwhile.",
+  summary: "add or remove a machine's master or gateway role",
+  details: "The cluster remains available during the change.",
   arguments: machineArgument,
   options: {
-    master: { value: oneOf("yes", "no"), help: "whether it runs a master" },
-    gateway: { value: oneOf("yes", "no"), help: "whether it runs a gateway" },
+    master: { value: oneOf("yes", "no"), help: "whether the machine runs a master" },
+    gateway: { value: oneOf("yes", "no"), help: "whether the machine runs a gateway" },
     timeout: timeoutOption,
   },
   examples: ["holdfast admin machine set attic --gateway yes"],
@@ -52,7 +52,7 @@ export const adminMachineSet = defineCommand({
     const [master, gateway] = [given.master, given.gateway].map((word) =>
       word === undefined ? undefined : word === "yes",
     );
-    if (master === undefined && gateway === undefined) throw new UsageError("Give --master, --gateway or both.");
+    if (master === undefined && gateway === undefined) throw new UsageError("Specify --master, --gateway or both.");
     const session = await openSession();
     const { machineId } = findMachine(await readOverview(session), given.machine);
     await sendCommand(session, { case: "setRoles", value: { machineId, master, gateway } }, context);
@@ -67,7 +67,7 @@ export const adminMachineRemove = defineCommand({
   summary: "remove a machine permanently",
   arguments: machineArgument,
   options: {
-    force: { help: 'also if its nodes are not drained; last replicas are only given up by "holdfast admin fsck"' },
+    force: { help: "remove the machine even if its nodes are not drained; files that lose their last replica are kept until you delete them with \"holdfast admin fsck\"" },
     timeout: timeoutOption,
     yes: yesOption,
   },
@@ -76,8 +76,8 @@ export const adminMachineRemove = defineCommand({
     const session = await openSession();
     const { machineId, name } = findMachine(await readOverview(session), given.machine);
     if (!given.yes) {
-      if (!context.terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to go on.");
-      await confirm(context.terminal, `Really remove ${name} permanently?`);
+      if (!context.terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to confirm.");
+      await confirm(context.terminal, `Permanently remove ${name} from the cluster?`);
     }
     await sendCommand(session, { case: "removeMachine", value: { machineId, isForced: given.force } }, context);
     await untilDone(session, given.timeout, context, (machines) =>
@@ -102,14 +102,14 @@ async function untilDone(
   isDone: (machines: readonly Machine[]) => boolean,
 ): Promise<void> {
   const { output, signal } = context;
-  output.note("Requested. The cluster goes on with it even if you press Ctrl+C.");
+  output.note("The change has started. It will continue even if you press Ctrl+C.");
   const untilMs = performance.now() + timeoutMs;
   while (performance.now() < untilMs) {
     const overview = await readOverview(session, signal);
     if (isDone(overview.machines)) return show(overview, context);
     await delay(pollMs, undefined, { signal });
   }
-  throw new ExitSignal(exitCodes.unhealthy, "It is not done yet. See: holdfast admin health");
+  throw new ExitSignal(exitCodes.unhealthy, "The change has not finished yet. To check the cluster, run: holdfast admin health");
 }
 
 function show(overview: GetOverviewResponse, { output }: CommandContext): void {

@@ -7,7 +7,7 @@ import { anyText } from "../values.ts";
 export const adminOutbox = defineCommand({
   name: "admin outbox",
   summary: "show messages that could not be sent",
-  details: "They hold codes and links for people, and wait here while no way to send e-mail or SMS is set.",
+  details: "If e-mail or SMS is not set up, messages with sign-in codes and links are kept in this outbox instead of being sent.",
   examples: ["holdfast admin outbox"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -15,14 +15,14 @@ export const adminOutbox = defineCommand({
     output.document({
       messages: messages.map(({ atMs, channel, to, text }) => ({ at: isoTime(atMs), channel, to, text })),
     });
-    if (messages.length === 0) return output.line("Nothing is waiting in the outbox.");
+    if (messages.length === 0) return output.line("The outbox is empty.");
     for (const { atMs, to, text } of messages) output.line(`${formatTime(atMs)}  ${to}\n${text.trim()}\n`);
   },
 });
 
 export const adminTestMessage = defineCommand({
   name: "admin test-message",
-  summary: "send an e-mail or an SMS, to try the settings",
+  summary: "send an e-mail or SMS to test the settings",
   arguments: { address: { value: anyText(), help: "an e-mail address or a phone number" } },
   examples: ["holdfast admin test-message ada@example.org"],
   async run({ address }, { output }) {
@@ -31,8 +31,8 @@ export const adminTestMessage = defineCommand({
     output.document({ address, isSent: !isKept });
     output.line(
       isKept
-        ? "No way to send this is set (docs/administration/set-up-email.md), so the message is in the outbox: holdfast admin outbox"
-        : `The message to ${address} was taken.`,
+        ? "Sending is not set up for this kind of message, so it was put in the outbox (holdfast admin outbox). See /help/administration/set-up-email in the web app."
+        : `The message to ${address} was accepted for delivery.`,
     );
   },
 });

@@ -10,22 +10,22 @@ import { anyText, duration, nodeArgument, oneOf, yesOption } from "../values.ts"
 
 /** A change to one node that needs confirmation. */
 interface NodeChange {
-  /** Completes "Really ... node-2?". */
-  readonly verb: string;
+  /** Describes the change to the named node. The result completes the question "Do you want to ...?". */
+  readonly describe: (name: string) => string;
   readonly commandFor: (nodeId: number) => AdminCommand;
 }
 
 /** Shows the predicted effect, asks for confirmation and makes the change. Returns the node and the open session. */
 async function changeNode(
   given: { readonly node: string; readonly yes: boolean },
-  { verb, commandFor }: NodeChange,
+  { describe, commandFor }: NodeChange,
   context: CommandContext,
 ) {
   const session = await openSession();
   const status = await readStatus(session);
   const { name, nodeId } = findNode(status, given.node);
   const command = commandFor(nodeId);
-  const consent = { question: askAbout(command), action: `${verb} ${name}`, isYes: given.yes };
+  const consent = { question: askAbout(command), action: describe(name), isYes: given.yes };
   const prediction = await requireConsent(session, consent, { context, status });
   const { index, outcome } = await sendCommand(session, command, context);
   context.output.document({
@@ -39,24 +39,24 @@ async function changeNode(
   return { session, name, nodeId };
 }
 
-const reasonOption = { value: anyText(), help: "a note that other administrators see" } as const;
-const forceOption = { help: "go on although files would have no readable replica" } as const;
+const reasonOption = { value: anyText(), help: "a note for other administrators" } as const;
+const forceOption = { help: "continue even if some files would have no readable replica" } as const;
 
 export const adminNodeDrain = defineCommand({
   name: "admin node drain",
-  summary: "move a node's replicas away, so that it can be removed",
+  summary: "move all replicas off a node before you remove it",
   arguments: { node: nodeArgument },
   options: {
     reason: reasonOption,
-    wait: { help: "show the progress until it is drained" },
-    timeout: { value: duration, default: "1h", help: "how long --wait waits" },
+    wait: { help: "show progress until the node is drained" },
+    timeout: { value: duration, default: "1h", help: "the maximum time to wait with --wait" },
     yes: yesOption,
   },
   examples: ["holdfast admin node drain node-2 --wait"],
   async run({ reason = "", wait, timeout: timeoutMs, ...given }, context) {
     const commandFor = (nodeId: number): AdminCommand => ({ case: "drainNode", value: { nodeId, reason } });
-    const { session, ...node } = await changeNode(given, { verb: "drain", commandFor }, context);
-    context.output.line(`${node.name} is draining. Follow it with: holdfast admin node show ${node.name}`);
+    const { session, ...node } = await changeNode(given, { describe: (name) => `drain ${name}`, commandFor }, context);
+    context.output.line(`${node.name} is draining. To see its progress, run: holdfast admin node show ${node.name}`);
     if (!wait) return;
     await waitForDrain(session, node, { context, timeoutMs });
     context.output.line(`${node.name} is drained and can be removed.`);
@@ -65,10 +65,10 @@ export const adminNodeDrain = defineCommand({
 
 export const adminNodeMaintenance = defineCommand({
   name: "admin node maintenance",
-  summary: "let a node be away for a while, without repair",
+  summary: "let a node go offline temporarily without triggering repair",
   arguments: { node: nodeArgument },
   options: {
-    for: { value: duration, isRequired: true, help: "how long it may be away, up to 24h" },
+    for: { value: duration, isRequired: true, help: "how long the node may be offline, up to 24h" },
     reason: reasonOption,
     force: forceOption,
     yes: yesOption,
@@ -79,40 +79,40 @@ export const adminNodeMaintenance = defineCommand({
       case: "startMaintenance",
       value: { nodeId, durationMs: BigInt(durationMs), reason, isForced },
     });
-    const { name } = await changeNode(given, { verb: "allow the absence of", commandFor }, context);
-    context.output.line(`${name} is in maintenance. End it early with: holdfast admin node undrain ${name}`);
+    const { name } = await changeNode(given, { describe: (node) => `put ${node} into maintenance`, commandFor }, context);
+    context.output.line(`${name} is in maintenance. To end maintenance early, run: holdfast admin node undrain ${name}`);
   },
 });
 
 export const adminNodeFail = defineCommand({
   name: "admin node fail",
-  summary: "declare a node dead, so that repair starts at once",
+  summary: "mark a node as failed, so that repair starts immediately",
   arguments: { node: nodeArgument },
   options: { reason: reasonOption, force: forceOption, yes: yesOption },
   examples: ['holdfast admin node fail node-2 --reason "disk broke"'],
   async run({ reason = "", force: isForced, ...given }, context) {
     const commandFor = (nodeId: number): AdminCommand => ({ case: "failNode", value: { nodeId, reason, isForced } });
-    const { name } = await changeNode(given, { verb: "declare dead", commandFor }, context);
-    context.output.line(`${name} counts as dead. Take it back with: holdfast admin node undrain ${name}`);
+    const { name } = await changeNode(given, { describe: (node) => `mark ${node} as failed`, commandFor }, context);
+    context.output.line(`${name} is marked as failed. To undo this, run: holdfast admin node undrain ${name}`);
   },
 });
 
 export const adminNodeRemove = defineCommand({
   name: "admin node remove",
-  summary: "remove a node permanently; drain it first",
+  summary: "permanently remove a node after draining it",
   arguments: { node: nodeArgument },
-  options: { force: { help: "also if it is not drained" }, yes: yesOption },
+  options: { force: { help: "remove the node even if it is not drained" }, yes: yesOption },
   examples: ["holdfast admin node remove node-2"],
   async run({ force: isForced, ...given }, context) {
     const commandFor = (nodeId: number): AdminCommand => ({ case: "removeNode", value: { nodeId, isForced } });
-    const { name } = await changeNode(given, { verb: "remove permanently", commandFor }, context);
-    context.output.line(`${name} is no longer part of the cluster. Its directory cannot come back.`);
+    const { name } = await changeNode(given, { describe: (node) => `permanently remove ${node}`, commandFor }, context);
+    context.output.line(`${name} was removed from the cluster. Its data folder cannot rejoin.`);
   },
 });
 
 export const adminNodeUndrain = defineCommand({
   name: "admin node undrain",
-  summary: "end a drain, a maintenance or a declared failure",
+  summary: "return a draining, failed or maintenance node to service",
   arguments: { node: nodeArgument },
   examples: ["holdfast admin node undrain node-2"],
   async run(given, context) {
@@ -127,16 +127,16 @@ export const adminNodeUndrain = defineCommand({
 
 export const adminFaultStart = defineCommand({
   name: "admin fault start",
-  summary: "make a node fail for a while, as a drill",
+  summary: "run a failure drill that makes a node fail temporarily",
   arguments: { node: nodeArgument },
   options: {
     kind: {
       value: { ...oneOf(...drillWords), name: "KIND" },
       isRequired: true,
-      help: "stop (as if its process had ended), partition (its packets are lost), slow (its disk is slow) or corrupt (one bit of one replica is flipped)",
+      help: "the failure to simulate: stop (the process stops), partition (network packets are lost), slow (the disk is slow) or corrupt (one bit of one replica is flipped)",
     },
     for: { value: duration, default: "60s", help: "how long the drill lasts, from 5s to 1h" },
-    delay: { value: duration, default: "200ms", help: "with slow: the delay of each disk operation" },
+    delay: { value: duration, default: "200ms", help: "with --kind slow, the delay added to each disk operation" },
     yes: yesOption,
   },
   examples: ["holdfast admin fault start node-2 --kind stop --for 2m"],
@@ -145,7 +145,7 @@ export const adminFaultStart = defineCommand({
       case: "startDrill",
       value: { nodeId, kind: drillKinds[kind], durationMs: BigInt(durationMs), delayMs },
     });
-    const { name } = await changeNode(given, { verb: "let fail", commandFor }, context);
-    context.output.line(`The drill on ${name} runs. Stop it with: holdfast admin fault stop ${name}`);
+    const { name } = await changeNode(given, { describe: (node) => `run a failure drill on ${node}`, commandFor }, context);
+    context.output.line(`The drill on ${name} has started. To stop it, run: holdfast admin fault stop ${name}`);
   },
 });

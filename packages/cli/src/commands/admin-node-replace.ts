@@ -9,22 +9,23 @@ import { UsageError } from "../exit-code.ts";
 import { openSession } from "../session.ts";
 import { duration, nodeArgument, yesOption } from "../values.ts";
 
-const whatFollows = "the old one gives its replicas to it, is removed, and can never come back";
+const consequences = (name: string): string =>
+  `When the new node joins, it takes over the name ${name} and its replicas. The old node is then removed permanently.`;
 
 export const adminNodeReplace = defineCommand({
   name: "admin node replace",
-  summary: "let a new node take a node's name, place and replicas",
+  summary: "replace a node with a new node of the same name",
   details:
-    "It prints the line to run on the new machine. The old node may be alive or gone; it stays until the new one has joined.",
+    "This prints a join command to run on the new machine. The old node can be online or offline. It stays in the cluster until the new node has joined.",
   arguments: { node: nodeArgument },
   options: {
-    ttl: { value: duration, help: "how long the line works (default: 1h)" },
-    here: { help: "start the new node on the machine of npm start instead" },
+    ttl: { value: duration, help: "how long the join command is valid (default: 1h)" },
+    here: { help: "start the new node on the machine that created the cluster, instead of printing a join command" },
     yes: yesOption,
   },
   examples: ["holdfast admin node replace node-2"],
   async run({ node, ttl, here: isHere, yes }, context) {
-    if (isHere && ttl !== undefined) throw new UsageError("With --here no command is made, so --ttl says nothing.");
+    if (isHere && ttl !== undefined) throw new UsageError("--ttl cannot be used with --here, because no join command is created.");
     const lifetimeMs = BigInt(ttl ?? hourMs);
     const session = await openSession();
     const status = await readStatus(session);
@@ -36,14 +37,14 @@ export const adminNodeReplace = defineCommand({
       const { name: process, joinTokenId } = await session.admin.startLocalNode({ replacesNodeId: nodeId });
       context.output.document({ node: name, nodeId, process, joinTokenId, prediction });
       context.output.line(
-        `${process} was started on the machine of npm start. When it joins it is ${name}: ${whatFollows}.`,
+        `Started ${process}. ${consequences(name)}`,
       );
       return;
     }
     const issued = await session.admin.createJoinToken({ lifetimeMs, replacesNodeId: nodeId });
     context.output.document({ node: name, nodeId, ...joinTokenDocument(issued), prediction });
     context.output.note(
-      `Nothing has changed yet. When the new machine joins it is ${name}: ${whatFollows}. Until then this takes it back: ` +
+      `Nothing has changed yet. ${consequences(name)} To cancel before then, run: ` +
         `holdfast admin node join-token revoke ${issued.joinTokenId}`,
     );
     showJoinCommand(issued, context);

@@ -23,7 +23,7 @@ export const adminNodeLs = defineCommand({
 
 export const adminNodeShow = defineCommand({
   name: "admin node show",
-  summary: "show a node, and what it is doing",
+  summary: "show a node's details and current task",
   arguments: { node: nodeArgument },
   examples: ["holdfast admin node show node-2"],
   async run(given, { output }) {
@@ -45,22 +45,22 @@ export const adminNodeShow = defineCommand({
 
 export const adminNodeLabel = defineCommand({
   name: "admin node label",
-  summary: "say where a node stands",
+  summary: "set a node's zone and rack",
   arguments: { node: nodeArgument },
   options: {
-    zone: { value: anyText("ZONE"), help: "its zone; replicas are spread over zones" },
-    rack: { value: anyText("RACK"), help: "its rack in that zone" },
+    zone: { value: anyText("ZONE"), help: "the node's zone; replicas are spread across zones" },
+    rack: { value: anyText("RACK"), help: "the node's rack within its zone" },
   },
   examples: ["holdfast admin node label node-2 --zone attic"],
   async run(given, context) {
-    if (given.zone === undefined && given.rack === undefined) throw new UsageError("Give --zone, --rack or both.");
+    if (given.zone === undefined && given.rack === undefined) throw new UsageError("Specify --zone, --rack or both.");
     const session = await openSession();
     const node = findNode(await readStatus(session), given.node);
     const { zone = node.zone, rack = node.rack } = given;
     const value = { nodeId: node.nodeId, zone, rack };
     const { index } = await sendCommand(session, { case: "labelNode", value }, context);
     context.output.document({ node: node.name, nodeId: node.nodeId, zone, rack, index });
-    context.output.line(`${node.name} stands in zone "${zone}"${rack === "" ? "" : `, rack "${rack}"`}.`);
+    context.output.line(`${node.name} is now in zone "${zone}"${rack === "" ? "" : `, rack "${rack}"`}.`);
   },
 });
 
@@ -72,9 +72,9 @@ async function localProcessOf(session: Session, word: string): Promise<string> {
 
 export const adminNodeStart = defineCommand({
   name: "admin node start",
-  summary: "start a node on the machine of npm start",
+  summary: "start a node on the machine that created the cluster",
   arguments: {
-    node: { ...nodeArgument, isOptional: true, help: "a node that was stopped; without it, a new one is added" },
+    node: { ...nodeArgument, isOptional: true, help: "a stopped node; omit it to add a new node" },
   },
   examples: ["holdfast admin node start", "holdfast admin node start node-2"],
   async run({ node: word }, { output }) {
@@ -83,14 +83,14 @@ export const adminNodeStart = defineCommand({
     const wanted = word === undefined ? "" : await localProcessOf(session, word);
     const { name } = await session.admin.startLocalNode({ name: wanted });
     output.document({ node: name });
-    output.line(`${name} runs.`);
+    output.line(`${name} is running.`);
   },
 });
 
 export const adminNodeStop = defineCommand({
   name: "admin node stop",
-  summary: "stop a node on the machine of npm start",
-  details: "It stays stopped until it is started again.",
+  summary: "stop a node on the machine that created the cluster",
+  details: "The node remains stopped, even after a restart, until you run \"holdfast admin node start\".",
   arguments: { node: nodeArgument },
   options: { yes: yesOption },
   examples: ["holdfast admin node stop node-2"],
@@ -109,6 +109,6 @@ export const adminNodeStop = defineCommand({
     }
     await session.admin.stopLocalNode({ name });
     context.output.document({ node: name });
-    context.output.line(`${name} is stopped, and stays so until it is started again.`);
+    context.output.line(`${name} is stopped. To start it again, run: holdfast admin node start ${name}`);
   },
 });

@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { formatBytes } from "@holdfast/base";
 import { fleetDocument, fleetSentences, readFleet } from "../admin/fleet-view.ts";
 import {
-  deadSentence,
+  offlineSentence,
   overviewDocument,
   problemLines,
   readCompleteSnapshot,
@@ -37,7 +37,7 @@ export const adminStatus = defineCommand({
     const fleet = await readFleet(session);
     output.document({ ...statusDocument(status), ...overviewDocument(overview), ...fleetDocument(fleet, status) });
     const sentences = [
-      deadSentence(overview) + healthSentence(status),
+      offlineSentence(overview) + healthSentence(status),
       toleranceText(overview),
       ...status.cautions,
       repairSentence(status),
@@ -56,11 +56,11 @@ export const adminStatus = defineCommand({
 
 export const adminHealth = defineCommand({
   name: "admin health",
-  summary: "say whether all is well, and what needs you",
+  summary: "check the cluster and list problems that need attention",
   options: {
-    strict: { help: "end with 12 if a chunk lacks a replica or a warning stands" },
-    wait: { help: "wait until all is well; end with 12 if the time runs out" },
-    timeout: { value: duration, default: "60s", help: "how long --wait waits" },
+    strict: { help: "exit with code 12 if a replica is missing or there is a warning" },
+    wait: { help: "wait until the cluster is healthy, and exit with code 12 on timeout" },
+    timeout: { value: duration, default: "60s", help: "the maximum time to wait with --wait" },
   },
   examples: ["holdfast admin health --strict", "holdfast admin health --wait --timeout 10m"],
   async run({ strict, wait, timeout: timeoutMs }, { output, signal }) {
@@ -74,7 +74,7 @@ export const adminHealth = defineCommand({
       const isHealthy = isComplete && hasAllReplicas && !(strict && hasWarnings);
       if (isHealthy || !wait || performance.now() > untilMs) {
         output.document({ isHealthy, ...chunks, problems: overviewDocument(overview)["problems"] });
-        output.line([deadSentence(overview) + healthSentence(status), ...problemLines(overview)].join("\n"));
+        output.line([offlineSentence(overview) + healthSentence(status), ...problemLines(overview)].join("\n"));
         if (!isHealthy && (strict || wait))
           throw new ExitSignal(exitCodes.unhealthy, "The cluster is not fully healthy.");
         return;
@@ -87,7 +87,7 @@ export const adminHealth = defineCommand({
 export const adminMetricsToken = defineCommand({
   name: "admin metrics-token",
   summary: "print the token for Prometheus",
-  details: "It lets its holder read /api/v1/metrics, and nothing else.",
+  details: "The token only grants read access to /api/v1/metrics.",
   examples: ["holdfast admin metrics-token"],
   async run(_given, { output, signal }) {
     const { profile } = await openSession();

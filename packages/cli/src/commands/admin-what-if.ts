@@ -11,8 +11,11 @@ import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, commaList, duration, nodeArgument, oneOf, wholeNumber } from "../values.ts";
 
-/** A number of replicas. */
-export const replicaCount = wholeNumber(9);
+/** The largest number of replicas that the masters accept. */
+export const replicaCountMax = 9;
+
+/** A command-line value that is a number of replicas. */
+export const replicaCount = wholeNumber(replicaCountMax);
 
 const whatIfArguments = {
   action: {
@@ -20,11 +23,11 @@ const whatIfArguments = {
     isOptional: true,
     help: "drain, fail, remove, replace, maintenance or replication",
   },
-  subject: { value: nodeArgument.value, isOptional: true, help: "the node; for replication, the number of replicas" },
+  subject: { value: nodeArgument.value, isOptional: true, help: "the node, or the number of replicas for the replication action" },
 } as const;
 const whatIfOptions = {
-  nodes: { value: anyText("A,B", "node"), help: "if these nodes were lost" },
-  zone: { value: anyText("ZONE"), help: "if this zone was lost" },
+  nodes: { value: anyText("A,B", "node"), help: "predict the loss of these nodes" },
+  zone: { value: anyText("ZONE"), help: "predict the loss of this zone" },
   for: { value: duration, default: "30m", help: "how long the maintenance would last" },
 } as const;
 type WhatIf = Given<typeof whatIfArguments, typeof whatIfOptions>;
@@ -32,8 +35,8 @@ type Action = NonNullable<WhatIf["action"]>;
 
 export const adminWhatIf = defineCommand({
   name: "admin what-if",
-  summary: "predict what a loss or an action would do",
-  details: "It changes nothing. Give an action with its subject, or --nodes, or --zone.",
+  summary: "predict the effect of a failure or an action",
+  details: "This command does not change anything. Specify either an action with its subject, --nodes, or --zone.",
   arguments: whatIfArguments,
   options: whatIfOptions,
   examples: [
@@ -48,20 +51,20 @@ export const adminWhatIf = defineCommand({
     const prediction = await withRetries(() => session.fleet.predict({ question }));
     output.document(predictionDocument(prediction, status));
     output.line(predictionText(prediction, status));
-    if (prediction.refusal !== "") output.line(`It would be refused: ${prediction.refusal}`);
+    if (prediction.refusal !== "") output.line(`The cluster would refuse this action: ${prediction.refusal}`);
   },
 });
 
 function questionOf({ action, subject, nodes, zone, for: durationMs }: WhatIf, status: GetClusterStatusResponse) {
   if ([nodes, zone, action].filter((given) => given !== undefined).length !== 1)
-    throw new UsageError("Give one of --nodes, --zone and an action. See: holdfast help admin what-if");
+    throw new UsageError("Specify exactly one of --nodes, --zone or an action. For details, run: holdfast help admin what-if");
   if (nodes !== undefined) {
     const nodeIds = commaList(nodes).map((word) => findNode(status, word).nodeId);
     return { case: "lostNodes", value: { nodeIds } } as const;
   }
   if (zone !== undefined) return { case: "lostZone", value: zone } as const;
   if (action === undefined || subject === undefined)
-    throw new UsageError("SUBJECT is missing. See: holdfast help admin what-if");
+    throw new UsageError("SUBJECT is missing. For details, run: holdfast help admin what-if");
   return askAbout(commandOf({ action, subject, durationMs }, status));
 }
 
@@ -80,7 +83,7 @@ function commandOf(
 
 export const adminWeakest = defineCommand({
   name: "admin weakest",
-  summary: "show the disk, node, pair and zone whose loss is worst",
+  summary: "show which disk, node, node pair and zone are most critical",
   examples: ["holdfast admin weakest"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -113,7 +116,7 @@ function weakSentence(point: WeakPoint, status: GetClusterStatusResponse): strin
   const who = point.zone === "" ? names : `zone "${point.zone}"`;
   const lost =
     point.chunksLost === 0n
-      ? "nothing would be unreadable"
+      ? "all files would remain readable"
       : `${point.filesLost} files and ${point.chunksLost} chunks would have no readable replica`;
-  return `${who}: ${lost}, ${point.chunksAtOne} chunks would be down to one replica.`;
+  return `${who}: ${lost}, and ${point.chunksAtOne} chunks would have only one replica left.`;
 }

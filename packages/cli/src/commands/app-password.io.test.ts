@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
-import { appPasswordCreate, appPasswordLs, s3KeyCreate, s3KeyLs, s3KeyRm } from "./app-password.ts";
+import { appPasswordCreate, appPasswordLs, s3KeyCreate, s3KeyLs, s3KeyRevoke } from "./app-password.ts";
 
 let cluster: HttpGateway;
 beforeAll(async () => {
@@ -53,6 +53,6 @@ test("an S3 key is made with its limits, listed apart from app passwords, and re
   );
   await appPasswordLs.run([], context);
   expect(context.lines.at(-1)).not.toContain("DuckDB");
-  await s3KeyRm.run([accessKeyId], context);
+  await s3KeyRevoke.run([accessKeyId], context);
   expect(await find()).toBeUndefined();
 });

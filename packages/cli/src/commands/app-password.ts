@@ -1,33 +1,34 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import { defineCommand } from "../command.ts";
-import { isUnknownRequest, UsageError } from "../exit-code.ts";
+import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { folderAt, remoteFolderPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, duration } from "../values.ts";
+import { readSuspendedIds, suspendedLabel } from "./suspended.ts";
 
 /** S3 clients require a region, and Holdfast accepts any. */
 const s3Region = "us-east-1";
 
 /** The options that restrict an app password or an S3 key. */
 const limitOptions = {
-  readOnly: { help: "the program can't change anything" },
-  allowPermanentDelete: { help: "the program may delete permanently, and not only move to the trash" },
-  folder: { value: remoteFolderPath, default: "/", help: "the program sees only this folder, as /" },
-  expires: { value: duration, help: "it stops working after this time, such as 90d" },
+  readOnly: { help: "allow only read access" },
+  allowPermanentDelete: { help: "allow deleting permanently, in addition to moving to the trash" },
+  folder: { value: remoteFolderPath, default: "/", help: "limit access to this folder, which the app sees as /" },
+  expires: { value: duration, help: "expire after this time, such as 90d" },
 } as const;
 
 export const appPasswordCreate = defineCommand({
   name: "app-password create",
-  summary: "make a password for one program, and print it once",
+  summary: "create a password for one app, and print it once",
   details:
-    "It gives access to files only. The program takes it as its password, or this command line as HOLDFAST_TOKEN.",
-  arguments: { name: { value: anyText(), help: "what it is for; the list shows this" } },
+    "An app password only gives access to files. Enter it as the password in the app, or set it as HOLDFAST_TOKEN for this command line.",
+  arguments: { name: { value: anyText(), help: "a name that identifies the app or device" } },
   options: {
     ...limitOptions,
-    bypassTrash: { help: "its deletions are permanent and free space immediately; needs --allow-permanent-delete" },
+    bypassTrash: { help: "delete files permanently instead of moving them to the trash; requires --allow-permanent-delete" },
   },
   examples: [
     "holdfast app-password create Backup",
@@ -35,26 +36,26 @@ export const appPasswordCreate = defineCommand({
   ],
   async run(given, { output }) {
     if (given.bypassTrash && !given.allowPermanentDelete)
-      throw new UsageError("--bypass-trash deletes files permanently, so it also needs --allow-permanent-delete.");
+      throw new UsageError("--bypass-trash deletes files permanently, so it also requires --allow-permanent-delete.");
     const { session, request } = await prepare(given);
     const { password } = await session.security.createAppPassword({ ...request, bypassesTrash: given.bypassTrash });
     output.document({ name: given.name, password });
     output.line(password);
     if (!output.isJson)
       output.note(
-        `It is not shown again. Programs take it as the password for ${session.profile.server}, with your e-mail address.`,
+        `This password will not be shown again. Use it with your e-mail address to sign in to ${session.profile.server} from the app.`,
       );
   },
 });
 
 export const appPasswordLs = defineCommand({
   name: "app-password ls",
-  summary: "list app passwords, and when each was used last",
+  summary: "list your app passwords and when they were last used",
   examples: ["holdfast app-password ls"],
   async run(_given, { output }) {
     const appPasswords = await listWithSuspension("appPasswords");
     output.document({ appPasswords: appPasswords.map(documentOf) });
-    if (appPasswords.length === 0) return output.line("There is no app password.");
+    if (appPasswords.length === 0) return output.line("You have no app passwords.");
     output.line(formatTable(["NAME", "ACCESS", "EXPIRES", "LAST USED"], appPasswords.map(rowOf)));
   },
 });
@@ -62,31 +63,31 @@ export const appPasswordLs = defineCommand({
 export const appPasswordRevoke = defineCommand({
   name: "app-password revoke",
   aliases: ["app-password end"],
-  summary: "take a program's access away",
-  details: "Public links that the program created stop working until you take them over.",
-  arguments: { name: { value: anyText("NAME", "appPassword"), help: "the name of its app password" } },
+  summary: "revoke an app password",
+  details: "Public links that were created with this app password stop working until you take them over.",
+  arguments: { name: { value: anyText("NAME", "appPassword"), help: "the name of the app password" } },
   examples: ['holdfast app-password revoke "Photo frame"'],
   async run({ name }, { output }) {
     const session = await openSession();
     const found = (await listOwn(session)).appPasswords.find((appPassword) => appPassword.name === name);
-    if (found === undefined) throw new HoldfastError("notFound", `There is no app password "${name}".`);
+    if (found === undefined) throw new HoldfastError("notFound", `There is no app password named "${name}".`);
     await session.security.endAppPassword({ appPasswordId: found.appPasswordId });
     output.document({ name, ended: true });
-    output.line(`"${name}" gives no access any more.`);
+    output.line(`The app password "${name}" was revoked.`);
   },
 });
 
 export const s3KeyCreate = defineCommand({
   name: "s3-key create",
-  summary: "make a key for one S3 program, and print it once",
-  details: "Your folders are its buckets. It prints the variables that most S3 programs read.",
-  arguments: { name: { value: anyText(), help: "what it is for; the list shows this" } },
+  summary: "create a key for one S3 client, and print it once",
+  details: "Your folders appear as buckets. The key is printed as the environment variables that most S3 clients read.",
+  arguments: { name: { value: anyText(), help: "a name that identifies the S3 client" } },
   options: {
     ...limitOptions,
-    allowPermanentDelete: { help: "it may also delete permanently what was not stored through S3" },
-    folder: { ...limitOptions.folder, help: "its buckets are only this folder and the folders in it" },
+    allowPermanentDelete: { help: "also allow permanently deleting files that were not uploaded through S3" },
+    folder: { ...limitOptions.folder, help: "limit the buckets to this folder and its subfolders" },
     allowObjectLock: {
-      help: "it may turn on Object Lock, set a default retention, and lock objects beyond that default",
+      help: "allow turning on Object Lock, setting a default retention, and locking objects for longer than the default",
     },
   },
   examples: [
@@ -106,14 +107,14 @@ export const s3KeyCreate = defineCommand({
     output.line(`AWS_DEFAULT_REGION=${s3Region}`);
     if (s3Endpoint !== "") output.line(`AWS_ENDPOINT_URL=${s3Endpoint}`);
     if (output.isJson) return;
-    output.note("The secret is not shown again.");
-    if (s3Endpoint === "") output.note("S3 is off at this address. An administrator turns it on with --s3-port.");
+    output.note("The secret key will not be shown again.");
+    if (s3Endpoint === "") output.note("S3 is turned off on this server. An administrator can turn it on with --s3-port.");
   },
 });
 
 export const s3KeyLs = defineCommand({
   name: "s3-key ls",
-  summary: "list S3 keys, and when each was used last",
+  summary: "list your S3 keys and when they were last used",
   examples: ["holdfast s3-key ls"],
   async run(_given, { output }) {
     const s3Keys = await listWithSuspension("s3Keys");
@@ -124,26 +125,26 @@ export const s3KeyLs = defineCommand({
         ...documentOf(key),
       })),
     });
-    if (s3Keys.length === 0) return output.line("There is no S3 key.");
+    if (s3Keys.length === 0) return output.line("You have no S3 keys.");
     const rows = s3Keys.map((key) => rowOf(key).toSpliced(1, 0, key.accessKeyId));
     output.line(formatTable(["NAME", "ACCESS KEY ID", "ACCESS", "EXPIRES", "LAST USED"], rows));
   },
 });
 
-export const s3KeyRm = defineCommand({
-  name: "s3-key rm",
-  aliases: ["s3-key revoke"],
-  summary: "take an S3 program's access away",
+export const s3KeyRevoke = defineCommand({
+  name: "s3-key revoke",
+  aliases: ["s3-key rm"],
+  summary: "revoke an S3 key",
   arguments: { name: { value: anyText("NAME", "s3Key"), help: "the key's name, or its access key id" } },
-  examples: ["holdfast s3-key rm restic"],
+  examples: ["holdfast s3-key revoke restic"],
   async run({ name }, { output }) {
     const session = await openSession();
     const { s3Keys } = await listOwn(session);
     const found = s3Keys.find((key) => key.accessKeyId === name) ?? s3Keys.find((key) => key.name === name);
-    if (found === undefined) throw new HoldfastError("notFound", `There is no S3 key "${name}".`);
+    if (found === undefined) throw new HoldfastError("notFound", `There is no S3 key named "${name}".`);
     await session.security.endAppPassword({ appPasswordId: found.appPasswordId });
     output.document({ name: found.name, accessKeyId: found.accessKeyId, ended: true });
-    output.line(`"${found.name}" gives no access any more.`);
+    output.line(`The S3 key "${found.name}" was revoked.`);
   },
 });
 
@@ -157,7 +158,7 @@ async function prepare(given: {
 }) {
   const { name, readOnly: isReadOnly, allowPermanentDelete: mayDeletePermanently, folder: path, expires = 0 } = given;
   if (isReadOnly && mayDeletePermanently)
-    throw new UsageError("A program that only reads can't delete: use --read-only or --allow-permanent-delete.");
+    throw new UsageError("--read-only cannot be combined with --allow-permanent-delete.");
   const session = await openSession();
   // In the request, the folder id 0 means all files and the lifetime 0 means no expiry.
   const folderId = path === "/" ? 0n : (await folderAt(session, path)).entryId;
@@ -179,12 +180,7 @@ type OwnCredential = AppPasswordInfo & { readonly isSuspended: boolean };
 async function listWithSuspension(kind: "appPasswords" | "s3Keys"): Promise<readonly OwnCredential[]> {
   const session = await openSession();
   const own = await listOwn(session);
-  const { credentials } = await withRetries(() => session.security.listSuspended({})).catch((error: unknown) => {
-    // An older master or gateway does not know this request, and never suspends anything.
-    if (isHoldfastError(error, "precondition") || isUnknownRequest(error)) return { credentials: [] };
-    throw error;
-  });
-  const suspendedIds = new Set(credentials.map(({ credentialId }) => credentialId));
+  const suspendedIds = await readSuspendedIds(session);
   return own[kind].map((one) => ({ ...one, isSuspended: suspendedIds.has(one.appPasswordId) }));
 }
 
@@ -216,7 +212,7 @@ function rowOf(appPassword: OwnCredential): string[] {
       appPassword.mayDeletePermanently && "may delete permanently",
       appPassword.bypassesTrash && "bypasses the trash",
       appPassword.mayLockObjects && "may use Object Lock",
-      appPassword.isSuspended && "suspended (see holdfast suspended ls)",
+      appPassword.isSuspended && suspendedLabel,
     ]
       .filter(Boolean)
       .join(", "),

@@ -63,7 +63,7 @@ async function rowsAt(session: Session, path: string, isRecursive: boolean): Pro
   return rows;
 }
 
-/** The starred or recent entries below a folder, with their whole paths. */
+/** Lists the starred or recent entries inside a folder, with their absolute paths. */
 async function rowsOfList(session: Session, folder: string, list: "starred" | "recent"): Promise<readonly Row[]> {
   if (folder !== "/") await folderAt(session, folder);
   const rows: readonly Row[] =
@@ -88,18 +88,18 @@ function rowDocument({ entry, path, recent }: Row): Record<string, unknown> {
 
 export const ls = defineCommand({
   name: "ls",
-  summary: "list a folder, or what is starred or recent",
+  summary: "list a folder, or your starred or recent items",
   arguments: { path: { value: remoteEntry, default: "/", help: "a folder or a file" } },
   options: {
     long: { short: "l", help: "show sizes and dates" },
-    recursive: { short: "R", help: "list the folders in it too" },
-    starred: { help: "list what you starred below PATH" },
-    recent: { help: "list the files below PATH that you used last" },
+    recursive: { short: "R", help: "include the contents of subfolders" },
+    starred: { help: "list your starred items inside PATH" },
+    recent: { help: "list your recently used files inside PATH" },
   },
   examples: ["holdfast ls -l Documents", "holdfast ls --recent"],
   async run({ path, ...given }, { output }) {
     const [mode, other] = (["recursive", "starred", "recent"] as const).filter((name) => given[name]);
-    if (other !== undefined) throw new UsageError("Give only one of -R, --starred and --recent.");
+    if (other !== undefined) throw new UsageError("Specify only one of -R, --starred and --recent.");
     const session = await openSession();
     const rows = await (mode === "starred" || mode === "recent"
       ? rowsOfList(session, path, mode)
@@ -123,7 +123,7 @@ export const ls = defineCommand({
     if (output.isJson) return;
     for (const row of rows)
       if (unreadableLabel(row.entry) !== undefined)
-        output.note(`can't be read: ${withUnreadableLabel(row.path, row.entry)}`);
+        output.note(`unreadable: ${withUnreadableLabel(row.path, row.entry)}`);
   },
 });
 

@@ -26,12 +26,12 @@ export async function makeFolder(session: Session, path: string, withParents: bo
   const received = [path, folder].includes(sharedWithMePath) ? await findEntry(session, path) : undefined;
   if (received !== undefined) {
     if (withParents && isFolder(received)) return received.entryId;
-    throw new HoldfastError("nameTaken", `${path} exists.`);
+    throw new HoldfastError("nameTaken", `${path} already exists.`);
   }
   const parentId = withParents ? await ensureFolder(session, folder) : (await folderAt(session, folder)).entryId;
   const { entry } = await sendChange(session.drive.createFolder, { parentId, name, keepExisting: withParents });
   if (entry === undefined)
-    throw new HoldfastError("internal", `The server did not say which folder it made for ${path}.`);
+    throw new HoldfastError("internal", `The server did not confirm that ${path} was created.`);
   return entry.entryId;
 }
 
@@ -45,15 +45,15 @@ async function ensureFolder(session: Session, path: string): Promise<bigint> {
 
 export const mkdir = defineCommand({
   name: "mkdir",
-  summary: "make folders",
-  arguments: { path: { value: remoteFolderPath, isRepeated: true, help: "the new folders" } },
-  options: { parents: { short: "p", help: "make missing parents too; a folder that exists is no error" } },
+  summary: "create folders",
+  arguments: { path: { value: remoteFolderPath, isRepeated: true, help: "the folders to create" } },
+  options: { parents: { short: "p", help: "create missing parent folders, and ignore folders that already exist" } },
   examples: ["holdfast mkdir -p /Photos/2026/Summer"],
   async run({ path: paths, parents }, { output }) {
     const session = await openSession();
     const made: { path: string; entryId: string }[] = [];
     for (const path of paths) {
-      if (path === "/" && !parents) throw new HoldfastError("nameTaken", "/ exists.");
+      if (path === "/" && !parents) throw new HoldfastError("/ already exists.", "/ exists.");
       made.push({ path, entryId: String(await makeFolder(session, path, parents)) });
     }
     output.document({ folders: made });
@@ -63,11 +63,11 @@ export const mkdir = defineCommand({
 export const rm = defineCommand({
   name: "rm",
   summary: "move to the trash, or delete permanently",
-  details: 'What is directly in "/Shared with me" is only hidden.',
+  details: "Items directly inside \"/Shared with me\" are hidden instead of deleted.",
   arguments: { path: { value: remoteText, isRepeated: true, help: "files or folders" } },
   options: {
-    recursive: { short: "r", help: "remove folders with all they hold" },
-    forever: { help: "delete permanently; each PATH must then begin with /" },
+    recursive: { short: "r", help: "delete folders and their contents" },
+    forever: { help: "delete permanently; each PATH must begin with /" },
   },
   examples: ["holdfast rm /draft.txt", "holdfast rm -r --forever /Old"],
   async run({ path: typed, recursive, forever }, { output }) {
@@ -76,32 +76,32 @@ export const rm = defineCommand({
     // names.
     const relative = forever ? typed.find((word) => !word.startsWith("/")) : undefined;
     if (relative !== undefined)
-      throw new UsageError(`To delete permanently, give the whole path: /${relative}. Nothing was deleted.`);
+      throw new UsageError(`To delete permanently, use an absolute path: /${relative}. Nothing was deleted.`);
     const session = await openSession();
     for (const path of paths) {
-      if (path === "/") throw new UsageError("The root folder cannot be removed.");
+      if (path === "/") throw new UsageError("The root folder cannot be deleted.");
       const entry = await entryAt(session, path);
       const isReceived = isSharedWithMe(entry.parentId);
       const onlyIfEmpty = isFolder(entry) && !recursive && !isReceived;
       if (onlyIfEmpty && entry.childCount > 0 && !isSharedWithMe(entry.entryId)) {
         throw new HoldfastError(
           "notEmpty",
-          `${path} is a folder that is not empty. Nothing was removed; use -r to remove it with all it holds.`,
+          `The folder ${path} is not empty. Use -r to delete it with its contents.`,
         );
       }
       if (forever) await sendChange(session.drive.purgeEntry, { entryId: entry.entryId });
       else await sendChange(session.drive.trashEntry, { entryId: entry.entryId, onlyIfEmpty });
       output.record({ path, removed: forever ? "forever" : isReceived ? "hidden" : "trash" });
-      if (isReceived) output.line(`${path} is only hidden; "holdfast share unhide" shows it again.`);
+      if (isReceived) output.line(`${path} was hidden, not deleted. To show it again, use "holdfast share unhide".`);
     }
   },
 });
 
 export const mv = defineCommand({
   name: "mv",
-  summary: "rename or move",
+  summary: "rename or move files and folders",
   details:
-    "It never replaces what has that name already. What you move into a team folder or a shared folder gets that folder's owner, and keeps its versions, shares and links. If you move someone else's file to another owner, it is copied, and the original goes to its owner's trash.",
+    "An existing item is never replaced. When you move your own item into a team folder or a shared folder, that folder's owner becomes its owner, and it keeps its versions, shares and links. If you move someone else's item to another owner, it is copied, and the original is moved to its owner's trash.",
   arguments: placementArguments,
   examples: ["holdfast mv /draft.txt /letter.txt", "holdfast mv /a.jpg /b.jpg /Photos"],
   async run(given, { output, signal }) {
@@ -114,7 +114,7 @@ export const mv = defineCommand({
       output.record({ source, target, ...(isCopy ? { isCopy, entryId: String(entryId) } : {}) });
       if (isCopy)
         output.line(
-          `You may not give ${source} to another owner, so ${target} is a copy. The original is in its owner's trash.`,
+          `You do not have permission to transfer ${source} to another owner, so it was copied to ${target}. The original is in its owner's trash.`,
         );
     }
   },

@@ -60,9 +60,9 @@ complete -c holdfast -f -a '(__holdfast_complete)'`,
 
 export const completion = defineCommand({
   name: "completion",
-  summary: "print the script that makes Tab complete in a shell",
+  summary: "print a Tab completion script for your shell",
   details:
-    "It completes commands, options and their values, and local and remote paths. The shell must find holdfast in its PATH.",
+    "The script completes commands, options, values, and local and remote paths. The holdfast command must be in your PATH.",
   arguments: { shell: { value: oneOf(...shells), help: "bash, zsh or fish" } },
   examples: [
     'eval "$(holdfast completion bash)"  # in ~/.bashrc',

@@ -28,17 +28,17 @@ export async function awaitCopy(
     if (!isCopying) return;
     if (polls % pollsPerNote === 0) output.note(`${target}: ${fileCount} of ${source.treeFileCount} files`);
     await delay(pollMs, undefined, { signal }).catch(() => {
-      throw new HoldfastError("cancelled", `The server goes on copying. To stop it, remove ${target}.`);
+      throw new HoldfastError("cancelled", `The server is still copying. To cancel the copy, delete ${target}.`);
     });
   }
 }
 
 export const cp = defineCommand({
   name: "cp",
-  summary: "copy on the server",
-  details: "A file that exists gets a new version.",
+  summary: "copy files and folders on the server",
+  details: "If the target file already exists, it gets a new version.",
   arguments: placementArguments,
-  options: { recursive: { short: "r", help: "copy folders with all they hold" } },
+  options: { recursive: { short: "r", help: "copy folders and their contents" } },
   examples: ["holdfast cp /letter.txt /letter-2.txt", "holdfast cp -r /Templates /Work"],
   async run(given, { output, signal }) {
     const session = await openSession();
@@ -46,11 +46,11 @@ export const cp = defineCommand({
     for await (const { source, target, entry, request } of placements(session, given)) {
       if (signal.aborted) throw new HoldfastError("cancelled", `Interrupted before ${source}.`);
       if (isFolder(entry) && !given.recursive)
-        throw new UsageError(`${source} is a folder; use -r to copy it with all it holds.`);
+        throw new UsageError(`${source} is a folder. Use -r to copy it with its contents.`);
       if (unreadableReason(entry.unreadable) === "lost") {
         const message = `${source}: ${unreadableWords.lost.message}`;
         if (given.source.length === 1) throw new HoldfastError("dataLoss", message);
-        output.note(`left out: ${message}`);
+        output.note(`skipped: ${message}`);
         lostCount++;
         continue;
       }
@@ -61,12 +61,12 @@ export const cp = defineCommand({
       const { entryId } = must(copy.entry, "the answer names the copy");
       if (copy.isCopying) await awaitCopy(session, { entryId, target, source: entry }, { output, signal });
       output.record({ source, target, entryId: String(entryId) });
-      // The server also copies files whose content is lost, so the user is told which ones they are.
+      // The server also copies files whose content is lost, so those files are reported to the user.
       if (!isFolder(entry)) continue;
       for await (const below of walk(session, entryId)) {
         if (signal.aborted) throw new HoldfastError("cancelled", `Interrupted. The copy ${target} is complete.`);
         if (unreadableReason(below.entry.unreadable) !== "lost") continue;
-        output.note(`can't be read: ${withUnreadableLabel(joinPath(target, below.path), below.entry)}`);
+        output.note(`unreadable: ${withUnreadableLabel(joinPath(target, below.path), below.entry)}`);
         lostCount++;
       }
     }

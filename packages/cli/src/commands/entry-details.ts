@@ -1,4 +1,4 @@
-import { describeCheck, describeReplicas, formatBytes, isHoldfastError } from "@holdfast/base";
+import { counted, describeCheck, describeReplicas, formatBytes, isHoldfastError } from "@holdfast/base";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import { isoTimeIfSet } from "../output.ts";
 import { isFolder } from "../remote-path.ts";
@@ -32,7 +32,8 @@ export async function entryDetails({ drive, locks }: Session, entry: Entry): Pro
 }
 
 /**
- * Turns a refused request, such as one that an older server lacks, into an unknown detail. The others are still shown.
+ * Treats a refused request, such as a request that an older server does not support, as an unknown detail. The other
+ * details are still shown.
  */
 function asUnknown(error: unknown): undefined {
   if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
@@ -41,7 +42,7 @@ function asUnknown(error: unknown): undefined {
 
 function totalsOf(folder: Entry): Details {
   const [treeBytes, treeFileCount] = [Number(folder.treeBytes), Number(folder.treeFileCount)];
-  const text = `${formatBytes(treeBytes)} in ${treeFileCount} ${treeFileCount === 1 ? "file" : "files"}`;
+  const text = `${formatBytes(treeBytes)} in ${counted(treeFileCount, "file")}`;
   return { document: { treeBytes, treeFileCount }, lines: [["total", text]] };
 }
 
@@ -53,11 +54,11 @@ function replicasOf(replicas: FileReplicas | undefined): Details {
   const { replicaCount, wantedReplicaCount, chunkCount, shortChunkCount, isPacked, nodeCount } = replicas;
   const counts = { replicaCount, wantedReplicaCount, chunkCount, shortChunkCount, isPacked, nodeCount };
   const nodes = replicas.nodes.map(({ name, zone, chunkCount: held, isAway, verifiedAtMs }) => {
-    const news = isAway ? "not running" : describeCheck(Number(verifiedAtMs), nowMs);
+    const status = isAway ? "offline" : describeCheck(Number(verifiedAtMs), nowMs);
     const share = isPacked ? "in a chunk with other small files" : `${held} of ${chunkCount} chunks`;
     return {
       fields: { name, zone, chunkCount: held, isAway, verifiedAt: isoTimeIfSet(verifiedAtMs) ?? null },
-      line: ["node", `${name}: ${share}, ${news}`] as const,
+      line: ["node", `${name}: ${share}, ${status}`] as const,
     };
   });
   const more = nodeCount > nodes.length ? [["node", `and ${nodeCount - nodes.length} more`] as const] : [];

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
+import path from "node:path";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
@@ -18,7 +19,6 @@ import { FinalError } from "../transfer/retry.ts";
 import { reportSkippedShares } from "../transfer/skipped-shares.ts";
 import { requireNoProblems, TransferReport } from "../transfer/transfer-report.ts";
 import { localEntry, remoteText } from "../values.ts";
-import path from "node:path";
 
 export const get = defineCommand({
   name: "get",
@@ -26,17 +26,17 @@ export const get = defineCommand({
   details:
     'Files of the same size and date are skipped, so an interrupted download can resume. "/" contains only your own files; team folders and other shares are in "/Shared with me".',
   arguments: {
-    remote: { value: remoteText, isRepeated: true, help: "files or folders; FOLDER/. means what is in the folder" },
+    remote: { value: remoteText, isRepeated: true, help: "files or folders; FOLDER/. means the contents of the folder" },
     local: {
       value: localEntry,
       isOptional: true,
-      help: "the folder to put them in, the path for a single one, or - for standard output. Without it, one REMOTE goes into the current folder, and replaces nothing there",
+      help: "the target folder, the target path of a single item, or - for standard output. If you omit it, a single REMOTE is saved in the current folder without overwriting anything",
     },
   },
   options: {
-    recursive: { short: "r", help: "download folders with all they hold" },
-    checksum: { help: "compare files by their content, not by size and date" },
-    zip: { help: "write everything into the zip file LOCAL" },
+    recursive: { short: "r", help: "download folders and their contents" },
+    checksum: { help: "compare files by content instead of size and date" },
+    zip: { help: "save everything as the zip file LOCAL" },
   },
   examples: [
     "holdfast get /notes.txt",
@@ -45,7 +45,7 @@ export const get = defineCommand({
   ],
   async run({ remote: sources, local: target, recursive, checksum, zip }, context, words) {
     if (zip && target === undefined)
-      throw new UsageError("Name the zip file last: holdfast get --zip REMOTE... FILE.zip");
+      throw new UsageError("Specify the zip file as the last argument: holdfast get --zip REMOTE... FILE.zip");
     const local = target ?? ".";
     // "/folder/." means the content of the folder.
     const remotes = sources.map((source) => remotePath(source.replace(/\/\.$/, "/")));
@@ -59,14 +59,14 @@ export const get = defineCommand({
     for (const [position, remote] of remotes.entries()) {
       const entry = await entryAt(session, remote);
       if (isFolder(entry) && !recursive)
-        throw new UsageError(`${remote} is a folder; use -r to download it with all it holds.`);
+        throw new UsageError(`${remote} is a folder. Use -r to download it with its contents.`);
       const isContentOnly = remote === "/" || sources[position]?.endsWith("/.") === true;
       const top = Buffer.from(path.resolve(local));
       const localPath = isInto && !isContentOnly ? await placeIn(top, session, remote, splitPath(remote).name) : top;
       if (target === undefined && existsSync(localPath))
         throw new HoldfastError(
           "nameTaken",
-          `${displayPath(localPath)} exists. Nothing was downloaded. To write over it, end the line with the target "."`,
+          `${displayPath(localPath)} already exists, so nothing was downloaded. To overwrite it, add "." as the last argument.`,
         );
       wanted.push({ entry, path: remote, localPath });
     }
@@ -118,7 +118,7 @@ async function streamAll(session: Session, remotes: readonly string[], context: 
       await streamFile(session, contentOf(file), stdoutUntilClosed(), context.signal);
     } catch (error) {
       if (!isUnreadable(error) || remotes.length === 1) throw withPath(remote, error);
-      context.output.note(`left out: ${remote}: ${error.message}`);
+      context.output.note(`skipped: ${remote}: ${error.message}`);
       errorCount++;
     }
   }

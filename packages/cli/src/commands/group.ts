@@ -1,4 +1,4 @@
-import { listWords } from "@holdfast/base";
+import { counted, listWords } from "@holdfast/base";
 import type { Group } from "@holdfast/proto/master/v1/teams";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable } from "../output.ts";
@@ -10,14 +10,14 @@ import { findNamed, profileDocument } from "./share-words.ts";
 import { userWith } from "./user.ts";
 
 const groupArgument = { value: anyText("GROUP", "group"), help: "the name of a group" } as const;
-const membersArgument = { value: anyText("EMAIL", "user"), isRepeated: true, help: "addresses of accounts" } as const;
+const membersArgument = { value: anyText("EMAIL", "user"), isRepeated: true, help: "the e-mail addresses of the users" } as const;
 /** The server accepts at most this many members in one change. */
 const changedAtOnceMax = 250;
 
 export const groupLs = defineCommand({
   name: "group ls",
   summary: "list groups",
-  options: { user: { value: anyText("EMAIL", "user"), help: "only the groups of this account" } },
+  options: { user: { value: anyText("EMAIL", "user"), help: "list only the groups of this user" } },
   examples: ["holdfast group ls", "holdfast group ls --user ada@example.org"],
   async run({ user }, { output }) {
     const session = await openSession();
@@ -29,9 +29,9 @@ export const groupLs = defineCommand({
       name,
       memberCount,
       shareCount,
-      isFromProvider ? "sign-in provider" : "administrators",
+      isFromProvider ? "single sign-on" : "administrators",
     ]);
-    output.line(groups.length === 0 ? "No groups." : formatTable(["NAME", "MEMBERS", "SHARES", "KEPT BY"], rows));
+    output.line(groups.length === 0 ? "No groups." : formatTable(["NAME", "MEMBERS", "SHARES", "MANAGED BY"], rows));
   },
 });
 
@@ -52,10 +52,10 @@ export const groupShow = defineCommand({
 
 export const groupCreate = defineCommand({
   name: "group create",
-  summary: "make a group that people can share with",
+  summary: "create a group that users can share with",
   arguments: {
-    name: { value: anyText("NAME"), help: 'without "@"' },
-    email: { ...membersArgument, isOptional: true, help: "addresses of its first members" },
+    name: { value: anyText("NAME"), help: "the name of the group, which must not contain \"@\"" },
+    email: { ...membersArgument, isOptional: true, help: "the e-mail addresses of the first members" },
   },
   examples: ["holdfast group create Board ada@example.org bo@example.org"],
   async run({ name, email: emails }, { output }) {
@@ -64,21 +64,21 @@ export const groupCreate = defineCommand({
     const { groupId } = await sendChange(session.teamAdmin.createGroup, { name });
     await changeMembers(session, groupId, "addedIds", userIds);
     output.document(groupDocument(await findGroup(session, name)));
-    output.line(`The group ${name} was made.`);
+    output.line(`Created the group ${name}.`);
   },
 });
 
 export const groupRename = defineCommand({
   name: "group rename",
-  summary: "rename a group; its shares stay",
-  arguments: { group: groupArgument, name: { value: anyText("NAME"), help: "its new name" } },
+  summary: "rename a group without affecting its shares",
+  arguments: { group: groupArgument, name: { value: anyText("NAME"), help: "the name of a group" } },
   examples: ["holdfast group rename Board Directors"],
   async run({ group: formerName, name }, { output }) {
     const session = await openSession();
     const { groupId } = await findGroup(session, formerName);
     await withRetries(() => session.teamAdmin.renameGroup({ groupId, name }));
     output.document(groupDocument(await findGroup(session, name)));
-    output.line(`The group ${formerName} is named ${name} now.`);
+    output.line(`Renamed the group ${formerName} to ${name}.`);
   },
 });
 
@@ -93,33 +93,34 @@ function memberCommand(verb: string, summary: string, list: "addedIds" | "remove
       const { groupId, name } = await findGroup(session, word);
       await changeMembers(session, groupId, list, await userIdsOf(session, emails));
       output.document(groupDocument(await findGroup(session, name)));
-      const state = `${emails.length === 1 ? "is" : "are"} ${list === "addedIds" ? "in" : "not in"}`;
-      output.line(`${listWords(emails)} ${state} ${name} now.`);
+      const change = list === "addedIds" ? `Added ${listWords(emails)} to` : `Removed ${listWords(emails)} from`;
+      output.line(`${change} ${name}.`);
     },
   });
 }
 
 /** Adds people to a group. It is not an error if one of them is already a member. */
-export const groupAddMember = memberCommand("add-member", "put people into a group", "addedIds");
+export const groupAddMember = memberCommand("add-member", "add users to a group", "addedIds");
 
 /** Removes people from a group. It is not an error if one of them is not a member. */
-export const groupRemoveMember = memberCommand("remove-member", "take people out of a group", "removedIds");
+export const groupRemoveMember = memberCommand("remove-member", "remove users from a group", "removedIds");
 
-export const groupRemove = defineCommand({
-  name: "group remove",
-  summary: "remove a group, and end its shares",
+export const groupDelete = defineCommand({
+  name: "group delete",
+  aliases: ["group remove"],
+  summary: "delete a group and its shares",
   arguments: { group: groupArgument },
   options: { yes: yesOption },
-  examples: ["holdfast group remove Board"],
+  examples: ["holdfast group delete Board"],
   async run(given, { output, terminal }) {
     const session = await openSession();
     const group = await findGroup(session, given.group);
     const { groupId, name, shareCount } = group;
-    const loss = `${shareCount} ${shareCount === 1 ? "share ends" : "shares end"} with it.`;
-    if (terminal.isInteractive && !given.yes) await confirm(terminal, `Really remove ${name}? ${loss}`);
+    const question = `Delete the group ${name} and its ${counted(shareCount, "share")}?`;
+    if (terminal.isInteractive && !given.yes) await confirm(terminal, question);
     await session.teamAdmin.removeGroup({ groupId });
     output.document(groupDocument(group));
-    output.line(`The group ${name} was removed.`);
+    output.line(`Deleted the group ${name}.`);
   },
 });
 
@@ -144,7 +145,7 @@ async function findGroup(session: Session, word: string): Promise<Group> {
   return findNamed(groups, word, "There is no group");
 }
 
-/** Looks up all accounts at once, so that an unknown address changes nothing. Errors: `notFound`. */
+/** Looks up all accounts before any change is made, so that an unknown address changes nothing. Errors: `notFound`. */
 async function userIdsOf(session: Session, emails: readonly string[]): Promise<readonly bigint[]> {
   const { users } = await withRetries(() => session.admin.listUsers({}));
   return emails.map((email) => userWith(users, email).userId);

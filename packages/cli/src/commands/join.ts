@@ -1,29 +1,29 @@
 import { existsSync } from "node:fs";
+import path from "node:path";
 import { decodeJoinToken } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { anyText, localFolder, oneOf } from "../values.ts";
-import path from "node:path";
 
 const supervisorScript = path.resolve(import.meta.dirname, "../../../supervisor/src/main.ts");
 
 export const join = defineCommand({
   name: "join",
-  summary: "make this machine part of a cluster, until Ctrl+C",
-  details: 'It takes all settings of "npm start -- --help". These are the usual ones.',
+  summary: "join this machine to a cluster and run until Ctrl+C",
+  details: "This command accepts every setting that \"npm start -- --help\" lists. The most common settings are shown here.",
   arguments: {
     token: {
       value: anyText(),
       isOptional: true,
-      help: 'from "holdfast admin machine add", or in HOLDFAST_JOIN; only the first start needs it',
+      help: "the join token from \"holdfast admin machine add\" (or set HOLDFAST_JOIN); required only for the first start",
     },
   },
   options: {
-    data: { value: localFolder, help: "the folder for all that this machine keeps (default: HOLDFAST_DATA, or data)" },
+    data: { value: localFolder, help: "the data folder of this machine (default: HOLDFAST_DATA, or data)" },
     name: { value: anyText("NAME"), help: "this machine's name (default: its host name)" },
-    zone: { value: anyText("ZONE"), help: "where it stands; replicas are spread over zones" },
-    master: { value: oneOf("auto", "yes", "no"), help: "whether it runs a master; auto: if the cluster lacks one" },
-    gateway: { value: oneOf("auto", "yes", "no"), help: "the same for a gateway" },
+    zone: { value: anyText("ZONE"), help: "this machine's zone; replicas are spread across zones" },
+    master: { value: oneOf("auto", "yes", "no"), help: "whether this machine runs a master; auto adds one if the cluster needs it" },
+    gateway: { value: oneOf("auto", "yes", "no"), help: "whether this machine runs a gateway; auto adds one if the cluster needs it" },
     rolledBack: { help: "use once after restoring this machine or its data folder from a snapshot" },
   },
   passesWordsOn: true,
@@ -40,7 +40,7 @@ export const join = defineCommand({
     const hasJoined = ["holdfast.json", "machine.json"].some((name) => existsSync(path.join(data, name)));
     if (!token && !hasJoined)
       throw new UsageError(
-        `${path.resolve(data)} has not joined a cluster. Name its folder with --data, or get a token with "Add a machine" on the admin page.`,
+        `${path.resolve(data)} has not joined a cluster. Specify the correct data folder with --data, or get a join token from "Add a machine" on the Admin pages.`,
       );
     if (token) requireValidJoinToken(token);
     // This process becomes the supervisor, so that signals reach it and no memory is spent on waiting for it.

@@ -3,42 +3,43 @@ import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { formatTable, formatTime, isoTimeIfSet } from "../output.ts";
 import type { Session } from "../session.ts";
 import { profileDocument } from "./share-words.ts";
+import { suspendedLabel } from "./suspended.ts";
 
 /** The two names of each state: one for `--json`, and one for people. */
 const stateWords: ReadonlyMap<LinkState, readonly [code: string, label: string]> = new Map([
-  [LinkState.ACTIVE, ["active", "works"]],
-  [LinkState.EXPIRED, ["expired", "has ended"]],
-  [LinkState.USED_UP, ["usedUp", "used up"]],
+  [LinkState.ACTIVE, ["active", "active"]],
+  [LinkState.EXPIRED, ["expired", "expired"]],
+  [LinkState.USED_UP, ["usedUp", "visitor limit reached"]],
   [LinkState.IN_TRASH, ["inTrash", "in the trash"]],
   [LinkState.OWNER_DISABLED, ["ownerDisabled", "owner disabled"]],
-  [LinkState.SUSPENDED, ["suspended", "suspended; see holdfast suspended ls"]],
-  [LinkState.FORBIDDEN, ["forbidden", "links are off"]],
-  [LinkState.NEEDS_PASSWORD, ["needsPassword", "needs a password"]],
-  [LinkState.NEEDS_EXPIRY, ["needsExpiry", "needs an earlier end"]],
+  [LinkState.SUSPENDED, ["suspended", suspendedLabel]],
+  [LinkState.FORBIDDEN, ["forbidden", "public links are turned off"]],
+  [LinkState.NEEDS_PASSWORD, ["needsPassword", "password required"]],
+  [LinkState.NEEDS_EXPIRY, ["needsExpiry", "earlier expiry date required"]],
   [LinkState.CREATOR_LOST_ACCESS, ["creatorLostAccess", "stopped: creator lost access"]],
   [LinkState.APP_PASSWORD_REVOKED, ["appPasswordRevoked", "stopped: app password revoked"]],
 ]);
 
 /** Says in a few words whether a link works, or why it does not. */
 export function stateLabel({ state, expiresAtMs }: Link): string {
-  if (state === LinkState.NEEDS_EXPIRY && expiresAtMs === 0n) return "needs an end date";
+  if (state === LinkState.NEEDS_EXPIRY && expiresAtMs === 0n) return "expiry date required";
   return stateWords.get(state)?.[1] ?? "unknown";
 }
 
-/** A link's kind and settings, for people. */
+/** Describes a link's kind and settings in a few words. */
 export function settingsLabel(link: Link): string {
   const [received, sizeMax] = [link.uploadedBytes, link.uploadBytesMax].map((bytes) => formatBytes(Number(bytes)));
   const words = [
     link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
     link.hasPassword && "password",
     // Like the web app, show the last minute in which the link works, because midnight would name the next day.
-    link.expiresAtMs !== 0n && `ends ${formatTime(Number(link.expiresAtMs) - 1)}`,
+    link.expiresAtMs !== 0n && `expires ${formatTime(Number(link.expiresAtMs) - 1)}`,
     link.visitorsMax !== 0 && `${link.visitorCount} of ${link.visitorsMax} visitors`,
   ];
   return words.filter(Boolean).join(", ");
 }
 
-/** A link for `--json`. */
+/** Formats a link for `--json`. */
 export function linkDocument(link: Link): Record<string, unknown> {
   const { isUploadOnly, hasPassword, visitorCount, visitCount, uploadBytesMax, uploadedBytes, uploadedFileCount } =
     link;
@@ -73,7 +74,7 @@ export function linkTable(links: readonly Link[]): string {
     link.visitCount,
     settingsLabel(link),
   ]);
-  return formatTable(["LINK", "TO", "ADDRESS", "STATE", "VISITS", "SETTINGS"], rows);
+  return formatTable(["LINK", "ITEM", "URL", "STATE", "VISITS", "SETTINGS"], rows);
 }
 
 /**

@@ -6,7 +6,7 @@ import { entriesAt, entryAt, joinPath, remoteEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 
-/** A lock for `--json`. */
+/** Formats a lock for `--json`. */
 export function lockDocument(lock: Lock): Record<string, unknown> {
   return {
     entryId: String(lock.entryId),
@@ -19,15 +19,15 @@ export function lockDocument(lock: Lock): Record<string, unknown> {
   };
 }
 
-/** Who holds a lock, on which device, and until when. */
+/** Describes a lock's holder, device and expiry time. */
 export function describeLock({ holderEmail, deviceName, expiresAtMs }: Lock): string {
   return `${holderEmail}${deviceName === "" ? "" : ` on ${deviceName}`}, until ${formatTime(expiresAtMs)}`;
 }
 
 export const locksLs = defineCommand({
   name: "locks ls",
-  summary: "list what programs have locked",
-  arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder with all below it" } },
+  summary: "list files and folders that apps have locked",
+  arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder including its contents" } },
   examples: ["holdfast locks ls", 'holdfast locks ls "/Shared with me/Plans"'],
   async run({ path }, { output, signal }) {
     const session = await openSession();
@@ -53,14 +53,14 @@ export const locksLs = defineCommand({
     output.line(
       rows.length === 0 ? "Nothing is locked." : formatTable(["WHO", "DEVICE", "SINCE", "UNTIL", "PATH"], table),
     );
-    if (moreCount > 0) output.line(`And ${moreCount} more. List a folder further down to see them.`);
+    if (moreCount > 0) output.line(`${moreCount} more locked items are not shown. List a subfolder to see them.`);
   },
 });
 
 export const locksBreak = defineCommand({
   name: "locks break",
-  summary: "end the locks on files or folders",
-  arguments: { path: { value: remoteEntry, isRepeated: true, help: "what is locked" } },
+  summary: "unlock files or folders",
+  arguments: { path: { value: remoteEntry, isRepeated: true, help: "the locked files or folders" } },
   examples: ["holdfast locks break /Plans/budget.ods"],
   async run({ path: paths }, { output, signal }) {
     const session = await openSession();
@@ -69,7 +69,7 @@ export const locksBreak = defineCommand({
       const { locks } = await withRetries(() => session.locks.listLocks({ entryId }), signal);
       if (locks.length === 0) output.line(`${path} is not locked.`);
       else await sendChange(session.locks.breakLocks, { entryId }, signal);
-      for (const lock of locks) output.line(`Broke the lock of ${lock.holderEmail} on ${path}.`);
+      for (const lock of locks) output.line(`Removed the lock that ${lock.holderEmail} held on ${path}.`);
       broken.push(...locks.map((lock) => ({ path, ...lockDocument(lock) })));
     }
     output.document({ broken });

@@ -14,16 +14,16 @@ import { readPassword } from "./account.ts";
 
 export const login = defineCommand({
   name: "login",
-  summary: "sign in, and stay signed in",
-  details: "On a terminal it asks for what is not given. Scripts can set HOLDFAST_SERVER and HOLDFAST_TOKEN instead.",
+  summary: "sign in and save the session",
+  details: "On a terminal, you are prompted for any missing details. Scripts can set HOLDFAST_SERVER and HOLDFAST_TOKEN instead of signing in.",
   options: {
     server: {
       value: anyText("URL"),
-      help: "the address of the Drive (default: HOLDFAST_SERVER, or http://127.0.0.1:8080)",
+      help: "the URL of the server (default: HOLDFAST_SERVER, or http://127.0.0.1:8080)",
     },
-    email: { value: anyText("EMAIL"), help: "the address of your account" },
+    email: { value: anyText("EMAIL"), help: "your e-mail address" },
     passwordStdin: { help: "read the password from standard input" },
-    code: { value: anyText("CODE"), help: "go on with a sign-in that ended with 5 because it needs a two-factor code" },
+    code: { value: anyText("CODE"), help: "the two-factor code, to finish a sign-in that exited with code 5" },
   },
   examples: [
     "holdfast login --server https://drive.example.org",
@@ -34,7 +34,7 @@ export const login = defineCommand({
     const server = serverAddress(given.server ?? process.env["HOLDFAST_SERVER"] ?? "http://127.0.0.1:8080");
     const isComplete = given.email !== undefined && (given.passwordStdin || code !== undefined);
     if (!isComplete && !terminal.isInteractive) {
-      throw new UsageError("Without a terminal to ask on, login needs --email E and --password-stdin.");
+      throw new UsageError("Without a terminal, login requires --email EMAIL and --password-stdin.");
     }
     const email = (given.email ?? (await terminal.ask("E-mail: "))).trim();
     const account = { server, email };
@@ -70,7 +70,7 @@ async function signIn({ server, email }: AccountAtServer, context: CommandContex
   await savePendingSignIn({ server, email, ticket: secondStep.ticket, way: kind });
   throw new ExitSignal(
     exitCodes.denied,
-    `${whereTheCodeIs(secondStep)} Repeat this line with --code and the six digits, within 5 minutes.`,
+    `${whereTheCodeIs(secondStep)} Within 5 minutes, run this command again with --code and the six-digit code.`,
     { needs: "code", channel: kind, sentTo },
   );
 }
@@ -78,7 +78,7 @@ async function signIn({ server, email }: AccountAtServer, context: CommandContex
 /** Finishes the sign-in that an earlier run of `login` left waiting for a two-factor code. */
 async function finishWithCode({ server, email }: AccountAtServer, code: string): Promise<SignedIn> {
   const pending = await loadPendingSignIn(server, email);
-  if (pending === undefined) throw new UsageError("No code was asked for. Run the same line without --code first.");
+  if (pending === undefined) throw new UsageError("No sign-in is waiting for a code. Run this command without --code first.");
   return edgeClient(SessionService, { server }).continueSignIn({
     ticket: pending.ticket,
     way: factorOf(code, pending.way),
@@ -97,7 +97,7 @@ async function askForCode(
   const sentFactors = ways.filter(({ sentTo }) => sentTo !== "");
   let factor = usedFactor(secondStep).kind;
   output.note(whereTheCodeIs(secondStep));
-  if (sentFactors.length > 0) output.note(`For another one, type ${sentFactors.map(({ kind }) => kind).join(" or ")}.`);
+  if (sentFactors.length > 0) output.note(`To get a new code, type ${sentFactors.map(({ kind }) => kind).join(" or ")}.`);
   for (;;) {
     const typed = (await terminal.ask("Code: ")).trim();
     const wanted = sentFactors.find(({ kind }) => kind === typed.toLowerCase());
@@ -125,5 +125,5 @@ function usedFactor({ ways, sentBy }: SecondStep): Pick<CodeWay, "kind" | "sentT
 
 function whereTheCodeIs(secondStep: SecondStep): string {
   const { kind, sentTo } = usedFactor(secondStep);
-  return kind === "authenticator" ? "Your authenticator app shows a code." : `A code was sent to ${sentTo}.`;
+  return kind === "authenticator" ? "Get a code from your authenticator app." : `A code was sent to ${sentTo}.`;
 }

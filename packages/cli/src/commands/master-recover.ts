@@ -1,10 +1,10 @@
 import { existsSync, statSync } from "node:fs";
+import path from "node:path";
 import { describeSuspension, HoldfastError, type SuspensionReason } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTime } from "../output.ts";
 import { localFolder, wholeNumber, yesOption } from "../values.ts";
-import path from "node:path";
 
 const script = path.resolve(import.meta.dirname, "../../../master/src/recovery/main.ts");
 
@@ -23,20 +23,20 @@ interface Knowledge {
 
 export const masterRecover = defineCommand({
   name: "master recover",
-  summary: "let a master that survived lead alone",
+  summary: "recover a cluster from one surviving master",
   details:
-    "Use it after most masters, or the log of the only one, were lost permanently. Stop all masters first. See docs/administration/recover-from-a-failure.md.",
+    "Use this command if most masters are permanently lost, or if the log of the only master is lost. Stop all masters first. See /help/administration/recover-from-a-failure in the web app.",
   options: {
     data: {
       value: localFolder,
       isRequired: true,
-      help: "the folder of the master that survived, such as data/master-1",
+      help: "the folder of the surviving master, such as data/master-1",
     },
     discardFrom: {
       value: wholeNumber(),
-      help: "discard the log from this entry on, if no master can apply that entry",
+      help: "discard this log entry and all later entries; use it if no master can apply the entry",
     },
-    dryRun: { help: "only show what this master knows" },
+    dryRun: { help: "show the state of this master without changing anything" },
     yes: yesOption,
   },
   examples: ["holdfast master recover --data data/master-1 --dry-run"],
@@ -45,7 +45,7 @@ export const masterRecover = defineCommand({
     if (existsSync(data) && statSync(data).uid !== process.getuid?.())
       throw new HoldfastError(
         "denied",
-        `Run this as the owner of ${data}, who could not read the new files otherwise.`,
+        `Run this command as the owner of ${data}. Otherwise Holdfast would not be able to read the new files.`,
       );
     // Imported here so that other commands start faster.
     const { askScript } = await import("@holdfast/runtime/node");
@@ -55,14 +55,14 @@ export const masterRecover = defineCommand({
     if (discardFrom !== undefined) output.line(`Entry ${discardFrom} and all later changes will be discarded.`);
     if (dryRun) return output.document({ ...known, isRecovered: false });
     if (!yes) {
-      if (!terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to go on.");
-      if ((await terminal.ask('Type "recover" to go on: ')).trim() !== "recover")
+      if (!terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to confirm.");
+      if ((await terminal.ask('Type "recover" to continue: ')).trim() !== "recover")
         throw new HoldfastError("cancelled", "Nothing was changed.");
     }
     const recovered = (await askScript(script, ["recover", ...place])) as Knowledge;
     output.document({ ...recovered, isRecovered: true });
-    const others = known.otherIds.length === 0 ? "" : "; the others join it with empty folders";
-    output.line(`master-${known.id} can lead alone now. Start the cluster as before${others}.`);
+    const others = known.otherIds.length === 0 ? "" : ". The other masters rejoin when they start with empty folders";
+    output.line(`master-${known.id} was recovered and can now run without the other masters. Start the cluster as usual${others}.`);
     const advice = recovered.suspension && describeSuspension(recovered.suspension);
     if (advice !== undefined) output.line(`${advice.title}. ${advice.cause} ${advice.action}`);
   },
@@ -72,16 +72,16 @@ function describe(known: Knowledge): readonly string[] {
   const { id, otherIds, fileCount, lastChangeAtMs, lastTerm, lastIndex, unappliedCount, logDamage } = known;
   const others = new Intl.ListFormat("en").format(otherIds.map((other) => `master-${other}`));
   return [
-    `master-${id} knows what happened up to ${formatTime(lastChangeAtMs)} (term ${lastTerm}, entry ${lastIndex}). Files: ${fileCount}.`,
-    ...(unappliedCount === 0 ? [] : [`Later entries in its log, which are kept too: ${unappliedCount}.`]),
-    ...(logDamage === "" ? [] : [`Anything later is lost: ${logDamage}.`]),
+    `master-${id} has all changes up to ${formatTime(lastChangeAtMs)} (term ${lastTerm}, entry ${lastIndex}). Files: ${fileCount}.`,
+    ...(unappliedCount === 0 ? [] : [`Later log entries that will also be kept: ${unappliedCount}.`]),
+    ...(logDamage === "" ? [] : [`All later changes are lost: ${logDamage}.`]),
     ...(others === ""
-      ? ["It knows of no other master. Go on unless there is one, or a backup that is newer."]
+      ? ["It has no record of other masters. Continue only if there is no other master and no newer backup."]
       : [
-          `Whatever only ${others} knew is lost, even if their folders turn up again:`,
-          "later uploads, renames, deletions, new passwords and revoked shares.",
-          "If a revocation may be lost, links, app passwords and S3 keys are suspended until their owners confirm them.",
-          "Go on only if they are lost permanently. Of several survivors, recover the one with the highest term, then entry.",
+          `Changes that only ${others} received will be lost, even if you find their folders later.`,
+          "This can include recent uploads, renames, deletions, password changes and revoked shares.",
+          "If a revocation may have been lost, public links, app passwords and S3 keys are suspended until their owners confirm them.",
+          "Continue only if the other masters are permanently lost. If several survived, recover the master with the highest term, and then the highest entry.",
         ]),
   ];
 }

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { counted, formatBytes } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { formatTable } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
@@ -22,7 +22,7 @@ export const metadataLs = defineCommand({
       propertyBytes: Number(use.propertyBytes),
     }));
     output.document({ entries });
-    if (entries.length === 0) return output.line("Nothing here uses metadata.");
+    if (entries.length === 0) return output.line("No items in this location use metadata.");
     const rows = entries.map((use) => [formatBytes(use.metadataBytes), formatBytes(use.propertyBytes), use.path]);
     output.line(formatTable(["METADATA", "PROPERTIES", "PATH"], rows));
   },
@@ -30,7 +30,7 @@ export const metadataLs = defineCommand({
 
 export const metadataClear = defineCommand({
   name: "metadata clear",
-  summary: "remove the custom properties that WebDAV apps have stored",
+  summary: "delete the custom properties that WebDAV apps have stored",
   details: "Contents, versions, shares and links are not changed. This cannot be undone.",
   arguments: { path: { value: remoteEntry, help: "a file, or a folder with everything in it" } },
   examples: ["holdfast metadata clear /Projects"],
@@ -38,13 +38,13 @@ export const metadataClear = defineCommand({
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     let clearedCount = 0;
-    // Each request clears a limited number of entries, so it is repeated until none is left.
+    // Each request clears a limited number of entries, so requests are sent until no entries are left.
     for (;;) {
       const { entryCount } = await sendChange(session.drive.removeProperties, { entryId }, signal);
       if (entryCount === 0) break;
       clearedCount += entryCount;
     }
     output.document({ path, clearedCount });
-    output.line(`Removed the custom properties of ${clearedCount} ${clearedCount === 1 ? "item" : "items"}.`);
+    output.line(`Deleted the custom properties of ${counted(clearedCount, "item")}.`);
   },
 });

@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
+import path from "node:path";
 import { createInterface } from "node:readline";
 import { errorKinds, HoldfastError, parseObject } from "@holdfast/base";
 import { optionName } from "../arguments.ts";
@@ -8,7 +9,6 @@ import { UsageError } from "../exit-code.ts";
 import type { Output } from "../output.ts";
 import { anyText, localFolder } from "../values.ts";
 import { requireValidJoinToken } from "./join.ts";
-import path from "node:path";
 
 const chunkserverScript = path.resolve(import.meta.dirname, "../../../chunkserver/src/main.ts");
 /** npm and the launcher may each forward the same Ctrl+C, so a second signal only counts after this time. */
@@ -17,15 +17,15 @@ const repeatedSignalMs = 2_000;
 /** Options that are passed to the chunkserver unchanged. */
 const passedOn = {
   name: { value: anyText("NAME"), help: "the node's name" },
-  listen: { value: anyText("HOST:PORT"), help: "the address that it listens on" },
-  advertise: { value: anyText("HOST:PORT"), help: "the address at which others reach it" },
-  zone: { value: anyText("ZONE"), help: "where it stands; replicas are spread over zones" },
-  rack: { value: anyText("RACK"), help: "its rack in that zone" },
-  capacityBytes: { value: anyText("N"), help: "use no more of the disk than this" },
-  masters: { value: anyText("HOST:PORT,..."), help: "the masters, if no token names them" },
+  listen: { value: anyText("HOST:PORT"), help: "the address to listen on" },
+  advertise: { value: anyText("HOST:PORT"), help: "the address that other machines use to reach the node" },
+  zone: { value: anyText("ZONE"), help: "the node's zone; replicas are spread across zones" },
+  rack: { value: anyText("RACK"), help: "the node's rack within its zone" },
+  capacityBytes: { value: anyText("N"), help: "the maximum disk space to use, in bytes" },
+  masters: { value: anyText("HOST:PORT,..."), help: "the addresses of the masters, if you do not use a join token" },
   preset: {
     value: { ...anyText("NAME"), choices: ["demo", "production", "test"] },
-    help: "times and rates: demo, production or test",
+    help: "the preset for timeouts and rates: demo, production or test",
   },
   healthPort: { value: anyText("PORT"), help: "the port for /healthz, /readyz and /metrics" },
 } as const;
@@ -35,20 +35,20 @@ const options = {
     value: localFolder,
     isRequired: true,
     isRepeated: true,
-    help: "where the node keeps its chunks; once for each disk",
+    help: "the folder in which the node stores chunks; repeat it for each disk",
   },
-  join: { value: anyText("TOKEN"), help: "a join token, also read from HOLDFAST_JOIN; only the first start needs it" },
+  join: { value: anyText("TOKEN"), help: "the join token (or set HOLDFAST_JOIN); required only for the first start" },
   ...passedOn,
-  clusterData: { value: localFolder, help: "join without a token, with the secret in this data folder of npm start" },
-  trustedNetwork: { help: "speak to the cluster without TLS" },
+  clusterData: { value: localFolder, help: "join without a token, using the join secret in this data folder of a cluster" },
+  trustedNetwork: { help: "connect to the cluster without TLS" },
 } as const;
 
 type NodeOptions = Given<unknown, typeof options>;
 
 export const nodeStart = defineCommand({
   name: "node start",
-  summary: "run a single chunkserver, until Ctrl+C",
-  details: 'For a whole machine, with its roles and backups, use "holdfast join".',
+  summary: "run a single storage node until Ctrl+C",
+  details: "To add a whole machine, which can also run a master and a gateway and keep backups, use \"holdfast join\".",
   options,
   examples: ["holdfast node start --join TOKEN --data /mnt/disk1 --data /mnt/disk2"],
   async run(given, { output }) {
@@ -67,7 +67,7 @@ export const nodeStart = defineCommand({
     passOnSignals(child, isShownInTerminal() ? ["SIGINT", "SIGTERM", "SIGHUP"] : ["SIGINT", "SIGTERM"]);
     const failure = await follow(child, output);
     if (failure !== undefined) throw failure;
-    output.line("Stopped. Everything that was acknowledged is safe on disk.");
+    output.line("Stopped. All stored data is safe on disk.");
   },
 });
 
@@ -77,7 +77,7 @@ export function chunkserverCall(values: Pick<NodeOptions, "data"> & Partial<Node
   readonly settings: Readonly<Record<string, string>>;
 } {
   const [data, ...moreData] = values.data.flatMap((each) => each.split(",")).filter((each) => each !== "");
-  if (data === undefined) throw new UsageError("Say where the node keeps its chunks: --data DIR");
+  if (data === undefined) throw new UsageError("Specify the folder for the node's chunks with --data DIR.");
   const token = values.join ?? process.env["HOLDFAST_JOIN"];
   if (token) requireValidJoinToken(token);
   const parameters = ["--data", path.resolve(data), "--exit-on-refusal"];
@@ -94,7 +94,7 @@ export function chunkserverCall(values: Pick<NodeOptions, "data"> & Partial<Node
   return { parameters, settings: token ? { HOLDFAST_JOIN: token } : {} };
 }
 
-/** Asks the node to stop at the first signal, and kills it at a later one. */
+/** Asks the node to stop at the first signal, and kills it at a later signal. */
 function passOnSignals(child: ChildProcess, signals: readonly NodeJS.Signals[]): void {
   let firstAtMs: number | undefined;
   const onSignal = (): void => {
@@ -103,14 +103,14 @@ function passOnSignals(child: ChildProcess, signals: readonly NodeJS.Signals[]):
       child.kill("SIGTERM");
     } else if (performance.now() - firstAtMs > repeatedSignalMs) child.kill("SIGKILL");
   };
-  // By default Ctrl+C ends the command at once, but the node must stop first.
+  // By default Ctrl+C ends the command immediately, but the node must stop first.
   process.removeAllListeners("SIGINT");
   // SIGHUP must not end this process, even when it is not among the forwarded signals.
   process.on("SIGHUP", () => undefined);
   for (const signal of signals) process.on(signal, onSignal);
 }
 
-/** Prints the node's log as sentences until it ends. Returns the error it ended with, if any. */
+/** Prints the node's log as sentences until the node exits. Returns the error that made it exit, if any. */
 async function follow(child: ChildProcess, output: Output): Promise<HoldfastError | undefined> {
   let failure: HoldfastError | undefined;
   if (child.stderr === null) throw new HoldfastError("internal", "The node's log cannot be read.");
@@ -127,7 +127,7 @@ async function follow(child: ChildProcess, output: Output): Promise<HoldfastErro
   if (code === 0) return undefined;
   const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
   return (
-    failure ?? new HoldfastError("internal", `The node ended (${how}). Everything that was acknowledged is on disk.`)
+    failure ?? new HoldfastError("internal", `The node exited unexpectedly (${how}). All stored data is safe on disk.`)
   );
 }
 
@@ -146,17 +146,17 @@ export function sentenceOf(entry: LogEntry): string | undefined {
   const text = (name: string): string => String(entry[name] ?? "");
   switch (entry["event"]) {
     case "chunkserver.started":
-      return `Serving on ${text("address")}; ${text("chunkCount")} chunks are here. Ctrl+C stops it.`;
+      return `Listening on ${text("address")} with ${text("chunkCount")} chunks. Press Ctrl+C to stop.`;
     case "chunkserver.joined":
       return `Joined cluster ${text("clusterId")} as ${text("name")} (node ${text("nodeId")}).`;
     case "chunkserver.leader_found":
-      return `The leading master at ${text("address")} knows this node.`;
+      return `Connected to the leader at ${text("address")}.`;
     case "chunkserver.leader_lost":
-      return "The leading master cannot be reached; looking for it.";
+      return "Lost the connection to the leader. Reconnecting ...";
     case "chunkserver.disk_failed":
       return `The disk of ${text("directory")} failed: ${text("reason")}`;
     case "drill.started":
-      return `A failure drill began (${text("kind")}, ${text("remainingMs")} ms).`;
+      return `A failure drill started (${text("kind")}, ${text("remainingMs")} ms).`;
     case "drill.ended":
       return `The failure drill ended (${text("kind")}).`;
     default:

@@ -1,4 +1,4 @@
-import { retentionDaysMax } from "@holdfast/base";
+import { counted, retentionDaysMax } from "@holdfast/base";
 import { sendCommand } from "../admin/carry-out.ts";
 import { readFleet } from "../admin/fleet-view.ts";
 import { defineCommand } from "../command.ts";
@@ -11,15 +11,15 @@ import { oneOf, wholeNumber, yesOption } from "../values.ts";
 
 export const objectLockEnable = defineCommand({
   name: "object-lock enable",
-  summary: "turn on Object Lock for a folder of yours, or change its default retention",
+  summary: "turn on Object Lock for a folder, or change its default retention",
   details:
-    "Object Lock can't be turned off again. With a default retention, every file that anybody stores in the folder is locked for that long. In compliance mode, not even you can delete it earlier. Without --days, new files get no retention.",
+    "You cannot turn Object Lock off again. With a default retention, every file that is stored in the folder is locked for that period. In compliance mode, nobody can delete a locked file, including you. Without --days, new files are not locked by default.",
   arguments: {
-    path: { value: remoteFolderPath, help: "a folder that you own, or one in a team folder that you manage" },
+    path: { value: remoteFolderPath, help: "a folder that you own, or a folder in a team folder that you manage" },
   },
   options: {
-    days: { value: wholeNumber(retentionDaysMax), help: "the default retention" },
-    mode: { value: oneOf("governance", "compliance"), help: "its mode; you can bypass governance mode through S3" },
+    days: { value: wholeNumber(retentionDaysMax), help: "the default retention period, in days" },
+    mode: { value: oneOf("governance", "compliance"), help: "the retention mode; governance mode can be bypassed through S3" },
     yes: yesOption,
   },
   examples: ["holdfast object-lock enable /vault --days 30 --mode compliance"],
@@ -28,7 +28,7 @@ export const objectLockEnable = defineCommand({
     const session = await openSession();
     const { entryId } = await folderAt(session, path);
     if (terminal.isInteractive && !yes)
-      await confirm(terminal, `Turn on Object Lock for ${path}? This can't be undone.`);
+      await confirm(terminal, `Turn on Object Lock for ${path}? This cannot be undone.`);
     await sendChange(session.devices.enableObjectLock, {
       entryId,
       defaultMode: mode?.toUpperCase(),
@@ -36,7 +36,7 @@ export const objectLockEnable = defineCommand({
     });
     output.document({ path, entryId: String(entryId), days: days ?? null, mode: mode ?? null });
     const retention =
-      days === undefined ? "no default retention" : `a default retention of ${daysText(days)} (${mode})`;
+      days === undefined ? "no default retention" : `a default retention of ${counted(days, "day")} (${mode})`;
     output.line(`${path} has Object Lock with ${retention}.`);
   },
 });
@@ -44,7 +44,7 @@ export const objectLockEnable = defineCommand({
 export const adminMaxRetention = defineCommand({
   name: "admin max-retention",
   summary: "show or set the longest retention that Object Lock accepts",
-  details: "It applies to default retentions, explicit dates and extensions. Existing locks keep their dates.",
+  details: "The limit applies to default retentions, explicit dates and extensions. Existing locks keep their dates.",
   arguments: { days: { value: wholeNumber(retentionDaysMax), isOptional: true, help: "a number of days" } },
   examples: ["holdfast admin max-retention", "holdfast admin max-retention 3650"],
   async run({ days }, context) {
@@ -52,10 +52,7 @@ export const adminMaxRetention = defineCommand({
     if (days !== undefined) await sendCommand(session, { case: "setRetentionLimit", value: { days } }, context);
     const { retentionLimitDays } = await readFleet(session);
     context.output.document({ days: retentionLimitDays });
-    context.output.line(`Object Lock accepts a retention of at most ${daysText(retentionLimitDays)}.`);
+    context.output.line(`Object Lock accepts a retention of at most ${counted(retentionLimitDays, "day")}.`);
   },
 });
 
-function daysText(days: number): string {
-  return days === 1 ? "1 day" : `${days} days`;
-}

@@ -26,7 +26,7 @@ interface Placement {
 /** The arguments of `mv` and `cp`. */
 export const placementArguments = {
   source: { value: remoteEntry, isRepeated: true, help: "files or folders" },
-  target: { value: remoteText, help: "the folder to put them in, or the new path of a single one" },
+  target: { value: remoteText, help: "the target folder, or the new path of a single item" },
 } as const;
 
 /**

@@ -1,5 +1,6 @@
 import { createReadStream, existsSync, type Stats } from "node:fs";
 import { stat } from "node:fs/promises";
+import path from "node:path";
 import type { Readable } from "node:stream";
 import { formatBytes, handledElsewhere, HoldfastError, ignoreSystemError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -18,33 +19,32 @@ import { isInterruption, type UploadTarget } from "../transfer/upload-parts.ts";
 import { remoteFolder, uploadTree, type NamedFile } from "../transfer/upload-tree.ts";
 import { localEntry, oneOf, remoteText } from "../values.ts";
 import { makeFolder } from "./change.ts";
-import path from "node:path";
 
 export const put = defineCommand({
   name: "put",
   summary: "upload files or folders",
   details:
-    "A file that exists gets a new version. In folders, files of the same size and date are skipped, so an upload that was interrupted can go on.",
+    "If a file already exists, it gets a new version. When you upload a folder, files with the same size and date are skipped, so you can resume an interrupted upload by running the command again.",
   arguments: {
     local: {
       value: localEntry,
       isRepeated: true,
-      help: "files or folders; FOLDER/. means what is in the folder, and - standard input",
+      help: "files or folders; FOLDER/. means the contents of the folder, and - means standard input",
     },
     remote: {
       value: remoteText,
       default: "/",
-      help: "the folder to put them in, or the path for a single one; needed after several LOCAL",
+      help: "the target folder, or the target path of a single item; required with more than one LOCAL",
     },
   },
   options: {
-    recursive: { short: "r", help: "upload folders with all they hold" },
-    checksum: { help: "compare files by their content, not by size and date" },
+    recursive: { short: "r", help: "upload folders and their contents" },
+    checksum: { help: "compare files by content instead of size and date" },
     links: {
       value: oneOf("follow", "skip"),
-      help: "what to do with symbolic links; without it they are reported and left out",
+      help: "how to handle symbolic links (default: skip them with a warning)",
     },
-    noClobber: { help: "never replace a file that exists" },
+    noClobber: { help: "never replace an existing file" },
   },
   examples: [
     "holdfast put notes.txt",
@@ -62,7 +62,7 @@ export const put = defineCommand({
     const [only = ""] = sources;
     if (sources.includes("-")) {
       if (sources.length > 1 || isInto)
-        throw new UsageError("Standard input goes to one remote file: holdfast put - /folder/name");
+        throw new UsageError("Standard input must be the only source, and its target must be a file: holdfast put - /folder/name");
       await putStream(session, process.stdin, place, context);
       return;
     }
@@ -84,8 +84,8 @@ function remoteTarget(target: string): string {
   const hasDotPrefix = /^\.\.?\/./.test(target);
   throw new UsageError(
     hasDotPrefix
-      ? `${target} is on this machine. To upload it, end the line with the target /. Nothing was uploaded.`
-      : `${target} is on this machine too. If it is the target, write ${remotePath(target)}; to upload it, end the line with the target /. Nothing was uploaded.`,
+      ? `${target} is a local path, but the last argument must be the remote target. To upload it, add / as the last argument. Nothing was uploaded.`
+      : `${target} also exists locally, so nothing was uploaded. To use it as the remote target, write ${remotePath(target)}. To upload it, add / as the last argument.`,
   );
 }
 
@@ -93,7 +93,7 @@ function remoteTarget(target: string): string {
 function tellBodyLimit({ bodyLimit }: Session, { output }: CommandContext): void {
   if (Number.isFinite(bodyLimit.bytesMax))
     output.note(
-      `Uploads went in pieces of ${formatBytes(bodyLimit.bytesMax)}: the proxy in front of the server takes no larger ones. Its administrator can make them faster (nginx: client_max_body_size 0).`,
+      `A proxy in front of the server limits requests to ${formatBytes(bodyLimit.bytesMax)}, which slows down uploads. Its administrator can remove the limit (nginx: client_max_body_size 0).`,
     );
 }
 
@@ -111,7 +111,7 @@ interface Place {
 async function requireNoFolders(sources: readonly string[]): Promise<void> {
   for (const source of sources) {
     if (await isLocalFolder(source))
-      throw new UsageError(`${source} is a folder; use -r to upload it with all it holds.`);
+      throw new UsageError(`${source} is a folder. Use -r to upload it with its contents.`);
   }
 }
 
@@ -194,7 +194,10 @@ async function putMany(
   report.finish();
 }
 
-/** Yields all files and folders that the arguments name. `onlyName`: name on the server if there is only one folder. */
+/**
+ * Yields all files and folders that the arguments name. `onlyName` is the remote name if a single folder is uploaded
+ * under a new name.
+ */
 async function* findAll(
   { sources, links }: { readonly sources: readonly string[]; readonly links: LinkPolicy },
   onlyName: string | undefined,
@@ -205,7 +208,7 @@ async function* findAll(
     const name = onlyName ?? ownName(source);
     try {
       if (name !== "" && taken.has(name)) {
-        const message = `${source} has the same name as one that was named before it; it would take its place.`;
+        const message = `${source} has the same name as an earlier argument and would overwrite it.`;
         throw new HoldfastError("nameTaken", message);
       }
       taken.add(name);
@@ -218,7 +221,7 @@ async function* findAll(
   }
 }
 
-/** The same path without its "." parts, which would stand in the middle of every path below it. */
+/** Removes the "." parts of a path, which would otherwise appear in the reported path of every item inside it. */
 function withoutDots(source: string): string {
   return source.replaceAll(/(?<=.)\/\.(?=\/|$)/g, "");
 }

@@ -27,13 +27,13 @@ interface IndexGap {
 }
 
 const indexGaps: Partial<Record<IndexState, IndexGap>> = {
-  [IndexState.FILLING]: { state: "filling", note: "Some files are still being read, so more may be found later." },
+  [IndexState.FILLING]: { state: "filling", note: "Some files are still being indexed, so more results may appear later." },
   [IndexState.SCANNING]: {
     state: "scanning",
-    note: "Pictures and scans are still being read, so more may be found later.",
+    note: "Images and scans are still being indexed, so more results may appear later.",
   },
-  [IndexState.FULL]: { state: "full", note: "The search index is full, so words in some files are not found." },
-  [IndexState.OFF]: { state: "off", note: "Only names were searched: search inside files is turned off." },
+  [IndexState.FULL]: { state: "full", note: "The search index is full, so the contents of some files were not searched." },
+  [IndexState.OFF]: { state: "off", note: "Only names were searched, because search inside files is turned off." },
 };
 
 /**
@@ -44,7 +44,7 @@ const moment: Value<bigint> = {
   parse(text) {
     if (/^\d+[mhd]$/.test(text)) return BigInt(Math.max(0, Date.now() - duration.parse(text)));
     const atMs = Date.parse(`${text}T00:00`);
-    // `Date` takes 30 February for a day in March.
+    // `Date.parse` accepts 30 February and returns a day in March.
     if (Number.isNaN(atMs) || !formatTime(atMs).startsWith(`${text} `))
       throw new UsageError(`"${text}" is neither a date such as 2026-03-31 nor an age such as 7d.`);
     return BigInt(Math.max(0, atMs));
@@ -53,15 +53,15 @@ const moment: Value<bigint> = {
 
 export const search = defineCommand({
   name: "search",
-  summary: "find files and folders by name, words inside, type, date or size",
+  summary: "find files and folders by name, content, type, date or size",
   details:
-    "Matching names come first, then files that have all words in their text, each with an excerpt. The trash is not searched. * stands for any text and ? for one character; words in double quotes must follow each other. Put both into single quotes for the shell.",
+    "Items with matching names are listed first, followed by files that contain all the words, with an excerpt. The trash is not searched. * matches any text, ? matches one character, and double quotes match an exact phrase. Put wildcards and phrases in single quotes so that the shell does not interpret them.",
   arguments: {
     text: {
       value: anyText(),
       isRepeated: true,
       isOptional: true,
-      help: "words that the name or the text must contain, in any order; not needed with an option",
+      help: "words that the name or content must contain, in any order; optional if you use a filter",
     },
   },
   options: {
@@ -70,11 +70,11 @@ export const search = defineCommand({
       isRepeated: true,
       help: `only this type: ${fileKinds.join(", ")}`,
     },
-    since: { value: moment, help: "modified on this date or later, or within this time, such as 7d" },
-    before: { value: moment, help: "modified before this date, or longer ago than this time" },
+    since: { value: moment, help: "only items modified on or after this date, or within this time, such as 7d" },
+    before: { value: moment, help: "only items modified before this date, or longer ago than this time" },
     minSize: { value: size, help: "only files of at least this size" },
     maxSize: { value: size, help: "only files of at most this size" },
-    namesOnly: { help: "don't search inside files" },
+    namesOnly: { help: "search names only, not the contents of files" },
   },
   examples: [
     "holdfast search invoice 2026",
@@ -88,7 +88,7 @@ export const search = defineCommand({
     const sizeBelowBytes = maxSize === undefined ? undefined : BigInt(maxSize + 1);
     const isFiltered = [kinds[0], given.since, given.before, minSize, maxSize].some((option) => option !== undefined);
     if (given.text.length === 0 && !isFiltered)
-      throw new UsageError("Give words to search for, or an option such as --type pdf.\nMore: holdfast help search");
+      throw new UsageError("Specify words to search for, or a filter such as --type pdf.\nFor details, run: holdfast help search");
     const conditions = { kinds: [...kinds], modifiedFromMs, modifiedBeforeMs, sizeFromBytes, sizeBelowBytes };
     const filter = isFiltered ? create(SearchFilterSchema, conditions) : undefined;
     const question = { text, filter, isNamesOnly: given.namesOnly };
@@ -138,8 +138,8 @@ function markedExcerpt({ excerpt }: FoundEntry): string {
 }
 
 /**
- * Yields the pages of results. It waits while the cluster is still loading the names, because a script would mistake a
- * partial result for a complete one. Errors: `unavailable` after a minute.
+ * Yields the pages of results. It waits while the cluster is still loading file names, because a script would mistake
+ * partial results for complete results. Errors: `unavailable` after a minute.
  */
 async function* findAll(session: Session, question: Question, signal: AbortSignal): AsyncGenerator<SearchResponse> {
   let cursor = 0n;
@@ -157,6 +157,6 @@ async function* findAll(session: Session, question: Question, signal: AbortSigna
   }
   throw new HoldfastError(
     "unavailable",
-    "The cluster has just started and is still reading names. Try again in a minute.",
+    "The cluster has just started and is still loading file names. Try again in a minute.",
   );
 }

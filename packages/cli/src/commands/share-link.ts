@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
+import { counted, formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
 import type { Link, LinkVisit } from "@holdfast/proto/model/v1/link";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
@@ -19,23 +19,23 @@ const endTime: Value<number> = {
     if (year === undefined || month === undefined) return Date.now() + duration.parse(text);
     const end = new Date(year, month - 1, day, 23, 59, 59, 999);
     if (end.getMonth() !== month - 1 || end.getTime() < Date.now())
-      throw new UsageError(`"${text}" is not a day from today on.`);
+      throw new UsageError(`"${text}" is not a valid date, or is in the past.`);
     return end.getTime();
   },
 };
 
 const settingOptions = {
-  passwordStdin: { help: "visitors need a password, which is read from standard input" },
+  passwordStdin: { help: "require a password, and read it from standard input" },
   expires: {
     value: orZero("never", endTime),
-    help: "it ends after a time such as 7d, or with a day such as 2027-01-31",
+    help: "expire after a time such as 7d, or at the end of a day such as 2027-01-31",
   },
-  count: { value: orZero("any", wholeNumber(1000)), help: "only this many visitors may download or upload" },
-  maxSize: { value: size, help: "what an upload-only link accepts in all; 10GB at first" },
+  count: { value: orZero("any", wholeNumber(1000)), help: "the maximum number of visitors who can download or upload" },
+  maxSize: { value: size, help: "the total size that an upload-only link accepts (10GB for a new link)" },
 } as const;
 
-/** The argument of every command for one link. */
-export const linkArgument = { value: anyText("LINK"), help: "the number of a link, or its address" } as const;
+/** The argument of every command that acts on a single link. */
+export const linkArgument = { value: anyText("LINK"), help: "the number or URL of a public link" } as const;
 
 /** Returns the id if the LINK argument is a number, or undefined if it is a URL. */
 export function typedLinkId(typed: string): bigint | undefined {
@@ -44,10 +44,10 @@ export function typedLinkId(typed: string): bigint | undefined {
 
 export const shareLink = defineCommand({
   name: "share link",
-  summary: "make a link for people without an account, and print its address",
-  details: "ADDRESS/download gives the file, or the folder as a zip. Each call makes another link.",
+  summary: "create a public link and print its URL",
+  details: "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link.",
   arguments: { path: { value: remoteEntry, help: "a file or a folder" } },
-  options: { uploadOnly: { help: "visitors can only send files to the folder, and see nothing" }, ...settingOptions },
+  options: { uploadOnly: { help: "let visitors upload files to the folder without seeing its contents" }, ...settingOptions },
   examples: [
     "holdfast share link /Trips --expires 7d",
     "holdfast share link /Contract.pdf --count 1 --password-stdin < password.txt",
@@ -70,13 +70,13 @@ export const shareLink = defineCommand({
     if (!terminal.isInteractive || output.isJson) return;
     output.note(`Link ${link.linkId}: ${settingsLabel(link)}.`);
     if (isLoopbackUrl(link.address))
-      output.note("This address works only on this computer. For others, sign in by the address in the network.");
+      output.note("This URL only works on this computer. To get a URL that others can open, sign in using the server's network address.");
   },
 });
 
 export const shareLinksLs = defineCommand({
   name: "share links ls",
-  summary: "list the links that reach something, or all links to your files",
+  summary: "list all your public links, or the links to one item",
   arguments: { path: { value: remoteEntry, isOptional: true, help: "a file or a folder" } },
   examples: ["holdfast share links ls", "holdfast share links ls /Trips"],
   async run({ path }, { output }) {
@@ -85,21 +85,21 @@ export const shareLinksLs = defineCommand({
       ? ownLinks(session)
       : linksReaching(session, (await entryAt(session, path)).entryId));
     output.document({ links: links.map(linkDocument) });
-    output.line(links.length === 0 ? "There is no link." : linkTable(links));
+    output.line(links.length === 0 ? "There are no public links." : linkTable(links));
   },
 });
 
 export const shareLinksSet = defineCommand({
   name: "share links set",
-  summary: "change a link; its address stays",
-  details: "A new password ends all visits. A later end or a higher count makes a link work again.",
+  summary: "change a public link's settings without changing its URL",
+  details: "If you change the password, current visitors must enter the new password. To reactivate a link, extend its expiry date or raise its visitor limit.",
   arguments: { link: linkArgument },
-  options: { ...settingOptions, noPassword: { help: "visitors need no password" } },
+  options: { ...settingOptions, noPassword: { help: "remove the password" } },
   examples: ["holdfast share links set 12 --expires 30d", "holdfast share links set 12 --no-password --count any"],
   async run({ link: typed, passwordStdin, noPassword, expires, count, maxSize }, { output, terminal, signal }) {
-    if (passwordStdin && noPassword) throw new UsageError("Use --password-stdin or --no-password.");
+    if (passwordStdin && noPassword) throw new UsageError("--password-stdin cannot be combined with --no-password.");
     if (!passwordStdin && !noPassword && (expires ?? count ?? maxSize) === undefined)
-      throw new UsageError("Say what to change: --expires, --count, --max-size, --password-stdin or --no-password.");
+      throw new UsageError("Specify a setting to change: --expires, --count, --max-size, --password-stdin or --no-password.");
     const session = await openSession();
     const request = {
       linkId: await findLinkId(session, typed),
@@ -118,9 +118,9 @@ export const shareLinksSet = defineCommand({
 
 export const shareLinksTakeOver = defineCommand({
   name: "share links take-over",
-  summary: "become the creator of a link, so that a stopped link works again",
+  summary: "take over a stopped public link so that it works again",
   details:
-    "A link stops when its creator may no longer share, or when the app password that created it is revoked. Taking it over keeps its URL, which the former creator still knows.",
+    "A link stops working when its creator loses permission to share the item, or when the app password that created it is revoked. Taking over a link makes you its creator. The URL does not change, so the former creator can still open it.",
   arguments: { link: linkArgument },
   examples: ["holdfast share links take-over 12"],
   async run({ link: typed }, { output, signal }) {
@@ -133,24 +133,25 @@ export const shareLinksTakeOver = defineCommand({
   },
 });
 
-export const shareLinksRm = defineCommand({
-  name: "share links rm",
-  summary: "end a link permanently",
+export const shareLinksRevoke = defineCommand({
+  name: "share links revoke",
+  aliases: ["share links rm"],
+  summary: "permanently revoke a public link",
   arguments: { link: linkArgument },
-  examples: ["holdfast share links rm 12"],
+  examples: ["holdfast share links revoke 12"],
   async run({ link }, { output, signal }) {
     const session = await openSession();
     const linkId = await findLinkId(session, link);
     await sendChange(session.links.removeLink, { linkId }, signal);
     output.document({ linkId: String(linkId), ended: true });
-    output.line(`Link ${linkId} has ended.`);
+    output.line(`Link ${linkId} was revoked.`);
   },
 });
 
 export const shareLinksVisits = defineCommand({
   name: "share links visits",
-  summary: "list who used a link, and when",
-  details: "The last 50 visits are kept. Senders choose their names themselves.",
+  summary: "list the visits to a public link",
+  details: "The last 50 visits are kept. Visitors who upload files enter their own names, which are not verified.",
   arguments: { link: linkArgument },
   examples: ["holdfast share links visits 12"],
   async run({ link }, { output }) {
@@ -158,7 +159,7 @@ export const shareLinksVisits = defineCommand({
     const linkId = await findLinkId(session, link);
     const { visits } = await withRetries(() => session.links.listLinkVisits({ linkId }));
     output.document({ visits: visits.map(visitDocument) });
-    const table = formatTable(["WHEN", "FROM", "NAME", "DID", "WITH"], visits.map(visitRow));
+    const table = formatTable(["TIME", "IP ADDRESS", "NAME", "ACTION", "CLIENT"], visits.map(visitRow));
     output.line(visits.length === 0 ? "Nobody has used this link." : table);
   },
 });
@@ -171,19 +172,20 @@ function visitDocument(visit: LinkVisit): Record<string, unknown> {
 
 function visitRow(visit: LinkVisit): readonly string[] {
   const { uploadedFileCount: count } = visit;
-  const sent = `sent ${count} ${count === 1 ? "file" : "files"}, ${formatBytes(Number(visit.uploadedBytes))}`;
-  const looked = visit.hasDownloaded ? "downloaded" : "opened";
-  const did = count > 0 ? sent : looked;
-  return [formatTime(visit.atMs), visit.ip || "unknown", visit.senderName, did, visit.client];
+  const uploaded = `uploaded ${counted(count, "file")}, ${formatBytes(Number(visit.uploadedBytes))}`;
+  const viewed = visit.hasDownloaded ? "downloaded" : "opened";
+  return [formatTime(visit.atMs), visit.ip || "unknown", visit.senderName, count > 0 ? uploaded : viewed, visit.client];
 }
 
-/** An entry's links, then those of the folders above it. Errors: `denied` if the caller may not see them. */
+/**
+ * Lists an entry's links, followed by the links of its parent folders. Errors: `denied` if the caller may not see them.
+ */
 export async function linksReaching(session: Session, entryId: bigint): Promise<readonly Link[]> {
   const { links, inheritedLinks } = await withRetries(() => session.links.listLinks({ entryId }));
   return [...links, ...inheritedLinks].map((link) => withServerPath(session, link));
 }
 
-/** The links to the caller's own files outside the trash. */
+/** Lists the links to the caller's own files, except files in the trash. */
 async function ownLinks(session: Session): Promise<readonly Link[]> {
   const all: Link[] = [];
   for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {
@@ -219,6 +221,6 @@ async function findLinkId(session: Session, typed: string): Promise<bigint> {
   if (linkId !== undefined) return linkId;
   throw new HoldfastError(
     "notFound",
-    "None of your own files has this link. If it is in a team folder or a share, give its number, which `holdfast share links ls PATH` shows.",
+    "This link does not point to any of your own files. If the item is in a team folder or shared with you, specify the link's number instead. To find it, run `holdfast share links ls PATH`.",
   );
 }

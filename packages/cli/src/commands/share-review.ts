@@ -12,9 +12,9 @@ import { profileLabel, shareDocument } from "./share-words.ts";
 
 export const shareReview = defineCommand({
   name: "share review",
-  summary: "list the links and shares that former managers have left behind",
+  summary: "list the public links and shares of former managers",
   details:
-    "It covers the file or folder and everything in it. With WHO it also lists the links whose URLs they could see, and the shares through which they still have access. To keep a share that a former manager added, add it again.",
+    "The review covers the file or folder and everything in it. With WHO, it also lists the links that this person or group could see, and the shares that still give them access. To keep a share that a former manager added, add it again.",
   arguments: {
     path: { value: remoteEntry, help: "a file or a folder" },
     who: { value: anyText("WHO", "grantee"), isOptional: true, help: "the person or group that was a manager" },
@@ -42,8 +42,8 @@ export const shareReview = defineCommand({
 });
 
 /**
- * Runs `change`, then lists the links and shares left behind by those in `who` who were managers before it. The lists
- * go to standard error, so they do not affect scripts.
+ * Runs `change`, and then lists the links and shares of each person or group in `who` that was a manager before the
+ * change. The lists go to standard error, so they do not affect scripts.
  */
 export async function withReview(
   { session, output }: { readonly session: Session; readonly output: Output },
@@ -78,19 +78,19 @@ function reviewText(
   ]);
   const shareTable = (shares: readonly Share[]) =>
     formatTable(
-      ["WHO", "ROLE", "OF", "ADDED BY"],
+      ["WHO", "ROLE", "ITEM", "ADDED BY"],
       shares.map((share) => [
         profileLabel(share.grantee),
         roleName(share.role),
-        share.entryName || "a folder above",
+        share.entryName || "a parent folder",
         profileLabel(share.sharedBy),
       ]),
     );
   return [
-    links.length > 0 && `${linksTitle}\n${formatTable(["LINK", "TO", "CREATED BY", "STATE"], linkRows)}`,
+    links.length > 0 && `${linksTitle}\n${formatTable(["LINK", "ITEM", "CREATED BY", "STATE"], linkRows)}`,
     addedShares.length > 0 && `Shares added by people who can no longer share:\n${shareTable(addedShares)}`,
     remainingShares.length > 0 && `They still have access through these shares:\n${shareTable(remainingShares)}`,
-    hasMore && "There are more. Run the review again after dealing with these.",
+    hasMore && "The list is incomplete. Resolve these items, and then run the review again.",
   ]
     .filter(Boolean)
     .join("\n\n");

@@ -16,12 +16,12 @@ const offerArgument = {
 
 export const shareTransfer = defineCommand({
   name: "share transfer",
-  summary: "give a folder or file to another owner",
+  summary: "transfer ownership of a file or folder",
   details:
-    'The receiver has 14 days for "share accept". A team folder that you manage gets it at once. Versions, shares and links stay, but your own links stop until the new owner takes them over, unless you remain a manager. People who had access through a folder above it lose that access.',
+    "The new owner has 14 days to accept with \"share accept\". A transfer to a team folder that you manage takes effect immediately. Versions, shares and links are kept. Unless you remain a manager, the links that you created stop working until the new owner takes them over. People who had access through a parent folder lose that access.",
   arguments: {
-    path: { value: remoteEntry, help: "a folder or a file of yours" },
-    to: { value: anyText("TO", "grantee"), help: "an e-mail address, or the name of a team folder of yours" },
+    path: { value: remoteEntry, help: "a file or folder that you own" },
+    to: { value: anyText("TO", "grantee"), help: "the new owner's e-mail address, or the name of one of your team folders" },
   },
   options: {
     keep: { value: oneOf("none", "viewer", "editor", "manager"), default: "editor", help: "the role that you keep" },
@@ -32,7 +32,7 @@ export const shareTransfer = defineCommand({
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     if (terminal.isInteractive && !yes)
-      await confirm(terminal, `Really give ${path} to ${to}? Only the new owner can give it back.`);
+      await confirm(terminal, `Transfer ${path} to ${to}? Only the new owner can transfer it back.`);
     const keptRole: Role = keep === "none" ? Role.UNSPECIFIED : roles[keep];
     const { name } = await sendChange(session.teams.offerTransfer, { entryId, receiverName: to, keptRole });
     // The answer has the entry's new name only if the transfer needed no acceptance.
@@ -40,15 +40,15 @@ export const shareTransfer = defineCommand({
     output.document({ path, entryId: String(entryId), to, keep, state: isOffered ? "offered" : "transferred" });
     output.line(
       isOffered
-        ? `${path} is offered to ${to}. It stays yours until they accept it.`
-        : `${path} belongs to ${to} now, as "${name}".`,
+        ? `${path} was offered to ${to}. You remain the owner until they accept.`
+        : `${path} now belongs to ${to}, under the name "${name}".`,
     );
   },
 });
 
 export const shareOffers = defineCommand({
   name: "share offers",
-  summary: "list what waits for a new owner to accept it",
+  summary: "list pending ownership transfers",
   examples: ["holdfast share offers"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -62,13 +62,13 @@ export const shareOffers = defineCommand({
       profileLabel(receiver),
       formatTime(expiresAtMs),
     ]);
-    output.line(rows.length === 0 ? "No offers." : formatTable(["ID", "NAME", "SIZE", "FROM", "TO", "UNTIL"], rows));
+    output.line(rows.length === 0 ? "No offers." : formatTable(["ID", "NAME", "SIZE", "FROM", "TO", "EXPIRES"], rows));
   },
 });
 
 export const shareAccept = defineCommand({
   name: "share accept",
-  summary: "become the owner of what was offered to you",
+  summary: "accept ownership of an item that was offered to you",
   arguments: offerArgument,
   examples: ["holdfast share accept Trips"],
   async run(given, { output }) {
@@ -76,14 +76,14 @@ export const shareAccept = defineCommand({
     const offer = await findOffer(session, given.offer);
     const { name } = await sendChange(session.teams.acceptTransfer, { entryId: offer.entryId });
     output.document({ ...offerDocument(offer), name });
-    output.line(`"${name}" belongs to ${profileLabel(offer.receiver)} now.`);
+    output.line(`"${name}" now belongs to ${profileLabel(offer.receiver)}.`);
   },
 });
 
 export const shareDecline = defineCommand({
   name: "share decline",
   aliases: ["share withdraw"],
-  summary: "decline an offer, or withdraw one of yours",
+  summary: "decline an ownership transfer, or withdraw your own offer",
   arguments: offerArgument,
   examples: ["holdfast share decline Trips"],
   async run(given, { output }) {
@@ -91,7 +91,7 @@ export const shareDecline = defineCommand({
     const offer = await findOffer(session, given.offer);
     await sendChange(session.teams.endTransferOffer, { entryId: offer.entryId });
     output.document(offerDocument(offer));
-    output.line(`"${offer.name}" stays with its owner.`);
+    output.line(`The transfer of "${offer.name}" was cancelled.`);
   },
 });
 
@@ -117,5 +117,5 @@ async function findOffer(session: Session, word: string): Promise<TransferOffer>
   if (byId !== undefined) return byId;
   const named = findNamed(offers, word, "There is no offer");
   if (offers.filter(({ name }) => name.toLowerCase() === named.name.toLowerCase()).length === 1) return named;
-  throw new HoldfastError("precondition", `Several offers are named "${word}". Name one by its id.`);
+  throw new HoldfastError("precondition", `Several offers are named "${word}". Specify the id from "holdfast share offers" instead.`);
 }

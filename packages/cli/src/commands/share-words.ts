@@ -3,7 +3,7 @@ import type { Share } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 import { isoTime } from "../output.ts";
 
-/** Formats a person, group or team folder for `--json`. A removed account becomes `null`. */
+/** Formats a person, group or team folder for `--json`. A deleted account becomes `null`. */
 export function profileDocument(profile: Profile | undefined): Record<string, unknown> | null {
   if (profile === undefined) return null;
   const { kind, name, email, memberCount, isDisabled } = profile;
@@ -13,7 +13,7 @@ export function profileDocument(profile: Profile | undefined): Record<string, un
 
 /** Formats a person, group or team folder as text, beginning with the name that commands accept for it. */
 export function profileLabel(profile: Profile | undefined): string {
-  if (profile === undefined) return "a removed account";
+  if (profile === undefined) return "a deleted account";
   const { kind, name, email, memberCount, isDisabled } = profile;
   if (kind === ProfileKind.PERSON) return isDisabled ? `${email} (disabled)` : email;
   return kind === ProfileKind.GROUP ? `${name} (group of ${memberCount})` : `${name} (team folder)`;

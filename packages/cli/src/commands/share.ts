@@ -9,7 +9,7 @@ import {
   sharedWithMeName,
 } from "@holdfast/base";
 import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
-import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { ProfileKind, type Entry, type Share } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";
 import { entryAt, isFolder, joinPath, markFolder, remoteEntry, sharedWithMePath } from "../remote-path.ts";
@@ -20,6 +20,7 @@ import { linkDocument, linkTable } from "./link-words.ts";
 import { linksReaching } from "./share-link.ts";
 import { withReview } from "./share-review.ts";
 import { profileDocument, profileLabel, shareDocument } from "./share-words.ts";
+import { readSuspendedIds, suspendedLabel } from "./suspended.ts";
 
 const shareArguments = {
   path: { value: remoteEntry, help: "a file or a folder" },
@@ -30,9 +31,9 @@ export const shareAdd = defineCommand({
   name: "share add",
   summary: "share with people or groups, or change their role",
   details:
-    "A viewer reads, downloads and copies the current version. An editor also adds, replaces, renames, moves and deletes, and sees the version history. A manager also shares. If one name is unknown, nothing is shared.",
+    "A viewer can view, download and copy the current version. An editor can also add, replace, rename, move and delete items, and see the version history. A manager can also share. If any name is unknown, nothing is shared.",
   arguments: shareArguments,
-  options: { role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "what they may do" } },
+  options: { role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "the role to grant" } },
   examples: ["holdfast share add /Trips jonna@example.org --role editor", "holdfast share add /Minutes.odt Board"],
   async run({ path, who, role }, { output, signal }) {
     const session = await openSession();
@@ -47,7 +48,7 @@ export const shareAdd = defineCommand({
 
 export const shareRm = defineCommand({
   name: "share rm",
-  summary: "end the shares of people or groups",
+  summary: "remove people or groups from a share",
   arguments: shareArguments,
   examples: ["holdfast share rm /Trips jonna@example.org"],
   async run({ path, who }, { output, signal }) {
@@ -57,7 +58,7 @@ export const shareRm = defineCommand({
       for (const granteeName of who) {
         await sendChange(session.shares.removeShare, { entryId, granteeName }, signal);
         output.record({ path, entryId: String(entryId), who: granteeName });
-        output.line(`The share of ${path} with ${granteeName} has ended.`);
+        output.line(`Removed ${granteeName} from the share of ${path}.`);
       }
     });
   },
@@ -65,7 +66,7 @@ export const shareRm = defineCommand({
 
 export const shareLs = defineCommand({
   name: "share ls",
-  summary: "list who has access to something, or all that you share and receive",
+  summary: "list all your shares, or who has access to one item",
   arguments: { path: { value: remoteEntry, isOptional: true, help: "a file or a folder" } },
   examples: ["holdfast share ls", "holdfast share ls /Trips"],
   async run({ path }, { output }) {
@@ -76,21 +77,23 @@ export const shareLs = defineCommand({
 
 async function listAccess(session: Session, path: string, output: Output): Promise<void> {
   const { entryId } = await entryAt(session, path);
+  const isSuspended = await readShareSuspensions(session);
   const { owner, shares, role } = await withRetries(() => session.shares.listShares({ entryId }));
-  // Only managers see links, apart from those that an editor brought along in a move.
+  // Only managers can list links. The exception is an editor, who still sees their own links on items that they moved
+  // here.
   const links = await linksReaching(session, entryId).catch(ignoringKinds("denied"));
   output.document({
     path,
     entryId: String(entryId),
     role: roleName(role),
     owner: profileDocument(owner),
-    shares: shares.map(shareDocument),
+    shares: shares.map((share) => markedShareDocument(share, isSuspended)),
     links: links?.map(linkDocument) ?? null,
   });
   const rows = shares.map((share) => [
     profileLabel(share.grantee),
-    roleName(share.role),
-    share.isInherited ? `from ${share.entryName || "a folder above"}` : "",
+    roleLabel(share, isSuspended),
+    share.isInherited ? `from ${share.entryName || "a parent folder"}` : "",
   ]);
   output.line(formatTable(["WHO", "ROLE", "INHERITED"], [[profileLabel(owner), "owner", ""], ...rows]));
   if (shares.some(({ isSharerGone }) => isSharerGone))
@@ -98,12 +101,28 @@ async function listAccess(session: Session, path: string, output: Output): Promi
   if (links !== undefined && links.length > 0) output.line(`\n${linkTable(links)}`);
 }
 
+type SuspensionTest = (share: Share) => boolean;
+
+/** Returns a function that tells whether a restore has suspended a share. */
+async function readShareSuspensions(session: Session): Promise<SuspensionTest> {
+  const suspendedIds = await readSuspendedIds(session);
+  return ({ entryId, grantee }) => suspendedIds.has(`share-${entryId}-${grantee?.id}`);
+}
+
+function markedShareDocument(share: Share, isSuspended: SuspensionTest): Record<string, unknown> {
+  return { ...shareDocument(share), ...(isSuspended(share) && { isSuspended: true }) };
+}
+
+function roleLabel(share: Share, isSuspended: SuspensionTest): string {
+  return isSuspended(share) ? `${roleName(share.role)}, ${suspendedLabel}` : roleName(share.role);
+}
 async function listAll(session: Session, output: Output): Promise<void> {
+  const isSuspended = await readShareSuspensions(session);
   const [given, received] = await Promise.all([sharedByMe(session), sharedWithMe(session)]);
   output.document({
     sharedByMe: given.map(({ entry, path, shares, linkCount }) => ({
       ...entryFields(entry, path),
-      shares: shares.map(shareDocument),
+      shares: shares.map((share) => markedShareDocument(share, isSuspended)),
       linkCount,
     })),
     sharedWithMe: received.map(({ entry, path, owner, isHidden }) => ({
@@ -114,7 +133,7 @@ async function listAll(session: Session, output: Output): Promise<void> {
     })),
   });
   const givenRows = given.flatMap(({ entry, path, shares, linkCount }) => [
-    ...shares.map(({ grantee, role }) => [markFolder(entry, path), profileLabel(grantee), roleName(role)]),
+    ...shares.map((share) => [markFolder(entry, path), profileLabel(share.grantee), roleLabel(share, isSuspended)]),
     ...(linkCount > 0 ? [[markFolder(entry, path), counted(linkCount, "link"), ""]] : []),
   ]);
   const receivedRows = received.map(({ entry, path, owner, isHidden }) => [
@@ -122,7 +141,7 @@ async function listAll(session: Session, output: Output): Promise<void> {
     owner?.kind === ProfileKind.TEAM ? "team folder" : profileLabel(owner),
     `${roleName(entry.role)}${isHidden ? " (hidden)" : ""}`,
   ]);
-  output.line(given.length > 0 ? formatTable(["SHARED BY YOU", "WITH", "ROLE"], givenRows) : "You share nothing.");
+  output.line(given.length > 0 ? formatTable(["SHARED BY YOU", "WITH", "ROLE"], givenRows) : "You have not shared anything.");
   output.line("");
   output.line(
     received.length > 0
@@ -140,7 +159,7 @@ interface Located {
   readonly path: string;
 }
 
-/** Lists the entries that the user shares, each with all shares that it has not inherited. */
+/** Lists the entries that the user has shared, each with its direct shares. Inherited shares are omitted. */
 async function sharedByMe(session: Session): Promise<readonly (SharedEntry & Located)[]> {
   const all: (SharedEntry & Located)[] = [];
   for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {
@@ -181,7 +200,7 @@ function hidingCommand(verb: string, summary: string, isHidden: boolean): Comman
       const found = typed.map((word) => {
         const share = received.find(({ path }) => path === word || path === sharedWithMePath + word);
         if (share !== undefined) return share;
-        throw new HoldfastError("notFound", `"${word.slice(1)}" is not among what "holdfast share ls" lists for you.`);
+        throw new HoldfastError("notFound", `"${word.slice(1)}" is not shared with you. To list your shares, run: holdfast share ls`);
       });
       for (const { entry, path } of found) {
         await sendChange(session.shares.setShareHidden, { entryId: entry.entryId, isHidden }, signal);
@@ -192,8 +211,8 @@ function hidingCommand(verb: string, summary: string, isHidden: boolean): Comman
   });
 }
 
-/** Hides received shares. One that is hidden already is no error. */
-export const shareHide = hidingCommand("hide", "hide what somebody shares with you", true);
+/** Hides items that were shared with the user. Hiding an item twice is not an error. */
+export const shareHide = hidingCommand("hide", "hide an item that was shared with you", true);
 
-/** Shows hidden shares again. One that is not hidden is no error. */
+/** Shows hidden items again. It is not an error if an item is not hidden. */
 export const shareUnhide = hidingCommand("unhide", "show a hidden share again", false);

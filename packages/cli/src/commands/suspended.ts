@@ -1,7 +1,9 @@
+import { counted, isHoldfastError } from "@holdfast/base";
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
 import { defineCommand } from "../command.ts";
-import { UsageError } from "../exit-code.ts";
+import { isUnknownRequest, UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
+import type { Session } from "../session.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
@@ -9,7 +11,7 @@ import { anyText } from "../values.ts";
 const kindNames: Readonly<Record<string, string>> = {
   appPassword: "app password",
   s3Key: "S3 key",
-  link: "link",
+  link: "public link",
   share: "share",
   otherShare: "someone else's share",
   account: "account",
@@ -20,11 +22,26 @@ const syncWarning =
   "If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and add it again. " +
   "For a command-line client, delete .sync_*.db in the synced folder, and use a new app password.";
 
+/** Marks a suspended item in a listing. */
+export const suspendedLabel = "suspended (see holdfast suspended ls)";
+
+/** Returns the ids of the items that a restore has suspended and that the user can confirm. */
+export async function readSuspendedIds(session: Session): Promise<ReadonlySet<string>> {
+  try {
+    const { credentials } = await withRetries(() => session.security.listSuspended({}));
+    return new Set(credentials.map(({ credentialId }) => credentialId));
+  } catch (error) {
+    // An older master or gateway does not know this request, and never suspends anything. An app password may list
+    // shares, but is denied this request.
+    if (isHoldfastError(error, "precondition", "denied") || isUnknownRequest(error)) return new Set();
+    throw error;
+  }
+}
 export const suspendedLs = defineCommand({
   name: "suspended ls",
   summary: "list your shares, links and keys that a restore has suspended",
   details:
-    "A restore suspends them when it can't tell whether they were revoked. Administrators also see suspended accounts and other people's shares. See docs/administration/recover-from-a-failure.md.",
+    "A restore suspends these items if it cannot tell whether they had been revoked. Administrators also see suspended accounts and other users' shares. See /help/administration/recover-from-a-failure in the web app.",
   examples: ["holdfast suspended ls"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -46,18 +63,18 @@ export const suspendedLs = defineCommand({
 
 export const suspendedConfirm = defineCommand({
   name: "suspended confirm",
-  summary: "let suspended accounts, shares, links and keys work again",
-  details: `Do not confirm one that you had revoked before the restore. Revoke it again instead. ${syncWarning}`,
+  summary: "reactivate suspended accounts, shares, links and keys",
+  details: `Do not confirm an item that you had revoked before the restore. Revoke it again instead. ${syncWarning}`,
   arguments: { id: { value: anyText("ID"), isRepeated: true, isOptional: true, help: "ids from suspended ls" } },
   options: { all: { help: "confirm everything that suspended ls lists, except other people's shares" } },
   examples: ["holdfast suspended confirm link-12 3f9a1c0b7d2e4a56", "holdfast suspended confirm --all"],
   async run({ id: credentialIds, all }, { output }) {
     const hasIds = credentialIds.length > 0;
-    if (all === hasIds) throw new UsageError("Give either ids from `holdfast suspended ls`, or --all.");
+    if (all === hasIds) throw new UsageError("Specify either ids from `holdfast suspended ls` or --all.");
     const session = await openSession();
     const { count } = await session.security.confirmSuspended({ credentialIds: [...credentialIds], all });
     output.document({ confirmedCount: count });
-    output.line(`Suspended items that work again: ${count}.`);
+    output.line(`Reactivated ${counted(count, "item")}.`);
   },
 });
 

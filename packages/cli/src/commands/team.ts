@@ -11,14 +11,14 @@ import { anyText, optionalBigInt, orZero, size, wholeNumber, yesOption } from ".
 import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 const teamArgument = { value: anyText("TEAM", "anyTeam"), help: "the name of a team folder" } as const;
-const quotaOption = { value: orZero("none", size), help: "how much it may hold, such as 500GB" } as const;
+const quotaOption = { value: orZero("none", size), help: "the storage quota, such as 500GB" } as const;
 const managerValue = anyText("WHO", "grantee");
 
 export const teamLs = defineCommand({
   name: "team ls",
-  summary: "list your team folders: role, used space, managers",
-  details: 'They are in "/Shared with me". Managers keep the members with "share add" and "share rm".',
-  options: { all: { help: "all of the cluster; for administrators" } },
+  summary: "list your team folders with their usage and managers",
+  details: "Team folders are in \"/Shared with me\". Managers add and remove members with \"share add\" and \"share rm\".",
+  options: { all: { help: "list all team folders in the cluster (administrators only)" } },
   examples: ["holdfast team ls", "holdfast team ls --all"],
   async run({ all }, { output }) {
     const { teams, teamAdmin } = await openSession();
@@ -33,7 +33,7 @@ export const teamLs = defineCommand({
       team.quotaBytes === 0n ? "-" : formatBytes(Number(team.quotaBytes)),
       team.managers.map(profileLabel).join(", ") || "none",
     ]);
-    output.line(rows.length === 0 ? "No team folders." : formatTable(["NAME", "ROLE", "USED", "OF", "MANAGERS"], rows));
+    output.line(rows.length === 0 ? "No team folders." : formatTable(["NAME", "ROLE", "USED", "QUOTA", "MANAGERS"], rows));
     for (const { name, appointment } of teamFolders) {
       if (appointment === undefined) continue;
       const [by, whom] = [appointment.administrator, appointment.manager].map(profileLabel);
@@ -71,10 +71,10 @@ function teamDocument(team: TeamFolder) {
 
 export const teamCreate = defineCommand({
   name: "team create",
-  summary: "make a folder that belongs to no person",
-  arguments: { name: { value: anyText("NAME"), help: 'without "@" and "/"' } },
+  summary: "create a team folder",
+  arguments: { name: { value: anyText("NAME"), help: "the name of the team folder, which must not contain \"@\" or \"/\"" } },
   options: {
-    manager: { value: managerValue, isRequired: true, help: "its first manager: an e-mail address, or a group" },
+    manager: { value: managerValue, isRequired: true, help: "the first manager: an e-mail address or a group name" },
     quota: quotaOption,
   },
   examples: ["holdfast team create Design --manager ada@example.org --quota 500GB"],
@@ -82,7 +82,7 @@ export const teamCreate = defineCommand({
     const session = await openSession();
     await sendChange(session.teamAdmin.createTeamFolder, { name, managerName: manager, quotaBytes: BigInt(quota) });
     output.document(teamDocument(await findTeam(session, name)));
-    output.line(`The team folder ${name} was made. ${manager} can add its members.`);
+    output.line(`Created the team folder ${name}. ${manager} can now add members.`);
   },
 });
 
@@ -91,30 +91,31 @@ export const teamSet = defineCommand({
   summary: "change a team folder's name or limits",
   arguments: { team: teamArgument },
   options: {
-    name: { value: anyText("NAME"), help: "its new name" },
+    name: { value: anyText("NAME"), help: "the new name" },
     quota: quotaOption,
-    maxEntries: {
+    maxItems: {
+      alias: "max-entries",
       value: orZero("default", wholeNumber(999_999_999_999)),
-      help: "how many files and folders it may hold",
+      help: "the maximum number of files and folders",
     },
   },
   examples: ["holdfast team set Design --quota 2TB"],
-  async run({ team: word, name, quota, maxEntries }, { output }) {
-    if ([name, quota, maxEntries].every((option) => option === undefined))
-      throw new UsageError("There is nothing to change. See: holdfast help team set");
-    const [quotaBytes, entriesMax] = [quota, maxEntries].map(optionalBigInt);
+  async run({ team: word, name, quota, maxItems }, { output }) {
+    if ([name, quota, maxItems].every((option) => option === undefined))
+      throw new UsageError("Specify a setting to change. For details, run: holdfast help team set");
+    const [quotaBytes, entriesMax] = [quota, maxItems].map(optionalBigInt);
     const session = await openSession();
     const { teamId } = await findTeam(session, word);
     await withRetries(() => session.teamAdmin.changeTeamFolder({ teamId, name, quotaBytes, entriesMax }));
     output.document(teamDocument(await findTeam(session, name ?? word)));
-    output.line(`The team folder ${name ?? word} was changed.`);
+    output.line(`Updated the team folder ${name ?? word}.`);
   },
 });
 
 export const teamAppoint = defineCommand({
   name: "team appoint",
-  summary: "give a team folder a manager when none is left",
-  details: "Its members see who appointed whom.",
+  summary: "appoint a manager for a team folder that has none",
+  details: "Members of the team folder can see which administrator appointed the manager.",
   arguments: { team: teamArgument, who: { value: managerValue, help: "an e-mail address, or a group" } },
   examples: ["holdfast team appoint Design jonna@example.org"],
   async run({ team: word, who }, { output }) {
@@ -122,27 +123,29 @@ export const teamAppoint = defineCommand({
     const { teamId, name } = await findTeam(session, word);
     await session.teamAdmin.appointManager({ teamId, managerName: who });
     output.document(teamDocument(await findTeam(session, name)));
-    output.line(`${who} manages ${name} now.`);
+    output.line(`${who} now manages ${name}.`);
   },
 });
 
-export const teamRemove = defineCommand({
-  name: "team remove",
-  summary: "remove a team folder; a manager gets its files",
-  details: "It becomes a folder of that manager, who also gets its trash. Members and links keep their access.",
+export const teamDelete = defineCommand({
+  name: "team delete",
+  aliases: ["team remove"],
+  summary: "delete a team folder and transfer its files to a manager",
+  details: "The team folder becomes an ordinary folder of that manager, who also receives its trash. Members keep their access, and public links continue to work.",
   arguments: { team: teamArgument },
   options: {
-    filesTo: { value: anyText("EMAIL", "user"), help: "the manager who gets it; needed unless it is empty" },
+    filesTo: { value: anyText("EMAIL", "user"), help: "the manager who receives the files; required unless the team folder is empty" },
     yes: yesOption,
   },
-  examples: ["holdfast team remove Design --files-to ada@example.org"],
+  examples: ["holdfast team delete Design --files-to ada@example.org"],
   async run({ team: word, filesTo, yes }, { output, terminal }) {
     const session = await openSession();
     const { teamId, name } = await findTeam(session, word);
-    if (terminal.isInteractive && !yes) await confirm(terminal, `Really remove the team folder ${name}?`);
+    if (terminal.isInteractive && !yes) await confirm(terminal, `Delete the team folder ${name}?`);
     const { folderName } = await session.teamAdmin.removeTeamFolder({ teamId, heirEmail: filesTo ?? "" });
     output.document({ teamId, name, filesTo, folder: filesTo === undefined ? undefined : `/${folderName}` });
-    output.line(`${name} was removed.${filesTo === undefined ? "" : ` ${filesTo} has the files in /${folderName}.`}`);
+    const transfer = filesTo === undefined ? "" : ` Its files now belong to ${filesTo}, in /${folderName}.`;
+    output.line(`Deleted the team folder ${name}.${transfer}`);
   },
 });
 

@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, ignoringKinds, normaliseName } from "@holdfast/base";
+import { counted, formatBytes, HoldfastError, ignoringKinds, normaliseName } from "@holdfast/base";
 import { Role, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { formatTable, formatTime, isoTime, isoTimeIfSet } from "../output.ts";
@@ -25,7 +25,7 @@ interface Trashed {
   readonly owner: Profile | undefined;
 }
 
-/** A session with the trash that it works on. */
+/** A session, together with the trash that the command acts on. */
 interface TrashSession extends Session {
   /** Selects the trash in a request. It has no field for the account's own trash. */
   readonly trash: { readonly teamFolderId?: bigint };
@@ -42,7 +42,7 @@ async function openTrash(team: string | undefined): Promise<TrashSession> {
   return { ...session, trash: { teamFolderId: entryId } };
 }
 
-/** All entries of the trash, or of a folder in it. */
+/** Lists all entries in the trash, or in a trashed folder. */
 async function listTrashed(session: TrashSession, folder?: Trashed): Promise<readonly Trashed[]> {
   const all: Trashed[] = [];
   const request = { ...session.trash, ...(folder && { folderId: folder.entry.entryId }) };
@@ -74,7 +74,7 @@ async function findBelow(session: TrashSession, top: Trashed, names: readonly st
   return found;
 }
 
-/** An entry below a trashed folder, by its id. */
+/** Finds an entry inside a trashed folder by its id. */
 async function findById(session: TrashSession, all: readonly Trashed[], word: string): Promise<Trashed | undefined> {
   if (!/^[1-9]\d{0,14}$/.test(word)) return undefined;
   const getEntry = () => session.drive.getEntry({ entryId: BigInt(word) });
@@ -105,16 +105,17 @@ async function chooseTrashed(session: TrashSession, all: readonly Trashed[], wor
   if (matches.length > 1)
     throw new HoldfastError(
       "precondition",
-      `The trash has ${matches.length} entries "${word}". Name one by its id (holdfast trash ls).`,
+      `The trash has ${matches.length} items named "${word}". Specify the id from "holdfast trash ls" instead.`,
     );
   const only = matches[0] ?? (await findById(session, all, word));
   if (only === undefined)
-    throw new HoldfastError("notFound", `The trash has no entry with the id, name or path "${word}".`);
+    throw new HoldfastError("notFound", `The trash has no item with the id, name or path "${word}".`);
   return only;
 }
 
 /**
- * Finds all named entries before any is changed. An entry inside another named folder is omitted, since that covers it.
+ * Finds all named entries before any of them is changed. An entry is omitted if one of its parent folders is also
+ * named.
  */
 async function chosen(session: TrashSession, words: readonly string[]): Promise<readonly Trashed[]> {
   const all = await listTrashed(session);
@@ -126,16 +127,16 @@ async function chosen(session: TrashSession, words: readonly string[]): Promise<
   return [...named.values()].filter(({ folderIds }) => !folderIds.some((folderId) => named.has(folderId)));
 }
 
-const entryHelp = 'an id from "holdfast trash ls", a name or a former path, also of something in a trashed folder';
+const entryHelp = "an id from \"holdfast trash ls\", a name or an original path; the item can also be inside a trashed folder";
 
 export const trashLs = defineCommand({
   name: "trash ls",
-  summary: "list what is in the trash, where it was, and when it goes",
+  summary: "list the items in the trash",
   arguments: {
     folder: {
       value: anyText("FOLDER", "trashed"),
       isOptional: true,
-      help: "look into this folder in the trash: its id, name or former path",
+      help: "the id, name or original path of a trashed folder to list",
     },
   },
   options: { team: teamOption },
@@ -160,14 +161,14 @@ export const trashLs = defineCommand({
       })),
     });
     if (all.length === 0) output.line(folder === undefined ? "The trash is empty." : "The folder is empty.");
-    else output.line(formatTable(["ID", "SIZE", "TRASHED", "EXPIRES", "WAS"], all.map(rowOf)));
+    else output.line(formatTable(["ID", "SIZE", "TRASHED", "EXPIRES", "ORIGINAL PATH"], all.map(rowOf)));
   },
 });
 
 function rowOf({ entry, path, expiresAtMs, trashedBy, owner }: Trashed): readonly (string | number)[] {
   const origin = [
     markFolder(entry, path),
-    !path.startsWith("/") && "(its folder is gone)",
+    !path.startsWith("/") && "(original folder deleted)",
     owner && `(belongs to ${profileLabel(owner)})`,
     trashedBy && `(deleted by ${profileLabel(trashedBy)})`,
   ];
@@ -182,13 +183,13 @@ function rowOf({ entry, path, expiresAtMs, trashedBy, owner }: Trashed): readonl
 
 export const trashRestore = defineCommand({
   name: "trash restore",
-  summary: "put back where it was",
+  summary: "restore items from the trash to their original location",
   details:
-    "Folders on its path that are in the trash are made again. If its folder was deleted permanently, it goes into /. A name that is taken gets a number. A folder is merged with the one that was made again for it.",
-  arguments: { entry: { value: anyText("ENTRY", "trashed"), isRepeated: true, help: entryHelp } },
+    "If a parent folder is also in the trash, it is recreated. If it was deleted permanently, the item is restored to /. If the name is already in use, a number is added. A restored folder is merged with a folder that was recreated in its place.",
+  arguments: { item: { value: anyText("ITEM", "trashed"), isRepeated: true, help: entryHelp } },
   examples: ["holdfast trash restore draft.txt", "holdfast trash restore Trips/2026/ferry.jpg"],
   options: { team: teamOption },
-  async run({ entry: named, team }, { output }) {
+  async run({ item: named, team }, { output }) {
     const session = await openTrash(team);
     // Restore the latest deletion first. Restoring an entry before its folder would create that folder a second time.
     const ordered = (await chosen(session, named)).toSorted((one, other) =>
@@ -199,36 +200,36 @@ export const trashRestore = defineCommand({
       const { ancestors } = await withRetries(() => session.drive.getEntry({ entryId: entry.entryId }));
       const target = [...ancestors.map((folder) => folder.name), name].join("/");
       output.record({ entryId: String(entry.entryId), name, path: target });
-      output.line(path.startsWith("/") ? target : `${target}  (its folder is gone, so it is in the root now)`);
+      output.line(path.startsWith("/") ? target : `${target}  (restored to the root folder, because its original folder was deleted)`);
     }
   },
 });
 
 export const trashPurge = defineCommand({
   name: "trash purge",
-  summary: "delete permanently from the trash, or empty it",
+  summary: "permanently delete items from the trash, or empty it",
   arguments: {
-    entry: {
-      value: anyText("ENTRY", "trashed"),
+    item: {
+      value: anyText("ITEM", "trashed"),
       isRepeated: true,
       isOptional: true,
-      help: `${entryHelp}; without any, the whole trash`,
+      help: `${entryHelp}. Omit it to empty the trash`,
     },
   },
   options: { team: teamOption, yes: yesOption },
   examples: ["holdfast trash purge draft.txt", "holdfast trash purge  # empties the trash; asks first on a terminal"],
-  async run({ entry: named, team, yes }, { output, terminal }) {
+  async run({ item: named, team, yes }, { output, terminal }) {
     const session = await openTrash(team);
     if (named.length === 0) {
       if (terminal.isInteractive && !yes)
-        await confirm(terminal, "Really delete all that is in the trash permanently?");
+        await confirm(terminal, "Permanently delete everything in the trash?");
       await sendChange(session.drive.emptyTrash, session.trash);
       output.record({ emptied: true });
       const { origins } = await withRetries(() => session.drive.listTrash({ ...session.trash, limit: 1 }));
       output.line(
         origins[0]?.owner === undefined
           ? "The trash is empty."
-          : "Your trash is empty. What you deleted from other people's folders stays in theirs.",
+          : "Your trash is empty. Items that you deleted from other people's folders remain in their trash.",
       );
       return;
     }
@@ -237,6 +238,6 @@ export const trashPurge = defineCommand({
       await sendChange(session.drive.purgeEntry, { entryId: entry.entryId, onlyIfTrashed: true });
       output.record({ entryId: String(entry.entryId), name: entry.name });
     }
-    output.line(`${doomed.length} deleted permanently.`);
+    output.line(`Permanently deleted ${counted(doomed.length, "item")}.`);
   },
 });

@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError } from "@holdfast/base";
+import { counted, formatBytes, HoldfastError } from "@holdfast/base";
 import type { UnfinishedUpload } from "@holdfast/proto/master/v1/uploads";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -28,8 +28,8 @@ function senderOf({ linkId, senderName = "a visitor" }: UnfinishedUpload): strin
 
 export const uploadsLs = defineCommand({
   name: "uploads ls",
-  summary: "list your unfinished uploads, the oldest first",
-  details: "The list includes what visitors are sending through your upload-only links.",
+  summary: "list your unfinished uploads, oldest first",
+  details: "The list includes files that visitors are uploading through your upload-only links.",
   examples: ["holdfast uploads ls"],
   async run(_given, { output }) {
     const all = await unfinished(await openSession());
@@ -55,15 +55,15 @@ export const uploadsLs = defineCommand({
     ]);
     output.line(
       all.length === 0
-        ? "No upload is unfinished."
-        : formatTable(["ID", "STORED", "OF", "STARTED", "FROM", "PATH"], rows),
+        ? "There are no unfinished uploads."
+        : formatTable(["ID", "STORED", "TOTAL", "STARTED", "FROM", "PATH"], rows),
     );
   },
 });
 
 export const uploadsCancel = defineCommand({
   name: "uploads cancel",
-  summary: "delete the stored parts of unfinished uploads",
+  summary: "cancel unfinished uploads and delete their stored parts",
   arguments: {
     upload: {
       value: anyText(),
@@ -72,11 +72,11 @@ export const uploadsCancel = defineCommand({
       help: 'an id or a path from "holdfast uploads ls"',
     },
   },
-  options: { all: { help: "cancel all of them" } },
-  examples: ["holdfast uploads cancel /Films/holiday.mp4", "holdfast uploads cancel --all"],
+  options: { all: { help: "cancel all unfinished uploads" } },
+  examples: ["holdfast uploads cancel /Videos/holiday.mp4", "holdfast uploads cancel --all"],
   async run({ upload: named, all: isAll }, { output, signal }) {
     const hasNames = named.length > 0;
-    if (isAll === hasNames) throw new UsageError("Name the uploads to cancel, or give --all.");
+    if (isAll === hasNames) throw new UsageError("Specify either the uploads to cancel or --all.");
     const session = await openSession();
     const all = await unfinished(session);
     const chosen = named.length === 0 ? all : [...new Set(named.flatMap((word) => uploadsNamed(all, word)))];
@@ -85,7 +85,7 @@ export const uploadsCancel = defineCommand({
       await withRetries(() => session.drive.abortUpload({ uploadId }), signal);
       output.record({ uploadId, path: pathOf(upload) });
     });
-    output.line(`${chosen.length} cancelled.`);
+    output.line(`Cancelled ${counted(chosen.length, "upload")}.`);
   },
 });
 

@@ -21,7 +21,7 @@ function usageOf(entry: Entry, path: string): Usage {
 
 export const du = defineCommand({
   name: "du",
-  summary: "show how much a folder and each folder in it hold",
+  summary: "show the size of a folder and its subfolders",
   arguments: { path: { value: remoteFolderPath, default: "/", help: "a folder" } },
   examples: ["holdfast du /Photos"],
   async run({ path }, { output }) {
@@ -45,7 +45,7 @@ export const du = defineCommand({
 
 export const df = defineCommand({
   name: "df",
-  summary: "show what takes your space, and what is free",
+  summary: "show your storage usage and free space",
   examples: ["holdfast df"],
   async run(_given, { output }) {
     const usage = await (await openSession()).drive.getUsage({});
@@ -62,13 +62,13 @@ export const df = defineCommand({
     output.document({ usedBytes, freeBytes, quotaBytes, ...parts, fileCount, ...limits });
     output.line(
       formatTable(
-        ["SIZE", "WHAT"],
+        ["SIZE", "CATEGORY"],
         [
           [formatBytes(parts.filesBytes), "files"],
           [formatBytes(parts.oldVersionsBytes), "older versions"],
           [formatBytes(parts.trashBytes), "trash"],
           [formatBytes(usedBytes), "used"],
-          [formatBytes(freeBytes), quotaBytes === 0 ? "free" : `free of your ${formatBytes(quotaBytes)}`],
+          [formatBytes(freeBytes), quotaBytes === 0 ? "free" : `free (storage quota: ${formatBytes(quotaBytes)})`],
         ],
       ),
     );

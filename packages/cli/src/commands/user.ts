@@ -9,18 +9,21 @@ import { withRetries } from "../transfer/retry.ts";
 import { anyText, commaList, optionalBigInt, orZero, size, wholeNumber, yesOption } from "../values.ts";
 import { accountSharesOf, askAboutShares, describeShares, sharesOption } from "./account-shares.ts";
 import { profileDocument } from "./share-words.ts";
+import { readSuspendedIds, suspendedLabel } from "./suspended.ts";
 import { limitsOf } from "./usage.ts";
 
-const emailArgument = { email: { value: anyText("EMAIL", "user"), help: "the address of an account" } } as const;
-const quotaOption = { value: orZero("none", size), help: "how much they may store, such as 50GB" } as const;
+const emailArgument = { email: { value: anyText("EMAIL", "user"), help: "the user's e-mail address" } } as const;
+const quotaOption = { value: orZero("none", size), help: "the storage quota, such as 50GB" } as const;
 const limit = orZero("default", wholeNumber(999_999_999_999));
 
 export const userLs = defineCommand({
   name: "user ls",
-  summary: "list accounts: role, used space, last sign-in",
+  summary: "list accounts with their role, usage and last sign-in",
   examples: ["holdfast user ls"],
   async run(_given, { output }) {
     const session = await openSession();
+    const suspendedIds = await readSuspendedIds(session);
+    const isSuspended = ({ userId }: User): boolean => suspendedIds.has(`account-${userId}`);
     const { users, activities } = await withRetries(() => session.admin.listUsers({}));
     const accounts = users.map((user, position) => {
       const activity = activities[position];
@@ -31,6 +34,7 @@ export const userLs = defineCommand({
         isAdmin: user.isAdmin,
         isDisabled: user.isDisabled,
         isInvited: user.isInvited,
+        ...(isSuspended(user) && { isSuspended: true }),
         createdAt: isoTimeIfSet(user.createdAtMs),
         lastSignInAt: isoTimeIfSet(activity?.lastSignInAtMs),
         sessionCount: activity?.sessionCount ?? 0,
@@ -48,16 +52,17 @@ export const userLs = defineCommand({
           ? ["?", "?"]
           : [`${limits.entryCount}/${limits.entriesMax}`, `${limits.uploadCount}/${limits.uploadsMax}`];
       const used = formatBytes(Number(usedBytes));
-      return [user.email, user.name, standingOf(user), used, quotaText(user), ...counts, seen];
+      const standing = [...standingOf(user), ...(isSuspended(user) ? [suspendedLabel] : [])].join(", ");
+      return [user.email, user.name, standing, used, quotaText(user), ...counts, seen];
     });
-    output.line(formatTable(["E-MAIL", "NAME", "ROLE", "USED", "OF", "ENTRIES", "UPLOADS", "LAST SIGN-IN"], rows));
+    output.line(formatTable(["E-MAIL", "NAME", "ROLE", "USED", "QUOTA", "ITEMS", "UPLOADS", "LAST SIGN-IN"], rows));
   },
 });
 
-function standingOf({ isAdmin, isDisabled, isInvited }: User): string {
+function standingOf({ isAdmin, isDisabled, isInvited }: User): readonly string[] {
   const role = isAdmin ? "administrator" : "";
   const state = isDisabled ? "disabled" : isInvited ? "invited" : "";
-  return [role, state].filter((word) => word !== "").join(", ");
+  return [role, state].filter((word) => word !== "");
 }
 
 function quotaText({ quotaBytes }: User): string {
@@ -66,11 +71,11 @@ function quotaText({ quotaBytes }: User): string {
 
 export const userInvite = defineCommand({
   name: "user invite",
-  summary: "make an account, and a link to choose its password",
-  arguments: { email: { value: anyText(), help: "the address with which they sign in" } },
+  summary: "invite a user with a link to choose their own password",
+  arguments: { email: { value: anyText(), help: "the e-mail address that the user signs in with" } },
   options: {
-    name: { value: anyText("NAME"), help: "their name" },
-    admin: { help: "make them an administrator" },
+    name: { value: anyText("NAME"), help: "the user's name" },
+    admin: { help: "make the user an administrator" },
     quota: quotaOption,
   },
   examples: ['holdfast user invite ada@example.org --name "Ada Byron" --quota 50GB'],
@@ -85,32 +90,32 @@ export const userInvite = defineCommand({
       pageUrl: session.profile.server,
     });
     output.document({ email, userId, link, expiresAt: isoTimeIfSet(expiresAtMs), isSent });
-    const next = isSent ? "An e-mail with this link is on its way" : "Send them this link";
-    output.line(`${email} is invited. ${next}; it works once, until ${formatTime(expiresAtMs)}:\n${link}`);
+    const next = isSent ? "This link was sent to them by e-mail" : "Send them this link";
+    output.line(`Invited ${email}. ${next}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);
   },
 });
 
 export const userSet = defineCommand({
   name: "user set",
   summary: "change an account's name, role or limits",
-  details: "A change of role signs the account out.",
+  details: "Changing the role signs the user out.",
   arguments: emailArgument,
   options: {
-    name: { value: anyText("NAME"), help: "their name" },
+    name: { value: anyText("NAME"), help: "the user's name" },
     quota: quotaOption,
-    maxEntries: { value: limit, help: "how many files and folders they may have" },
-    maxUploads: { value: limit, help: "how many unfinished uploads they may have" },
-    admin: { help: "make them an administrator" },
-    noAdmin: { help: "take that role away" },
+    maxItems: { alias: "max-entries", value: limit, help: "the maximum number of files and folders" },
+    maxUploads: { value: limit, help: "the maximum number of unfinished uploads" },
+    admin: { help: "make the user an administrator" },
+    noAdmin: { help: "remove the administrator role" },
   },
   examples: ["holdfast user set ada@example.org --quota 200GB --admin"],
-  async run({ email, name, quota, maxEntries, maxUploads, admin, noAdmin }, context) {
-    if (admin && noAdmin) throw new UsageError("Give only one of --admin and --no-admin.");
-    const [quotaBytes, entriesMax, uploadsMax] = [quota, maxEntries, maxUploads].map(optionalBigInt);
+  async run({ email, name, quota, maxItems, maxUploads, admin, noAdmin }, context) {
+    if (admin && noAdmin) throw new UsageError("--admin cannot be combined with --no-admin.");
+    const [quotaBytes, entriesMax, uploadsMax] = [quota, maxItems, maxUploads].map(optionalBigInt);
     const change = { name, quotaBytes, entriesMax, uploadsMax, isAdmin: admin || noAdmin ? admin : undefined };
     if (Object.values(change).every((value) => value === undefined))
-      throw new UsageError("There is nothing to change. See: holdfast help user set");
-    await withUser(email, context, "was changed", (session, { userId }) =>
+      throw new UsageError("Specify a setting to change. For details, run: holdfast help user set");
+    await withUser(email, context, "was updated", (session, { userId }) =>
       session.admin.changeUser({ userId, ...change }),
     );
   },
@@ -119,21 +124,21 @@ export const userSet = defineCommand({
 export const userTwoFactor = defineCommand({
   name: "user two-factor",
   aliases: ["user codes"],
-  summary: "set how somebody gets codes for signing in",
+  summary: "change a user's two-factor authentication",
   arguments: emailArgument,
   options: {
     channels: {
       value: { ...anyText("email,sms|none"), choices: ["email", "sms", "email,sms", "none"] },
-      help: "the ways in which codes are sent",
+      help: "the channels through which codes are sent",
     },
-    phone: { value: anyText("NUMBER"), help: "for codes by SMS, with the country code" },
-    removeAuthenticator: { alias: "lost-app", help: "forget their authenticator app" },
+    phone: { value: anyText("NUMBER"), help: "the phone number for SMS codes, including the country code" },
+    removeAuthenticator: { alias: "lost-app", help: "remove the user's authenticator app" },
   },
   examples: ["holdfast user two-factor ada@example.org --remove-authenticator"],
   async run({ email, channels, phone, removeAuthenticator: isAuthenticatorRemoved }, context) {
     if (channels === undefined && phone === undefined && !isAuthenticatorRemoved)
-      throw new UsageError("There is nothing to change. See: holdfast help user two-factor");
-    await withUser(email, context, "was changed", (session, user) =>
+      throw new UsageError("Specify a setting to change. For details, run: holdfast help user two-factor");
+    await withUser(email, context, "was updated", (session, user) =>
       session.admin.setCodeWays({
         userId: user.userId,
         phone: phone ?? user.phone,
@@ -150,14 +155,14 @@ function channelsOf(text: string): string[] {
 
 export const userDisable = defineCommand({
   name: "user disable",
-  summary: "keep somebody out; their files stay",
+  summary: "prevent a user from signing in, but keep their files",
   details:
-    "Its shares keep working, and links to its files pause until it is enabled again. Links that it created to other people's files stop until somebody takes them over.",
+    "The user's shares continue to work. Public links to the user's files are paused until you enable the account again. Links that the user created to other people's files stop working until someone takes them over.",
   arguments: emailArgument,
   options: { shares: sharesOption },
   examples: ["holdfast user disable ada@example.org"],
   async run(given, context) {
-    await withUser(given.email, context, "can't sign in any more", async (session, user) => {
+    await withUser(given.email, context, "can no longer sign in", async (session, user) => {
       const { userId } = user;
       const endsShares = await askAboutShares(session, user, given, context);
       await session.admin.changeUser({ userId, isDisabled: true });
@@ -168,7 +173,7 @@ export const userDisable = defineCommand({
 
 export const userShares = defineCommand({
   name: "user shares",
-  summary: "show how much somebody shares, and with whom",
+  summary: "show what a user has shared, and with whom",
   arguments: emailArgument,
   examples: ["holdfast user shares ada@example.org"],
   async run(given, { output }) {
@@ -185,13 +190,13 @@ export const userShares = defineCommand({
       grantees: shares.grantees.map(profileDocument),
       soleTeamFolders: shares.soleTeamFolders.map(({ name }) => name),
     });
-    output.line(describeShares(user, shares).join("\n") || `${user.email} shares nothing.`);
+    output.line(describeShares(user, shares).join("\n") || `${user.email} has not shared anything.`);
   },
 });
 
 export const userEnable = defineCommand({
   name: "user enable",
-  summary: "let a disabled account in again",
+  summary: "let a disabled user sign in again",
   arguments: emailArgument,
   examples: ["holdfast user enable ada@example.org"],
   async run(given, context) {
@@ -201,9 +206,10 @@ export const userEnable = defineCommand({
   },
 });
 
-export const userRemove = defineCommand({
-  name: "user remove",
-  summary: "remove an account permanently",
+export const userDelete = defineCommand({
+  name: "user delete",
+  aliases: ["user remove"],
+  summary: "permanently delete an account",
   arguments: emailArgument,
   options: {
     filesTo: {
@@ -213,7 +219,7 @@ export const userRemove = defineCommand({
     shares: sharesOption,
     yes: yesOption,
   },
-  examples: ["holdfast user remove bo@example.org --files-to ada@example.org"],
+  examples: ["holdfast user delete bo@example.org --files-to ada@example.org"],
   async run({ filesTo: newOwnerEmail, ...given }, context) {
     const { output, terminal } = context;
     const session = await openSession();
@@ -221,7 +227,7 @@ export const userRemove = defineCommand({
     const { email, userId } = user;
     const newOwner = newOwnerEmail === undefined ? undefined : await findUser(session, newOwnerEmail);
     const endsShares = await askAboutShares(session, user, given, context);
-    if (terminal.isInteractive && !given.yes) await confirm(terminal, `Really remove ${email}? This can't be undone.`);
+    if (terminal.isInteractive && !given.yes) await confirm(terminal, `Delete the account ${email}? This cannot be undone.`);
     const { folderName } = await session.admin.removeUser({ userId, heirId: newOwner?.userId ?? 0n, endsShares });
     output.document({
       email,
@@ -229,18 +235,17 @@ export const userRemove = defineCommand({
       filesTo: newOwner?.email,
       folder: newOwner === undefined ? undefined : `/${folderName}`,
     });
-    output.line(
-      `${email} was removed.${newOwner === undefined ? "" : ` ${newOwner.email} has the files in /${folderName}.`}`,
-    );
+    const transfer = newOwner === undefined ? "" : ` Its files now belong to ${newOwner.email}, in /${folderName}.`;
+    output.line(`Deleted the account ${email}.${transfer}`);
   },
 });
 
-export const userRevokeSessions = defineCommand({
-  name: "user revoke-sessions",
-  aliases: ["user end-sessions"],
-  summary: "sign somebody out everywhere",
+export const userSignOut = defineCommand({
+  name: "user sign-out",
+  aliases: ["user revoke-sessions", "user end-sessions"],
+  summary: "sign a user out on all devices",
   arguments: emailArgument,
-  examples: ["holdfast user revoke-sessions ada@example.org"],
+  examples: ["holdfast user sign-out ada@example.org"],
   async run(given, context) {
     await withUser(given.email, context, "was signed out everywhere", (session, { userId }) =>
       session.admin.endUserSessions({ userId }),
@@ -250,7 +255,7 @@ export const userRevokeSessions = defineCommand({
 
 export const userPasswordLink = defineCommand({
   name: "user password-link",
-  summary: "make a link with which somebody sets a new password",
+  summary: "create a password reset link for a user",
   arguments: emailArgument,
   examples: ["holdfast user password-link ada@example.org"],
   async run(given, { output }) {
@@ -258,11 +263,11 @@ export const userPasswordLink = defineCommand({
     const { userId, email } = await findUser(session, given.email);
     const { link, expiresAtMs } = await session.admin.createPasswordLink({ userId, pageUrl: session.profile.server });
     output.document({ email, link, expiresAt: isoTimeIfSet(expiresAtMs) });
-    output.line(`This link works once, until ${formatTime(expiresAtMs)}. Give it to ${email} only:\n${link}`);
+    output.line(`Send this link only to ${email}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);
   },
 });
 
-/** Finds an account, runs `work` on it, and prints its address followed by `done`, such as "was changed". */
+/** Finds an account, runs `work` on it, and prints its address followed by `done`, such as "was updated". */
 async function withUser(
   email: string,
   { output }: CommandContext,
@@ -284,6 +289,6 @@ async function findUser(session: Session, email: string): Promise<User> {
 export function userWith(users: readonly User[], email: string): User {
   const wanted = email.trim().toLowerCase();
   const found = users.find((user) => user.email === wanted);
-  if (found === undefined) throw new HoldfastError("notFound", `There is no account ${wanted}. Nothing was changed.`);
+  if (found === undefined) throw new HoldfastError("notFound", `There is no account with the e-mail address ${wanted}. Nothing was changed.`);
   return found;
 }

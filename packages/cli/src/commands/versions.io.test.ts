@@ -9,7 +9,7 @@ import { openSession } from "../session.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
 import { mkdir } from "./change.ts";
 import { cp } from "./copy.ts";
-import { versionsGet, versionsKeep, versionsLs, versionsRestore, versionsRm } from "./versions.ts";
+import { versionsGet, versionsPin, versionsLs, versionsRestore, versionsRm } from "./versions.ts";
 
 let cluster: HttpGateway;
 let directory: string;
@@ -41,8 +41,8 @@ test("versions are listed, kept, restored, deleted and downloaded", async () => 
     return versions.map(({ versionId }) => versionId);
   };
   const [kept = "", oldest = ""] = await ids();
-  await run(versionsKeep, "/a.txt", kept, "--name", "As signed");
-  await run(versionsKeep, "/a.txt", kept);
+  await run(versionsPin, "/a.txt", kept, "--name", "As signed");
+  await run(versionsPin, "/a.txt", kept);
   await run(versionsRestore, "/a.txt", oldest);
   const [restored = ""] = await ids();
   await run(versionsRm, "/a.txt", oldest);

@@ -1,3 +1,4 @@
+import path from "node:path";
 import { formatBytes, HoldfastError, sumOf } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -12,7 +13,6 @@ import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { TransferReport } from "../transfer/transfer-report.ts";
 import { unreadableField, unreadableLabel } from "../transfer/unreadable.ts";
 import { anyText, localEntry } from "../values.ts";
-import path from "node:path";
 
 const fileArgument = { path: { value: remoteEntry, help: "a file" } } as const;
 const versionArguments = {
@@ -33,14 +33,14 @@ async function namedVersion({ path: remote, id }: { readonly path: string; reado
   const file = await namedFile(remote);
   const version = file.versions.find(({ versionId }) => String(versionId) === id);
   if (version === undefined)
-    throw new HoldfastError("notFound", `${file.remote} has no version ${id}; "holdfast versions ls" lists them.`);
+    throw new HoldfastError("notFound", `${file.remote} has no version ${id}. To list its versions, use "holdfast versions ls".`);
   const request = { requestId: newRequestId(), entryId: file.entry.entryId, versionId: version.versionId };
   return { ...file, id, version, request };
 }
 
 export const versionsLs = defineCommand({
   name: "versions ls",
-  summary: "list the versions of a file, the newest first",
+  summary: "show the version history of a file, newest first",
   arguments: fileArgument,
   examples: ["holdfast versions ls /notes.txt"],
   async run(given, { output }) {
@@ -67,7 +67,7 @@ export const versionsLs = defineCommand({
       Number(version.versionId),
       formatBytes(Number(version.sizeBytes)),
       formatTime(version.arrivedAtMs),
-      version.authorEmail || (version.isFromLink === true ? "through a link" : "a removed account"),
+      version.authorEmail || (version.isFromLink === true ? "through a link" : "a deleted account"),
       [
         version.isCurrent && "current",
         version.isKept && "pinned",
@@ -110,27 +110,27 @@ export const versionsGet = defineCommand({
 
 export const versionsRestore = defineCommand({
   name: "versions restore",
-  summary: "store an older version as the newest",
+  summary: "restore an older version as the current version",
   arguments: versionArguments,
   examples: ["holdfast versions restore /notes.txt 12"],
   async run(given, { output }) {
     const { session, remote, id, request } = await namedVersion(given);
     const { entry } = await withRetries(() => session.drive.restoreVersion(request));
     output.document({ path: remote, versionId: String(entry?.versionId) });
-    output.line(`${remote} has the content of version ${id} now.`);
+    output.line(`Restored version ${id} of ${remote}.`);
   },
 });
 
-export const versionsKeep = defineCommand({
-  name: "versions keep",
-  aliases: ["versions pin"],
-  summary: "pin a version, so that it is never deleted by itself",
+export const versionsPin = defineCommand({
+  name: "versions pin",
+  aliases: ["versions keep"],
+  summary: "pin a version so that it is never deleted automatically",
   arguments: versionArguments,
-  options: { name: { value: anyText("NAME"), help: "give the version a name" }, off: { help: "unpin it" } },
-  examples: ['holdfast versions keep /contract.odt 12 --name "As signed"'],
+  options: { name: { value: anyText("NAME"), help: "give the version a name" }, off: { help: "unpin the version" } },
+  examples: ['holdfast versions pin /contract.odt 12 --name "As signed"'],
   async run({ name, off, ...given }, { output }) {
     const isKept = !off;
-    if (!isKept && name !== undefined) throw new UsageError("Only pinned versions have names: use --name or --off.");
+    if (!isKept && name !== undefined) throw new UsageError("--name cannot be combined with --off, because only pinned versions have names.");
     const { session, remote, id, request } = await namedVersion(given);
     await withRetries(() => session.drive.keepVersion({ ...request, isKept, name }));
     output.document({ path: remote, versionId: id, isKept });
@@ -146,11 +146,11 @@ export const versionsRm = defineCommand({
   async run(given, { output }) {
     const { session, remote, id, version, request } = await namedVersion(given);
     if (version.isKept && !version.isCurrent) {
-      const advice = `"holdfast versions keep PATH ${id} --off" unpins it`;
-      throw new HoldfastError("precondition", `Version ${id} is pinned. Nothing was deleted; ${advice}.`);
+      const advice = `Unpin it first with "holdfast versions pin PATH ${id} --off".`;
+      throw new HoldfastError("precondition", `Version ${id} is pinned, so it was not deleted. ${advice}`);
     }
     await withRetries(() => session.drive.purgeVersion(request));
     output.document({ path: remote, versionId: id });
-    output.line(`Version ${id} is deleted permanently.`);
+    output.line(`Permanently deleted version ${id}.`);
   },
 });

@@ -1,21 +1,21 @@
 import { HoldfastError, isHoldfastError, isSystemError, type ErrorKind } from "@holdfast/base";
 import { displayPath } from "./escaped-name.ts";
 
-/** Error kind (which determines the exit code) and message for the system's error codes. */
+/** The error kind, which determines the exit code, and the message for each system error code. */
 const meanings: Readonly<Record<string, readonly [ErrorKind, string]>> = {
   EACCES: ["denied", "permission denied"],
   EPERM: ["denied", "permission denied"],
   EROFS: ["denied", "this disk is read-only"],
-  ENOENT: ["notFound", "it is not there (any more)"],
-  ENOTDIR: ["notFound", "a part of its path is no folder"],
-  EEXIST: ["nameTaken", "something else has that name"],
-  EISDIR: ["nameTaken", "a folder has that name"],
-  ENOTEMPTY: ["nameTaken", "a folder has that name"],
+  ENOENT: ["notFound", "no such file or folder"],
+  ENOTDIR: ["notFound", "part of the path is not a folder"],
+  EEXIST: ["nameTaken", "an item with that name already exists"],
+  EISDIR: ["nameTaken", "a folder with that name already exists"],
+  ENOTEMPTY: ["nameTaken", "a folder with that name already exists"],
   ENOSPC: ["noSpace", "no space is left on this disk"],
   EDQUOT: ["noSpace", "your quota on this disk is used up"],
-  EFBIG: ["tooLarge", "this disk takes no file of that size"],
+  EFBIG: ["tooLarge", "the file is too large for this disk"],
   ENAMETOOLONG: ["invalidArgument", "the name is too long for this disk"],
-  ELOOP: ["invalidArgument", "its links lead in a circle"],
+  ELOOP: ["invalidArgument", "too many levels of symbolic links"],
   EIO: ["diskFailed", "this disk reports a read or write error"],
 };
 

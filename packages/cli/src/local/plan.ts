@@ -21,7 +21,7 @@ export function chooseLocal(info: LocalInfo, links: LinkPolicy): LocalChoice {
   if (info.isFile) return { kind: "file" };
   if (info.isLink && links === "follow") return { kind: "follow" };
   if (info.isLink && links === "skip") return { kind: "ignore" };
-  if (info.isLink) return { kind: "leaveOut", reason: "a link (--links follow takes what it leads to)" };
+  if (info.isLink) return { kind: "leaveOut", reason: "a symbolic link (use --links follow to upload its target)" };
   return { kind: "leaveOut", reason: info.isPipe ? "a pipe" : info.isSocket ? "a socket" : "a device" };
 }
 

@@ -17,18 +17,18 @@ export class SiblingNames {
   /** The claims so far, grouped by `nameCollisionKey`. */
   readonly #claims = new Map<string, readonly Claim[]>();
 
-  /** Reserves a name. Errors: nameTaken if the disk takes it for an earlier one; those of the disk. */
+  /** Reserves a name. Errors: `nameTaken` if the file system treats it as equal to an earlier name, or a disk error. */
   async claim(claim: Claim): Promise<void> {
     const { localPath } = claim;
     const key = nameCollisionKey(nameOf(localPath).toString());
     const similar = this.#claims.get(key) ?? [];
     for (const earlier of similar) {
-      // Two folders that the user sends to one place are merged, as by `cp`.
+      // Two folders with the same target path are merged, as `cp` would merge them.
       if (claim.isFolder && earlier.isFolder && earlier.localPath.equals(localPath)) return;
       if (!(await locally(localPath, "written", () => areOneName(earlier.localPath, localPath)))) continue;
       throw new HoldfastError(
         "nameTaken",
-        `${displayPath(localPath)} would replace ${displayPath(earlier.localPath)}, which is downloaded too: on this disk they are one name. Download it under another name, or use --zip.`,
+        `${displayPath(localPath)} would overwrite ${displayPath(earlier.localPath)} from the same download, because this disk treats the two names as equal. Download it under a different name, or use --zip.`,
       );
     }
     this.#claims.set(key, [...similar, claim]);

@@ -46,7 +46,7 @@ export async function* walkLocal(start: WalkStart): AsyncGenerator<Found, void, 
     const info = await stat(path, { bigint: true });
     const identity = identityOf(info);
     for (let above = parent; above !== undefined; above = above.parent) {
-      if (above.identity === identity) return yield leftOut(path, "is a link to a folder above it");
+      if (above.identity === identity) return yield leftOut(path, "is a symbolic link to one of its parent folders");
     }
     const modifiedAtMs = keptModifiedAtMs(Number(info.mtimeMs));
     folder = { path, name, parent, modifiedAtMs, identity, isGivenUp: false };
@@ -83,7 +83,7 @@ async function* lookAt(
     if (choice.kind === "follow") choice = chooseLocal(infoOf(await stat(path)), links);
   } catch (thrown) {
     const isDangling = entry.isSymbolicLink() && isSystemError(thrown) && thrown.code === "ENOENT";
-    if (isDangling) return yield leftOut(path, "is a link that leads nowhere");
+    if (isDangling) return yield leftOut(path, "is a broken symbolic link");
     return yield { kind: "leftOut", path, failure: localFailure(thrown, path, "read") };
   }
   if (choice.kind === "ignore") return;
@@ -91,15 +91,15 @@ async function* lookAt(
   const name = await remoteNameOf(folder.path, entry.name);
   const lengthBytes = Buffer.byteLength(name);
   if (lengthBytes > nameBytesMax) {
-    return yield leftOut(path, `has a name of ${lengthBytes} bytes as it would be stored; at most ${nameBytesMax} fit`);
+    return yield leftOut(path, `has a name that is too long (${lengthBytes} bytes; the limit is ${nameBytesMax})`);
   }
   if (choice.kind === "folder") yield* walkLocal({ path, name, parent: folder, links });
   else yield { kind: "file", folder, path, name };
 }
 
 /**
- * Returns the name for the server. If only the Unicode form would change, the name is kept readable, unless another
- * file has exactly that name.
+ * Returns the name to use on the server. A name that only needs Unicode normalisation stays readable, unless another
+ * local file already has the normalised name.
  */
 async function remoteNameOf(folder: Buffer, local: Buffer): Promise<string> {
   const name = escapeName(local);

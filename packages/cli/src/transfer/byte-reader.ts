@@ -25,7 +25,7 @@ export function readerOfFile(file: FileHandle, sizeBytes: number): ByteReader {
         if (bytesRead === 0)
           throw new HoldfastError(
             "precondition",
-            "The local file became shorter while it was read. Nothing was stored of it; try again.",
+            "The local file was truncated during the upload, so it was not stored. Try again.",
           );
         filledBytes += bytesRead;
       }

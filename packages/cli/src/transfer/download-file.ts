@@ -12,11 +12,11 @@ import { sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
 import { checkAfterFailure, requireWorthTrying, type ListedVersion } from "./unreadable.ts";
 
-/** Content on the server that never changes. */
+/** Immutable content on the server: a version of a file, or a zip. */
 export interface RemoteContent {
   /** For error messages. */
   readonly name: string;
-  /** Path from "/api" on. */
+  /** The URL path, beginning with "/api". */
   readonly address: string;
   readonly sizeBytes: number;
   /** Empty if unknown. */
@@ -64,7 +64,7 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     if (content.sha256.length > 0 && !equalBytes(hash.digest(), content.sha256)) {
       throw new HoldfastError(
         "checksumMismatch",
-        `${content.name} arrived damaged; nothing was written under its name. Try again.`,
+        `${content.name} was damaged during the download, so it was not saved. Try again.`,
       );
     }
     await onDisk(async () => {
@@ -127,13 +127,13 @@ async function* readContent(
     response.destroy();
     throw new HoldfastError(
       "versionConflict",
-      `${content.name} changed while it was downloaded. Nothing was written; try again.`,
+      `${content.name} changed during the download, so it was not saved. Try again.`,
     );
   }
   try {
     for await (const part of response) yield part as Buffer;
   } catch (cause) {
-    throw new HoldfastError("unavailable", "The connection to the server broke during the download.", { cause });
+    throw new HoldfastError("unavailable", "The connection to the server was lost during the download.", { cause });
   }
 }
 

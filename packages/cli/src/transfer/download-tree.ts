@@ -58,7 +58,10 @@ async function* filesOf(download: TreeDownload, wanted: Iterable<Wanted>): Async
   }
 }
 
-/** Returns false, and reports it, if writing this would replace something else that is downloaded. */
+/**
+ * Reserves the item's local name. If the item would overwrite another item of this download, reports that and returns
+ * false.
+ */
 async function claimName({ report }: TreeDownload, names: SiblingNames, wanted: Wanted): Promise<boolean> {
   try {
     await names.claim({ localPath: wanted.localPath, isFolder: isFolder(wanted.entry) });

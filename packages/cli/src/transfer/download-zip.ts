@@ -18,8 +18,8 @@ interface Zip extends RemoteContent {
 }
 
 /**
- * Downloads files and folders as one zip to a file or, for "-", to standard output. Continues after a broken
- * connection. Files that can't be read are named and left out; then it throws `ExitSignal` (8).
+ * Downloads files and folders as one zip, either to a file or, for "-", to standard output. The download resumes after
+ * a lost connection. Unreadable files are reported and skipped, and `ExitSignal` (8) is then thrown at the end.
  */
 export async function downloadZip(
   session: Session,
@@ -34,12 +34,12 @@ export async function downloadZip(
       for await (const one of childrenOf(session, entryId)) entryIds.push(String(one.entryId));
     else entryIds.push(String(entryId));
   }
-  if (entryIds.length === 0) throw new HoldfastError("notFound", "Nothing is shared with you. Nothing was written.");
+  if (entryIds.length === 0) throw new HoldfastError("notFound", "Nothing is shared with you, so no zip file was created.");
   const content = await withRetries(() => makeZip(session, entryIds, signal), signal);
   for (const leftOut of content.leftOut) {
     const { kind, message } = unreadableError(leftOut.reason);
     if (output.isJson && local !== "-") output.record({ messageType: "error", path: leftOut.path, kind, message });
-    else output.note(`left out: ${leftOut.path}: ${message}`);
+    else output.note(`skipped: ${leftOut.path}: ${message}`);
   }
   if (local === "-") {
     await streamFile(session, content, stdoutUntilClosed(), signal);
@@ -66,6 +66,6 @@ async function makeZip(session: Session, entryIds: readonly string[], signal: Ab
   const made = JSON.parse(await readAll(response)) as Partial<Pick<Zip, "address" | "name" | "sizeBytes" | "leftOut">>;
   const { address, name, sizeBytes, leftOut = [] } = made;
   if (address === undefined || name === undefined || sizeBytes === undefined)
-    throw new HoldfastError("internal", "The server did not say where the zip is. Nothing was written.");
+    throw new HoldfastError("internal", "The server did not return a URL for the zip file. Try again.");
   return { address, name, sizeBytes, leftOut, sha256: new Uint8Array(0), modifiedAtMs: Date.now() };
 }

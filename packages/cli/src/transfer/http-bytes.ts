@@ -14,7 +14,7 @@ export class BodyRefusedError extends HoldfastError {
   readonly bodyBytes: number;
 
   constructor(bodyBytes: number) {
-    super("tooLarge", "A proxy in front of the server refuses uploads, even in small pieces. Nothing was stored.");
+    super("tooLarge", "A proxy in front of the server rejects even small uploads, so nothing was stored. Ask your administrator to raise its request size limit.");
     this.bodyBytes = bodyBytes;
   }
 }
@@ -22,7 +22,7 @@ export class BodyRefusedError extends HoldfastError {
 /** An HTTP request for file content (docs/reference/http-api.md). */
 export interface BytesRequest {
   readonly method: "GET" | "PUT" | "POST";
-  /** Path from "/api" on, with its query. */
+  /** The URL path, beginning with "/api", and the query. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
@@ -43,7 +43,7 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
     const fail = (cause: unknown): void => {
       reject(
         request.signal?.aborted === true
-          ? new HoldfastError("cancelled", "Interrupted. What was finished stays; nothing is half-done.", { cause })
+          ? new HoldfastError("cancelled", "Interrupted. Completed files were kept, and no partial files were left.", { cause })
           : connectionBroke(cause),
       );
     };
@@ -52,7 +52,7 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
     outgoing.on("timeout", () => {
       // If unread data is here, our own reader is slow (`cat` into a pager), not the server.
       if (incoming !== undefined && incoming.readableLength > 0) outgoing.socket?.setTimeout(idleTimeoutMs);
-      else outgoing.destroy(new Error("no bytes moved for 60 s"));
+      else outgoing.destroy(new Error("no data was transferred for 60 s"));
     });
     outgoing.once("response", (response) => {
       incoming = response;
@@ -89,5 +89,5 @@ export async function readAll(response: IncomingMessage): Promise<string> {
 
 function connectionBroke(cause: unknown): HoldfastError {
   const reason = errorCodeOf(cause) ?? errorMessageOf(cause);
-  return new HoldfastError("unavailable", `The connection to the server broke (${reason}). Try again.`, { cause });
+  return new HoldfastError("unavailable", `The connection to the server was lost (${reason}). Try again.`, { cause });
 }

@@ -7,7 +7,10 @@ import type { Session } from "../session.ts";
 const filesMax = 20;
 const waitMsMax = 100;
 
-/** Puts the files that a command reads into Recent. The requests run beside the reads, and their errors are ignored. */
+/**
+ * Adds the files that a command reads to the Recent list. The requests run in the background, and their errors are
+ * ignored.
+ */
 export class Openings {
   readonly #session: Session;
   readonly #requests: Promise<unknown>[] = [];

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import type { CallOptions } from "@connectrpc/connect";
 import { backOffMs, HoldfastError, isHoldfastError } from "@holdfast/base";
-import { setTimeout as delay } from "node:timers/promises";
 
 /** Long enough for a killed gateway or leader to be replaced. */
 const retryForMs = 120_000;
@@ -72,6 +72,6 @@ function reportWaiting({ kind, message }: HoldfastError): void {
   if (hasReportedWaiting) return;
   hasReportedWaiting = true;
   const firstSentence = message.replace(/(?<=\.) .*/, "");
-  const reason = kind === "notLeader" ? "No master leads." : firstSentence;
-  process.stderr.write(`Trying again for up to two minutes: ${reason}\n`);
+  const reason = kind === "notLeader" ? "The cluster has no leader." : firstSentence;
+  process.stderr.write(`Retrying for up to two minutes: ${reason}\n`);
 }

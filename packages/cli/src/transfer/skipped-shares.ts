@@ -6,8 +6,8 @@ import type { Session } from "../session.ts";
 import { withRetries } from "./retry.ts";
 
 /**
- * Reports the team folders and shares that a download of "/" leaves out, unless they were requested too. They belong to
- * others, so they are not in the root folder. `isStdoutTaken`: the download itself goes to standard output.
+ * Reports the team folders and shares that a download of "/" skips, unless they were requested too. They have other
+ * owners, so they are not in the root folder. `isStdoutTaken` is true if the download itself goes to standard output.
  */
 export async function reportSkippedShares(
   session: Session,

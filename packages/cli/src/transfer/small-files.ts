@@ -37,7 +37,7 @@ export class SmallFiles {
   readonly #session: Session;
   readonly #signal: AbortSignal;
   #batch: Batch | undefined;
-  /** Whether a batch has failed with an error that is not temporary. No further batches are sent then. */
+  /** Whether a batch has failed with a permanent error. If so, no more batches are sent. */
   #isRefused = false;
 
   /**
@@ -108,8 +108,8 @@ export class SmallFiles {
 }
 
 /**
- * Returns undefined if the file can't be read or is not as it was found. Synchronous, because four trips through the
- * thread pool cost more than reading a small file.
+ * Reads a small file. Returns undefined if it is unreadable or has changed since `found` was taken. The read is
+ * synchronous, because four trips through the thread pool would cost more than the read itself.
  */
 function readUnchanged(path: Buffer, found: Stats): Uint8Array | undefined {
   let descriptor: number | undefined;

@@ -1,7 +1,7 @@
-import { HoldfastError, isHoldfastError, isSystemError, type ErrorKind } from "@holdfast/base";
-import { displayPath } from "../local/escaped-name.ts";
+import { counted, HoldfastError, isHoldfastError, isSystemError, type ErrorKind } from "@holdfast/base";
 import type { CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, toHoldfastError } from "../exit-code.ts";
+import { displayPath } from "../local/escaped-name.ts";
 import { Progress, type FileProgress } from "../progress.ts";
 import { FinalError } from "./retry.ts";
 
@@ -35,7 +35,7 @@ export class TransferReport {
     this.#progress = new Progress(context.output);
   }
 
-  /** Enables the percentage. */
+  /** Sets the size of the whole transfer, so that a percentage can be shown. */
   setTotals(files: number, bytes: number): void {
     this.#progress.setTotals(files, bytes);
   }
@@ -68,7 +68,7 @@ export class TransferReport {
     const local = subject.localPath === undefined ? undefined : displayPath(subject.localPath);
     // Local errors contain their path already.
     const isNamed = local !== undefined && message.includes(local);
-    this.#progress.interject(`left out: ${isNamed ? "" : `${subject.path ?? local ?? ""}: `}${message}`);
+    this.#progress.interject(`skipped: ${isNamed ? "" : `${subject.path ?? local ?? ""}: `}${message}`);
   }
 
   /** Prints the summary. Throws `ExitSignal` (8) if some files failed. */
@@ -78,7 +78,7 @@ export class TransferReport {
   }
 
   /**
-   * Prints the summary of an aborted command. Returns its error, extended by the command that continues the transfer.
+   * Prints the summary of an aborted transfer. Returns its error, extended with the command that resumes the transfer.
    */
   broken(thrown: unknown, nextWords: readonly string[]): HoldfastError {
     this.#progress.finish();
@@ -87,7 +87,7 @@ export class TransferReport {
       ? (["cancelled", "Interrupted."] as const)
       : ([error.kind, error.message] as const);
     const next = ["holdfast", ...nextWords].map(quoted).join(" ");
-    return new HoldfastError(kind, `${what} What was finished stays. To go on: ${next}`, {
+    return new HoldfastError(kind, `${what} Completed files were kept. To resume, run: ${next}`, {
       cause: error,
       ...(error.requestId === undefined ? {} : { requestId: error.requestId }),
     });
@@ -99,7 +99,7 @@ export function requireNoProblems(errorCount: number): void {
   if (errorCount === 0) return;
   throw new ExitSignal(
     exitCodes.partial,
-    `${errorCount} ${errorCount === 1 ? "problem" : "problems"}, told above. Everything else is done.`,
+    `${counted(errorCount, "problem")} occurred (see above). Everything else was completed.`,
   );
 }
 

@@ -9,7 +9,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 import { FinalError } from "./retry.ts";
 
-/** The version of a file that is downloaded, as it was listed. */
+/** The file version to download, as the server listed it. */
 export type ListedVersion = Pick<Entry, "entryId" | "versionId" | "unreadable">;
 
 /**
@@ -19,7 +19,7 @@ export type ListedVersion = Pick<Entry, "entryId" | "versionId" | "unreadable">;
 const retryForMs = 20_000;
 const firstAwayAtMs = new WeakMap<Session, number>();
 
-/** The error for one file that can't be read while the server works. */
+/** Returns the error for a single file that is unreadable although the server is working. */
 export function unreadableError(reason: UnreadableReason): FinalError {
   return new FinalError(reason === "lost" ? "dataLoss" : "unavailable", unreadableWords[reason].message);
 }
@@ -54,7 +54,7 @@ export function unreadableLabel({ unreadable }: Pick<ListedVersion, "unreadable"
   return reason && unreadableWords[reason].label;
 }
 
-/** The field for `--json`, which only a file that can't be read has. */
+/** Returns the `unreadable` field for `--json`. Readable files do not have this field. */
 export function unreadableField({ unreadable }: Pick<ListedVersion, "unreadable">): { unreadable?: UnreadableReason } {
   const reason = unreadableReason(unreadable);
   return reason === undefined ? {} : { unreadable: reason };

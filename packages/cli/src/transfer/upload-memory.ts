@@ -14,7 +14,7 @@ export interface UploadMemory {
   forget(): Promise<void>;
 }
 
-/** Two runs continue the same upload only if all of this is equal. */
+/** A later run resumes an upload only if all of these fields are equal. */
 export interface UploadIdentity {
   readonly server: string;
   readonly parentId: bigint;
@@ -25,7 +25,10 @@ export interface UploadIdentity {
   readonly modifiedAtMs: number;
 }
 
-/** The id is in a small file next to the profile. If that cannot be written, the upload works but cannot be continued. */
+/**
+ * Keeps the upload id in a small file next to the profile. If that file cannot be written, the upload still works but
+ * cannot be resumed.
+ */
 export function openUploadMemory(identity: UploadIdentity): UploadMemory {
   const { parentId, localPath, ...others } = identity;
   const text = JSON.stringify([others, String(parentId), path.resolve(Buffer.from(localPath).toString("latin1"))]);

@@ -35,7 +35,7 @@ export interface Upload {
   readonly modifiedAtMs?: number;
   /** Undefined for a stream, which cannot be read a second time. */
   readonly memory?: UploadMemory;
-  /** Called with what was read before it becomes the file. Throws if the source has changed since. */
+  /** Called with the hashes of the uploaded ranges before the upload is committed. Throws if the source has changed. */
   readonly requireUnchanged?: (ranges: readonly HashedRange[]) => Promise<void>;
 }
 
@@ -47,7 +47,7 @@ export function requestIdFor({ requestId }: UploadTarget, sha256: Uint8Array): s
   return (requestId ?? newRequestId()).slice(0, 20) + toHex(sha256.subarray(0, 6));
 }
 
-/** Whether an upload failed only for now, so that the same command can continue it later. */
+/** Whether an upload failed for a temporary reason, so that the same command can resume it later. */
 export function isInterruption(error: unknown): boolean {
   return isHoldfastError(error, "cancelled", "unavailable", "notLeader", "deadline", "tooBusy", "unauthenticated");
 }
@@ -129,7 +129,7 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
   } catch (error) {
     if (memory !== undefined && isInterruption(error)) throw error;
     await memory?.forget();
-    // Frees the space earlier; otherwise the upload expires by itself.
+    // Aborting only frees the space sooner. If it fails, the upload expires automatically.
     await session.drive.abortUpload({ uploadId }).catch(ignoreHoldfastError);
     throw error;
   }

@@ -1,8 +1,8 @@
 import { stat } from "node:fs/promises";
 import { keptModifiedAtMs, must } from "@holdfast/base";
 import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
-import { isUnchanged } from "../local/plan.ts";
 import { locally } from "../local/local-failure.ts";
+import { isUnchanged } from "../local/plan.ts";
 import type { Found, LocalFolder } from "../local/walk-local.ts";
 import type { FileProgress } from "../progress.ts";
 import { childrenOf, isSharedWithMe, joinPath } from "../remote-path.ts";
@@ -25,8 +25,8 @@ export const filesInFlightMax = 16;
 const smallFilesInFlightMax = 512;
 
 /**
- * How far the walk may run ahead of the uploads. Each level of folders costs a round trip, and the further the walk is
- * ahead, the more folders are created in the same one.
+ * How many items the walk may be ahead of the uploads. Each level of folders costs a round trip, so a walk that is
+ * further ahead lets each request create more folders.
  */
 const foundAheadMax = 2048;
 
@@ -98,7 +98,7 @@ interface Senders {
   readonly smallFiles: SmallFiles;
   /** Limits the files whose content may be in memory. */
   readonly limitReadFiles: Limit;
-  /** These two limit the files and the folders that need a request of their own. */
+  /** These two limiters apply to the files and the folders that need a separate request. */
   readonly limitFileRequests: Limit;
   readonly limitFolderRequests: Limit;
 }
@@ -111,7 +111,7 @@ async function makeRemote(
 ): Promise<RemoteFolder | undefined> {
   // For "folder/." the files go directly into the target.
   if (above === undefined || name === "") return above;
-  // No folder can be created in "Shared with me", but files can be uploaded into those that are there.
+  // Folders cannot be created in "Shared with me", but files can be uploaded into the folders that it contains.
   const received = isSharedWithMe(above.id) ? await above.childNamed(name) : undefined;
   if (received?.kind === EntryKind.FOLDER)
     return remoteFolder({ session, signal }, received, joinPath(above.path, name));

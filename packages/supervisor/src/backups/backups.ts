@@ -21,7 +21,8 @@ export interface BackupsOptions {
 }
 
 /**
- * Keeps encrypted backups in `<data>/backups`. Every machine has its own, so backups survive the loss of any machine.
+ * Keeps encrypted backups in `<data>/backups`. Every machine keeps its own backups, so they survive the loss of any
+ * machine.
  */
 export class Backups {
   /** A new public key that the leader has not adopted yet; empty if there is none. */
@@ -81,11 +82,12 @@ export class Backups {
     if (mayMakeKey && (recipient === "" || this.#isKeyNew)) return this.#makeKey();
     if (performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
     const isRecent = (atMs: number): boolean => atMs <= Date.now() && Date.now() - atMs < intervalMs;
+    // The cached time is checked first, so that the folder is only read when a backup may be due.
     if (!this.#isNewestUnusable && (isRecent(this.#newestSeenMs) || isRecent(await this.#readNewestMs()))) return;
     this.#working = this.#fetch(signal).finally(() => (this.#working = undefined));
   }
 
-  /** Resolves when no backup is under way. */
+  /** Resolves when no backup is in progress. */
   async settled(): Promise<void> {
     await this.#working;
   }
@@ -94,7 +96,7 @@ export class Backups {
     const newestMs = await this.#readNewestMs();
     const folder = path.join(this.#folder, backupName(newestMs));
     if (this.#options.intervalMs === 0 || newestMs === 0 || !(await isBackupDamaged(folder))) return;
-    this.#options.report(`The backup ${folder} is damaged. A new one is made. Check this disk.`);
+    this.#options.report(`The backup ${folder} is damaged, so a new backup will be created. Check this disk for errors.`);
     this.#isNewestUnusable = true;
     this.#triedAtMs = -Infinity;
   }
@@ -120,12 +122,12 @@ export class Backups {
     const text = await saveFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
     const recipient = await recipientOf(text);
     if (recipient === undefined)
-      throw new HoldfastError("dataLoss", `${this.#keyFile} is damaged. Delete it, and a new key is made.`);
+      throw new HoldfastError("dataLoss", `${this.#keyFile} is damaged. Delete it, and Holdfast will create a new key.`);
     this.newRecipient = recipient;
     this.#isKeyNew = false;
     if (this.newRecipient === this.#recipient)
-      return this.#options.report(`${this.#keyFile} is the present key already. Move it away to get a new one.`);
-    this.#options.report(`Backups go to ${this.#folder}. Only ${this.#keyFile} opens them: move it off this machine.`);
+      return this.#options.report(`${this.#keyFile} is already the backup key. To create a new key, move this file away first.`);
+    this.#options.report(`Backups are saved to ${this.#folder}. You need ${this.#keyFile} to restore them, so move that file to a safe place off this machine.`);
   }
 
   async #fetch(signal: AbortSignal): Promise<void> {
@@ -156,11 +158,11 @@ export class Backups {
   }
 
   /**
-   * Returns the times of all backups. It ignores those in the future, which a wrong clock created and which must not
-   * suppress new ones.
+   * Returns the times of all backups. Backups that a wrong clock dated in the future are ignored, so that they cannot
+   * prevent new backups.
    */
   async #readTimesMs(): Promise<readonly number[]> {
-    // An unreadable folder has no usable backup. Health then warns, and the next attempt reports the error.
+    // An unreadable folder has no usable backup. The health check then warns, and the next attempt reports the error.
     const names = (await readdir(this.#folder).catch(ignoreSystemError)) ?? [];
     return names.flatMap((name) => backupTimeMs(name) ?? []).filter((atMs) => atMs <= Date.now());
   }

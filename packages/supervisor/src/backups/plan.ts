@@ -13,12 +13,12 @@ export function planPruning(timesMs: readonly number[]): readonly number[] {
   return sorted.filter((atMs) => !keptMs.has(atMs));
 }
 
-/** The name of a backup's folder, such as "2026-12-25T031500Z". */
+/** Returns the name of a backup's folder, such as "2026-12-25T031500Z". */
 export function backupName(atMs: number): string {
   return new Date(atMs).toISOString().replace(/:|\.\d+/g, "");
 }
 
-/** The reverse of `backupName`; undefined for any other name. */
+/** Parses a name that `backupName` created. Returns undefined for any other name. */
 export function backupTimeMs(name: string): number | undefined {
   const atMs = Date.parse(name.replace(/T(\d\d)(\d\d)/, "T$1:$2:"));
   return Number.isNaN(atMs) || backupName(atMs) !== name ? undefined : atMs;

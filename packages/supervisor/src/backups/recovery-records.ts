@@ -14,7 +14,7 @@ const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: dayMs };
 /** These errors accompany every change of leader, so they are not reported. */
 const transientKinds: readonly ErrorKind[] = ["notLeader", "unavailable", "deadline", "cancelled", "tooBusy"];
 
-/** The position that the first `sizeBytes` of a records file reach. */
+/** The position in the leader's records that is covered by the first `sizeBytes` of a records file. */
 interface Written extends RecoveryPosition {
   readonly sizeBytes: number;
 }
@@ -23,7 +23,7 @@ interface Written extends RecoveryPosition {
 interface Position extends Written {
   /** The wall-clock time at which the next rewrite is due; 0 means immediately. */
   readonly rewriteAtMs: number;
-  /** The backup key for which the cluster's keys are encrypted. */
+  /** The public backup key with which the cluster's keys are encrypted. */
   readonly recipient: string;
   /** Changes with every recovery and restore. */
   readonly idFloor: number;
@@ -31,11 +31,11 @@ interface Position extends Written {
   readonly hasRows?: boolean;
 }
 
-/** What a machine recorded before the last recovery. */
+/** A summary of the records that a machine stored before the last recovery. */
 interface EarlierRecords {
   /** The highest version id in those records; 0 if there are none. */
   readonly versionId: number;
-  /** Where the newest of them end; undefined if there are none, or that is not known. */
+  /** The position at which the newest of these records end. It is undefined if there are none, or if it is unknown. */
   readonly position: { readonly idFloor: bigint; readonly changeNumber: bigint } | undefined;
 }
 
@@ -165,14 +165,14 @@ export class RecoveryRecordStore {
     if (this.#notBeforeMs === 0)
       this.#report(
         isHoldfastError(error, "noSpace")
-          ? `The recovery records on this machine are written anew once there is room. ${error.message}`
-          : `The recovery records of new files can't be kept on this machine: ${String(error)}`,
+          ? `This machine will rewrite its recovery records when there is enough free space. ${error.message}`
+          : `The recovery records of new files cannot be saved on this machine: ${String(error)}`,
       );
     // Back off only after a local disk failure. After any other error, retry at the leader's next response.
     this.#notBeforeMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);
   }
 
-  /** Appends what is new. Returns whether a rewrite is due. */
+  /** Appends the new records. Returns whether a rewrite is due. */
   async #update(signal: AbortSignal, isLast: boolean): Promise<boolean> {
     const { index, recipient, idFloor } = this.#latest;
     let position = await this.#readPosition();
@@ -213,8 +213,8 @@ export class RecoveryRecordStore {
       await writeFile(this.#pathOf("keys.new"), this.#link.fetchBackup(signal, true), { flush: true });
       await rename(this.#pathOf("keys.new"), this.#pathOf("keys.age"));
     }
-    // The new file catches up twice: first with the changes during the listing, and then, under the lock, with the few
-    // since.
+    // The new file catches up twice: first with the changes made during the listing, and then, under the lock, with the
+    // few changes made during that first step.
     const caughtUp = await this.#append("files.new", listed, signal);
     await this.#lock.run(async () => {
       const { needsFullListing, ...reached } = await this.#append("files.new", caughtUp, signal);
@@ -249,7 +249,7 @@ export class RecoveryRecordStore {
     await using file = await open(this.#pathOf(name), "a");
     await file.truncate(sizeBytes);
     for await (const response of this.#link.fetchLabels(from, signal)) {
-      // Only a rewrite waits for free space. Deletions and compactions must be recorded even on a caughtUp full disk.
+      // Only a rewrite waits for free space. Deletions and compactions must be recorded even on a nearly full disk.
       if (name === "files.new") {
         this.#rewrittenBytes = sizeBytes + response.data.length;
         await requireSpareRoom(this.#node, response.data.length);
@@ -264,7 +264,10 @@ export class RecoveryRecordStore {
     return { versionId, changeNumber, sizeBytes, needsFullListing, hasRows };
   }
 
-  /** Returns undefined if the position is unreadable or does not fit the file. The records are then fetched again. */
+  /**
+   * Reads `position.json`. Returns undefined if it is unreadable or does not match the records file, in which case all
+   * records are fetched again.
+   */
   async #readPosition(): Promise<Position | undefined> {
     const text = await readFile(this.#pathOf("position.json"), "utf8").catch(ignoreSystemError);
     const position = parseObject(text ?? "") as Position | undefined;

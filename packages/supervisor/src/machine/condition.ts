@@ -45,10 +45,13 @@ export interface MachineParts {
   readonly records: RecoveryRecordStore;
 }
 
-/** Returns a function that describes this machine's current state for the leader, caching what is costly to read. */
+/**
+ * Returns a function that describes this machine's current state for the leader. Values that are costly to read are
+ * cached.
+ */
 export function describeMachine(settings: ClusterSettings, deps: MachineParts): () => Promise<MachineReport> {
   const { dataPath, files, roles, nodes, processes, backups, records } = deps;
-  // Read once: after `git pull` the old version still runs.
+  // Read the version only once, because the old version keeps running after `git pull`.
   const version = readVersion();
   const urls = gatewayUrls(settings);
   let certificate = { endsAtMs: 0, seenAtMs: 0 };

@@ -47,14 +47,14 @@ export async function joinCluster(
   if (token.authorityFingerprint === undefined)
     throw new HoldfastError(
       "precondition",
-      "This cluster has no certificates. Join it with `holdfast node start --trusted-network`.",
+      "This cluster does not use TLS certificates. Join it with `holdfast node start --trusted-network`.",
     );
   const host = given.advertiseHost ?? (await addressTowards(token.masterAddresses));
   await requireOwnAddress(host);
   const authority = await fetchAuthority(token.masterAddresses, token.authorityFingerprint).catch((cause: unknown) => {
     if (!isOnLoopback(token)) throw cause;
     const message =
-      "The token names no address that another machine can reach. Start the first one with --advertise-host ADDRESS, and make a new token.";
+      "The join token only contains localhost addresses, which this machine cannot reach. Restart the first machine with --advertise-host ADDRESS, and create a new token.";
     throw new HoldfastError("unavailable", message, { cause });
   });
   const secret = await saveSecretFile(inData("run/joining.secret"));

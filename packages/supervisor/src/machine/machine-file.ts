@@ -4,7 +4,7 @@ import { HoldfastError, ignoreSystemError, joinAddress, parseObject, splitAddres
 import { readAddresses, spareCopies, type ClusterAddresses } from "@holdfast/runtime/node";
 import type { ClusterSettings } from "../settings.ts";
 
-/** Content of `machine.json`: what this machine needs in order to start while no leader answers. */
+/** The content of `machine.json`, which lets this machine start without reaching a leader. */
 export interface MachineState {
   /** Identifies the machine to the leader. */
   readonly secret: string;
@@ -16,8 +16,8 @@ export interface MachineState {
   readonly masterIds: readonly number[];
   readonly hasGateway: boolean;
   /**
-   * Whether the gateway listens on `host` by default. That is so if another gateway served plain HTTP to the network
-   * when this machine joined.
+   * Whether the gateway listens on `host` by default. This is true if another gateway was serving plain HTTP to the
+   * network when this machine joined.
    */
   readonly isGatewayOpen: boolean;
   /** Whether `defaults.preset` was chosen explicitly. Older versions also stored their default there. */
@@ -46,7 +46,7 @@ export async function readMachineState(dataPath: string): Promise<MachineState |
   const file = path.join(dataPath, "machine.json");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
-    throw new HoldfastError("precondition", `${file} can't be read (${error.code}). Nothing was changed.`);
+    throw new HoldfastError("precondition", `${file} cannot be read (${error.code}). Nothing was changed.`);
   });
   if (text === undefined) return undefined;
   const state = parseObject(text);
@@ -54,7 +54,7 @@ export async function readMachineState(dataPath: string): Promise<MachineState |
     return state as unknown as MachineState;
   throw new HoldfastError(
     "precondition",
-    `${file} is damaged, and has no sound spare copy. Nothing was changed. On the machine that began the cluster, delete it and start with the flags of the first start. Any other machine has to be removed from the cluster, and join with an empty folder.`,
+    `${file} is damaged, and there is no intact spare copy. Nothing was changed. If this machine created the cluster, delete the file and start with the same flags as the first time. Otherwise, remove the machine from the cluster and join again with an empty data folder.`,
   );
 }
 
@@ -63,7 +63,7 @@ export function writeMachineState(dataPath: string, state: MachineState): Promis
   return writeIfChanged(path.join(dataPath, "machine.json"), state);
 }
 
-/** Path of the file from which this machine's processes learn where the others are. */
+/** Returns the path of the file that tells this machine's processes the addresses of the masters and gateways. */
 export function addressesFileOf(dataPath: string): string {
   return path.join(dataPath, "addresses.json");
 }
@@ -76,8 +76,8 @@ export function writeAddresses(dataPath: string, { masters, gateways }: ClusterA
 
 /**
  * Remembers the address changes from `--moved` until the leader knows them. The leader learns a master's new address
- * from that machine's report and announces the old one until then. If masters reverted to it, they would lose contact
- * permanently.
+ * from that machine's report, and announces the old address until then. If the masters reverted to the old address,
+ * they would lose contact permanently.
  */
 export class PendingMoves {
   readonly #byMasterId = new Map<number, { readonly from: string; readonly to: string }>();
@@ -103,13 +103,15 @@ export class PendingMoves {
   }
 }
 
-/** The stored addresses, with hosts replaced as `moved` says ("OLD=NEW"). Errors: `invalidArgument`. */
+/**
+ * Returns the stored addresses, with each host replaced according to `moved` ("OLD=NEW"). Errors: `invalidArgument`.
+ */
 export async function readKnownAddresses(dataPath: string, moved: readonly string[]): Promise<ClusterAddresses> {
   const newHosts = new Map(
     moved.map((pair) => {
       const [, from, to] = /^([\w.:-]+)=([\w.:-]+)$/.exec(pair) ?? [];
       if (from !== undefined && to !== undefined) return [from, to];
-      throw new HoldfastError("invalidArgument", `--moved takes OLD=NEW, such as 10.0.0.1=10.0.1.1, not "${pair}".`);
+      throw new HoldfastError("invalidArgument", `"${pair}" is not valid for --moved. Use OLD=NEW, such as 10.0.0.1=10.0.1.1.`);
     }),
   );
   const { masters = [], gateways = [] } = (await readAddresses(addressesFileOf(dataPath))) ?? {};

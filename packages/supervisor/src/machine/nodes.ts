@@ -11,7 +11,10 @@ import { writeSecretFile } from "../secret-file.ts";
 import type { Supervised } from "../supervised-process.ts";
 import { stopGraceMs, type FixedShape, type Roles, type RolesOptions } from "./roles.ts";
 
-/** Prepares this machine's nodes without starting them. The first one joins with the machine's token, if there is one. */
+/**
+ * Prepares this machine's nodes without starting them. The first node joins with the machine's join token, if there is
+ * one.
+ */
 export async function openNodes(
   count: number,
   tokenSecret: string,

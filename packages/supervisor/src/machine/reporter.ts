@@ -28,7 +28,7 @@ export interface ReporterOptions {
   readonly backups: Backups;
   readonly records: RecoveryRecordStore;
   readonly crashes: Crashes;
-  /** The secret of the join token that this start was given; otherwise empty. */
+  /** The secret of the join token that was passed to this start, or an empty string. */
   readonly tokenSecret: string;
   /** Whether to request the gateway role until the leader has accepted this machine. */
   readonly wantsGateway: boolean;
@@ -119,8 +119,8 @@ export class Reporter {
     await files.remember("roles", [wanted, known], () => roles.apply(wanted, known));
     if (isRemoved) return this.removed.resolve();
     if (masterIds.some((id) => !state.masterIds.includes(id)))
-      this.#options.report(`${name} runs a master from now on.`);
-    if (hasGateway && !state.hasGateway) this.#options.report(`${name} runs a gateway from now on.`);
+      this.#options.report(`${name} now runs a master.`);
+    if (hasGateway && !state.hasGateway) this.#options.report(`${name} now runs a gateway.`);
     this.#announceRollback(answer);
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
     this.#options.records.onAnswer(
@@ -140,11 +140,11 @@ export class Reporter {
   #explain(error: unknown): string {
     if (!isHoldfastError(error, "unavailable", "notLeader", "deadline")) return errorMessageOf(error);
     const addresses = this.#options.roles.masterAddresses.join(", ");
-    return `No master leads at ${addresses}. Waiting for most of them; if they are lost or have moved, see docs/administration/recover-from-a-failure.md.`;
+    return `No leader was found at ${addresses}. Waiting for a majority of the masters to come online. If they are lost or their addresses have changed, see docs/administration/recover-from-a-failure.md.`;
   }
 
   #setTrouble(trouble: string): void {
-    if (trouble !== this.#trouble) this.#options.report(trouble || "The leading master answers again.");
+    if (trouble !== this.#trouble) this.#options.report(trouble || "The leader is reachable again.");
     this.#trouble = trouble;
   }
 }

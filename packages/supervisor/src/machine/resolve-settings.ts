@@ -10,8 +10,8 @@ import { readKnownAddresses, readMachineState } from "./machine-file.ts";
 const smallBelowBytes = 2 * 1024 ** 3;
 
 /**
- * `values` has all parsed settings, including defaults. `given` has only those that a flag or an environment variable
- * set.
+ * `values` has all parsed settings, including defaults. `given` has only the settings that were set by a flag or an
+ * environment variable.
  */
 export interface GivenSettings {
   readonly values: ClusterSettings;
@@ -66,6 +66,6 @@ export async function addressTowards(addresses: readonly string[]): Promise<stri
   }
   throw new HoldfastError(
     "unavailable",
-    `This machine has no route to the masters at ${addresses.join(", ")}. Check its network; if they have new addresses, say --moved OLD=NEW.`,
+    `This machine has no route to the masters at ${addresses.join(", ")}. Check its network connection. If the masters have new addresses, use --moved OLD=NEW.`,
   );
 }

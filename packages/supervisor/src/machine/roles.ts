@@ -12,7 +12,7 @@ import { addressesFileOf, writeAddresses, writeMachineState, type MachineState }
 /** How long a process may take to stop before it is killed. */
 export const stopGraceMs = 10_000;
 
-/** The part of the shape that does not change while the machine runs. */
+/** The fields of `ClusterShape` that do not change while the machine is running. */
 export type FixedShape = Omit<
   ClusterShape,
   "masters" | "isFounded" | "addressesFile" | "joinSecretFile" | "encryptionKeysFile"
@@ -68,7 +68,10 @@ export class Roles {
     };
   }
 
-  /** Stores the roles and addresses, and starts and stops processes to match. Calls must not overlap; repeat one that failed. */
+  /**
+   * Stores the roles and addresses, and starts and stops processes to match. Calls must not overlap. If a call fails,
+   * repeat it.
+   */
   async apply(state: MachineState, known: ClusterAddresses): Promise<void> {
     const { fixed, make, portRegistry } = this.#options;
     for (const id of this.masters.keys()) if (!state.masterIds.includes(id)) await this.#retire(id);
@@ -94,7 +97,7 @@ export class Roles {
     }
   }
 
-  /** The reason why this machine can never become ready; empty as long as it still can. */
+  /** The error that permanently prevents this machine from becoming ready, or an empty string. */
   get refusal(): string {
     const refusals = [...this.masters.values()].map(({ refusal }) => refusal).filter((refusal) => refusal !== "");
     // Masters that cannot start are fatal only if they are the majority.
@@ -126,6 +129,6 @@ export class Roles {
     await mkdir(retired, { recursive: true });
     if (existsSync(folder)) await rename(folder, path.join(retired, `master-${id}-${Date.now()}`));
     this.masters.delete(id);
-    report(`master-${id} is no longer needed here. Its folder is in ${retired}, and may be deleted.`);
+    report(`master-${id} is no longer needed on this machine. Its folder was moved to ${retired}, and you can delete it.`);
   }
 }

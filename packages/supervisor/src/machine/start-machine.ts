@@ -33,7 +33,7 @@ export interface ClusterOptions {
   readonly root: string;
   /** Base of a relative `data` path. */
   readonly callerDirectory: string;
-  /** Settings for accounts are passed on to the gateway. */
+  /** The environment's settings, of which the `DFS_` account settings are passed on to the gateway. */
   readonly environment: EnvironmentSettings;
   /** Called with messages for the user. */
   readonly report: (line: string) => void;
@@ -69,7 +69,7 @@ export async function startMachine(
   if (state.isFirst && data.identity.masters === 0)
     throw new HoldfastError(
       "precondition",
-      `${dataPath} has lost its machine.json. Remove this machine from the cluster, and join with an empty folder.`,
+      `machine.json is missing from ${dataPath}. Remove this machine from the cluster, and join again with an empty data folder.`,
     );
   await requireSoundKeys(dataPath, await keysOfEarlierStarts(dataPath));
   const known = await readKnownAddresses(dataPath, settings.moved);
@@ -174,8 +174,8 @@ async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]>
 }
 
 /**
- * Returns the stored state, updated from the settings. A machine without one is founding a cluster, or founded it with
- * a version that could not join machines.
+ * Returns the stored state, updated from the settings. A machine without a stored state is either creating a new
+ * cluster, or created it with an old version that did not support joining.
  */
 async function stateOf(settings: ClusterSettings, dataPath: string, callerDirectory: string): Promise<MachineState> {
   const { name, masters, chunkservers, basePort, preset, advertiseHost: host } = settings;
