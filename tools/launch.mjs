@@ -72,7 +72,9 @@ function variables({ areSettings }) {
 function install(fingerprint) {
   // The version is not in "packageManager", because pnpm would then download and lock itself a second time.
   const manifest = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
-  console.error(`Installing dependencies with pnpm ${manifest.config.pnpm} (only needed once; takes about 30 seconds) ...`);
+  console.error(
+    `Installing dependencies with pnpm ${manifest.config.pnpm} (only needed once; takes about 30 seconds) ...`,
+  );
   const result = spawnSync("npx", ["--yes", `pnpm@${manifest.config.pnpm}`, "install", "--frozen-lockfile"], {
     cwd: root,
     encoding: "utf8",

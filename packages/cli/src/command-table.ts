@@ -136,7 +136,11 @@ export const commandGroups: readonly CommandGroup[] = [
       userDelete,
     ],
   },
-  { title: "Public links of all users", isForAdministrators: true, commands: [adminLinksLs, adminLinksRevoke, adminLinksPolicy] },
+  {
+    title: "Public links of all users",
+    isForAdministrators: true,
+    commands: [adminLinksLs, adminLinksRevoke, adminLinksPolicy],
+  },
   {
     title: "Groups",
     isForAdministrators: true,

@@ -8,7 +8,7 @@ import { requireCommand } from "./find-command.ts";
 import { loadProfile } from "./profile.ts";
 import { recordedContext } from "./testing/recorded-context.ts";
 
-// What needs a process (standard input and output, signals) is in tests/conformance/src/command-line.process.test.ts.
+// Tests that need a real process (for pipes and signals) are in tests/conformance/src/command-line.process.test.ts.
 
 const password = "a long passphrase";
 
@@ -80,7 +80,7 @@ test("put replaces a file's content by default, and refuses with --no-clobber", 
   expect(await contentOf("/again.txt")).toBe("another");
 });
 
-test("commands end with the documented exit codes", async () => {
+test("commands exit with the documented exit codes", async () => {
   expect(await codeOf("frobnicate")).toBe(2);
   expect(await codeOf("ls", "/relative/../path")).toBe(2);
   expect(await codeOf("ls", "relative/path")).toBe(3);
@@ -120,7 +120,7 @@ test("an account is created in a file, without a server", async () => {
   expect(await create("short@example.org", "--password", "short")).toBe(2);
 });
 
-test("a program gets a password of its own, for one folder and for reading", async () => {
+test("an app password can be limited to reading one folder", async () => {
   await run(["mkdir", "/Frame"]);
   await run(["put", await localFile("picture"), "/Frame/a.txt"]);
   const limits = ["--read-only", "--folder", "/Frame", "--expires", "90d"];
@@ -158,7 +158,7 @@ test("custom properties are listed as metadata, and can be removed from a whole 
   expect(await linesOf("df")).toMatch(/kB of 5(\.0)? GB metadata/);
   expect(await linesOf("metadata", "ls")).toMatch(/2(\.0)? kB +\/tagged\/inner/);
   expect(await linesOf("metadata", "clear", "/tagged")).toContain("2 items");
-  expect(await linesOf("metadata", "ls", "/tagged")).toBe("Nothing here uses metadata.");
+  expect(await linesOf("metadata", "ls", "/tagged")).toBe("No items in this location use metadata.");
 });
 
 test("logout ends the session", async () => {

@@ -42,7 +42,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** The lines of the answer to bash, which replaces the last word unless another end is given. */
+/** Returns the lines sent to bash. By default, bash replaces the last word of the line. */
 async function answer(line: string, replaced = line.slice(line.lastIndexOf(" ") + 1)): Promise<readonly string[]> {
   return (await answerShell("bash", [`holdfast ${line}`, replaced])).split("\n");
 }
@@ -78,7 +78,7 @@ test.each([
   expect(printed).toBe(`nospace\n/My files/${name}/\n`);
 });
 
-test("signed out, or with a server that never answers, nothing is offered", async () => {
+test("nothing is suggested if the user is signed out or the server does not respond", async () => {
   vi.stubEnv("HOLDFAST_TOKEN", undefined);
   expect(await answer("ls /")).toEqual(["words"]);
   signIn();

@@ -38,7 +38,8 @@ export class Failover {
    */
   onLeft(listener: (error: HoldfastError) => void): () => void {
     const { signal } = this.#leaving;
-    const onAbort = (): void => listener(new HoldfastError("unavailable", "The gateway stopped responding. Try again."));
+    const onAbort = (): void =>
+      listener(new HoldfastError("unavailable", "The gateway stopped responding. Try again."));
     setMaxListeners(0, signal);
     signal.addEventListener("abort", onAbort);
     return () => signal.removeEventListener("abort", onAbort);

@@ -24,15 +24,15 @@ describe("the help", () => {
       }
   });
 
-  it("is the reference page; after a change, run this test with -u", async () => {
+  it("matches the reference page (after a change, run this test with -u)", async () => {
     const sections = commandGroups.flatMap((group) => [
       `## ${group.title}`,
       ...group.commands.map((command) => `### ${command.name}\n\`\`\`text\n${commandHelp(command)}\n\`\`\``),
     ]);
     const page = [
-      "# Commands of `holdfast`",
-      "<!-- Made from the help by: vitest run packages/cli/src/find-command.test.ts -u -->",
-      "This is what `holdfast help COMMAND` prints. [The command line](../guide/command-line.md) is the guide, and has the exit codes.",
+      "# Command reference",
+      "<!-- Generated from the help. To update it, run: vitest run packages/cli/src/find-command.test.ts -u -->",
+      "This page lists every `holdfast` command with the text that `holdfast help COMMAND` prints. For an introduction and the exit codes, see [Use the command line](../how-to/use-the-command-line.md).",
       ...sections,
     ];
     await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/reference/commands.md");
@@ -46,7 +46,7 @@ describe("the help", () => {
   });
 });
 
-describe("a line", () => {
+describe("a command line", () => {
   it.each([
     ["ls", { path: "/", long: false }],
     ["ls -lR Documents/", { path: "/Documents", long: true, recursive: true }],
@@ -59,6 +59,17 @@ describe("a line", () => {
     ["admin health --timeout 2m", { timeout: 120_000 }],
     ["join --port 81 --data d", { data: "d" }],
     ["app-password end a", { command: "app-password revoke", name: "a" }],
+    ["s3-key rm a", { command: "s3-key revoke" }],
+    ["share links rm 1", { command: "share links revoke" }],
+    ["admin links rm 1", { command: "admin links revoke" }],
+    ["versions keep /a 1", { command: "versions pin" }],
+    ["group remove a", { command: "group delete" }],
+    ["team remove a", { command: "team delete" }],
+    ["user remove a --shares end", { command: "user delete", shares: "revoke" }],
+    ["user revoke-sessions a", { command: "user sign-out" }],
+    ["user set a --max-entries 5", { maxItems: 5 }],
+    ["team set a --max-entries 5", { maxItems: 5 }],
+    ["admin fsck --give-up --include-away", { includeOffline: true }],
     ["user codes a --lost-app", { command: "user two-factor", removeAuthenticator: true }],
     ["admin node join-token create --ttl 1m", { command: "admin node join-token", ttl: 60_000 }],
   ])("%s is understood", (line, expected) => {
@@ -71,17 +82,17 @@ describe("a line", () => {
     ["status", 'Did you mean "admin status"?'],
     ["admin node darin a", 'Did you mean "admin node drain"?'],
     ["admin node join-token lss", 'Did you mean "admin node join-token ls"?'],
-    ["frobnicate", '"frobnicate".\nMore: holdfast help'],
-    ["trash", '"trash" needs one of: ls, restore, purge.'],
+    ["frobnicate", '"frobnicate".\nFor details, run: holdfast help'],
+    ["trash", '"trash" requires a subcommand: ls, restore, purge.'],
     ["put --recusive a", 'put has no option --recusive. Did you mean "--recursive"?\nUsage: holdfast put [OPTIONS]'],
     ["ls -r", 'Did you mean "-R"?'],
     ["put --links folow a", '--links: "folow" is not one of follow, skip. Did you mean "follow"?'],
-    ["put a --links", "--links needs a value"],
-    ["user set a --name --admin", "--name needs a value"],
-    ["rm --forever=no /a", "--forever takes no value."],
+    ["put a --links", "--links requires a value"],
+    ["user set a --name --admin", "--name requires a value"],
+    ["rm --forever=no /a", "--forever does not take a value."],
     ["rm -r", "PATH is missing"],
     ["mv /a", "TARGET is missing"],
-    ["du a b", '"b" is one argument too many.'],
+    ["du a b", 'Unexpected argument "b".'],
     ["admin node maintenance a", "--for DURATION is missing"],
   ])("%s is refused", (line, message) => {
     expect(() => read(line)).toThrow(UsageError);

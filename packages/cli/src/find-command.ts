@@ -51,7 +51,9 @@ export function requireCommand(words: readonly string[]): {
   if (word !== undefined && subcommands.length > 0) throw unknownCommand(name, word);
   if (command !== undefined) return { command, rest };
   if (name === "") throw new UsageError("Put the command before its options. To list the commands, run: holdfast help");
-  throw new UsageError(`"${name}" requires a subcommand: ${subcommands.join(", ")}.\nFor details, run: holdfast help ${name}`);
+  throw new UsageError(
+    `"${name}" requires a subcommand: ${subcommands.join(", ")}.\nFor details, run: holdfast help ${name}`,
+  );
 }
 
 /** Returns the help for the command or the family of commands that the words name. Errors: `UsageError`. */
@@ -94,5 +96,7 @@ function unknownCommand(family: string, word: string): UsageError {
     closestWords(word, subcommands).map(inFamily),
   ].find((names) => names.length > 0);
   const question = meant === undefined ? "" : ` Did you mean "${meant.join('" or "')}"?`;
-  return new UsageError(`There is no command "${inFamily(word)}".${question}\nFor details, run: holdfast help ${family}`.trimEnd());
+  return new UsageError(
+    `There is no command "${inFamily(word)}".${question}\nFor details, run: holdfast help ${family}`.trimEnd(),
+  );
 }

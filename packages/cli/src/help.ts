@@ -34,7 +34,7 @@ export function overviewHelp(groups: readonly CommandGroup[]): string {
     ),
     ...section("Options", [...Object.entries(commonOptions).map(optionRow), ["    --version", "show the version"]]),
     wrapText(
-      "Remote paths are relative to your root folder: /docs/a.txt and docs/a.txt are the same file. Run \"holdfast help COMMAND\" for details and examples.",
+      'Remote paths are relative to your root folder: /docs/a.txt and docs/a.txt are the same file. Run "holdfast help COMMAND" for details and examples.',
     ),
   ].join("\n\n");
 }

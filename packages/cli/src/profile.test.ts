@@ -12,5 +12,5 @@ test.each([
 ])("%s is %s", (typed, address) => expect(serverAddress(typed)).toBe(address));
 
 test.each(["", "ftp://example.org", "two words", "mailto:ada@example.org", "http://"])("%j is refused", (typed) =>
-  expect(() => serverAddress(typed)).toThrow("is not the address of a server"),
+  expect(() => serverAddress(typed)).toThrow("is not a valid server URL"),
 );

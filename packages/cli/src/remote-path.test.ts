@@ -18,8 +18,8 @@ describe("remote paths", () => {
   });
 });
 
-describe("what people read", () => {
-  it("sizes, times and tables", () => {
+describe("output formatting", () => {
+  it("formats sizes, times and tables", () => {
     expect([0, 42, 3_723].map(formatDuration)).toEqual(["0:00", "0:42", "1:02:03"]);
     expect(
       formatTable(

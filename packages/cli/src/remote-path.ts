@@ -8,7 +8,7 @@ import type { Value } from "./values.ts";
 /** Normalises a remote path. It begins at the root, with or without "/", and has no "." or "..". Errors: `UsageError`. */
 export function remotePath(text: string): string {
   // A script with an unset variable must not act on the root folder by accident.
-  if (text === "") throw new UsageError("A remote path must not be empty. Use \"/\" for the root folder.");
+  if (text === "") throw new UsageError('A remote path must not be empty. Use "/" for the root folder.');
   const parts = text.split("/").filter((part) => part !== "");
   if (parts.some((part) => part === "." || part === ".."))
     throw new UsageError(`The remote path "${text}" must not contain "." or "..".`);

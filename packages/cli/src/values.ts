@@ -49,10 +49,10 @@ export function oneOf<const Word extends string>(...choices: readonly Word[]): V
 
 /** A whole number from 1 to `max`. */
 export function wholeNumber(max = Number.MAX_SAFE_INTEGER): Value<number> {
-  const limit = max < Number.MAX_SAFE_INTEGER ? ` up to ${max}` : "";
+  const range = max < Number.MAX_SAFE_INTEGER ? `from 1 to ${max}` : "of 1 or more";
   const parse = (text: string): number => {
     if (/^[1-9][0-9]*$/.test(text) && Number(text) <= max) return Number(text);
-    throw new UsageError(`"${text}" is not a positive whole number${limit}.`);
+    throw new UsageError(`"${text}" is not a whole number ${range}.`);
   };
   return { name: "N", parse };
 }

@@ -42,7 +42,9 @@ export const gatewaySettings = defineSettings({
     default: "auto",
     help: "Accepted for consistency with the other processes. It has no effect on the gateway.",
   },
-  authority: optionalText("The certificate file of the cluster's certificate authority. It turns on TLS within the cluster."),
+  authority: optionalText(
+    "The certificate file of the cluster's certificate authority. It turns on TLS within the cluster.",
+  ),
   joinSecretFile: optionalText(
     "With --authority, the file with the join secret that the gateway uses to get its certificate from the masters.",
   ),
@@ -93,7 +95,9 @@ export const gatewaySettings = defineSettings({
     max: 64 * 1024 * mebibyte,
     help: "The maximum memory for all uploads together.",
   },
-  cacheDirectory: optionalText("The folder for thumbnails, which you can empty at any time. Without it, no thumbnails are created."),
+  cacheDirectory: optionalText(
+    "The folder for thumbnails, which you can empty at any time. Without it, no thumbnails are created.",
+  ),
   cacheBytes: {
     type: "integer",
     unit: "bytes",
@@ -116,9 +120,7 @@ export const gatewaySettings = defineSettings({
     default: "auto",
     help: "Whether to search the text in images and scans; auto means if tesseract is installed.",
   },
-  smtpHost: optionalText(
-    "The mail server for sending e-mail.",
-  ),
+  smtpHost: optionalText("The mail server for sending e-mail."),
   smtpPort: {
     type: "integer",
     unit: "port",
@@ -133,16 +135,16 @@ export const gatewaySettings = defineSettings({
     "The PEM file of a private certificate authority for the mail server. By default, the public authorities are trusted.",
   ),
   mailFrom: optionalText("The sender address, such as files@example.org. Defaults to --smtp-user."),
-  smsUrl: optionalText("The URL of the SMS provider, which receives a POST for each message. Without it, no SMS is sent."),
+  smsUrl: optionalText(
+    "The URL of the SMS provider, which receives a POST for each message. Without it, no SMS is sent.",
+  ),
   smsHeadersFile: optionalText("The file with HTTP headers for the SMS provider, such as Authorization, one per line."),
   smsBody: {
     type: "text",
     default: '{"to":"{to}","text":"{text}"}',
     help: "The request body for the SMS provider; {to} and {text} are replaced.",
   },
-  oidcIssuer: optionalText(
-    "The issuer URL of the OpenID Connect provider. Without it, single sign-on is off.",
-  ),
+  oidcIssuer: optionalText("The issuer URL of the OpenID Connect provider. Without it, single sign-on is off."),
   oidcName: optionalText("The provider's name on the sign-in page. Defaults to its host name."),
   oidcClientId: optionalText("The client id that the provider issued for Holdfast."),
   oidcClientSecretFile: optionalText("The file that contains the client secret."),
@@ -153,12 +155,17 @@ export const gatewaySettings = defineSettings({
     help: "How to send the client secret: in the Authorization header (basic) or in the request body (post).",
   },
   oidcScopes: { type: "text", default: "openid email profile", help: "The scopes to request, separated by spaces." },
-  oidcGroupsClaim: { type: "text", default: "groups", isEmptyAllowed: true, help: "The claim that lists a user's groups." },
+  oidcGroupsClaim: {
+    type: "text",
+    default: "groups",
+    isEmptyAllowed: true,
+    help: "The claim that lists a user's groups.",
+  },
   oidcAdminGroup: optionalText(
     "Of the users who sign in through the provider, only members of this group are administrators. Without it, roles are managed in Holdfast.",
   ),
   oidcGroups: optionalText(
-    "The provider's groups that users can share with, separated by commas. A name may end in \"*\".",
+    'The provider\'s groups that users can share with, separated by commas. A name may end in "*".',
   ),
   oidcMakesAccounts: {
     type: "boolean",

@@ -79,7 +79,9 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   if (isFirstStart && moreData.length === 0)
     options.report(sentencesOf(describeOneDisk(Math.min(replication, chunkservers))));
   if (machine.roles.gateway !== undefined && data.settings.s3Port !== asked.values.s3Port)
-    options.report(`S3 is turned off because port ${asked.values.s3Port} is already in use. Choose another port with --s3-port.`);
+    options.report(
+      `S3 is turned off because port ${asked.values.s3Port} is already in use. Choose another port with --s3-port.`,
+    );
   const running = cleanup.move();
   return {
     origin: machine.roles.gateway === undefined ? undefined : urls.shown,
@@ -104,7 +106,10 @@ async function openData(
   const settings = await resolveSettings(asked, dataPath);
   const token = tokenOf(settings);
   if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
-    throw new HoldfastError("invalidArgument", "--name must consist of up to 63 letters, digits, dots, dashes and underscores.");
+    throw new HoldfastError(
+      "invalidArgument",
+      "--name must consist of up to 63 letters, digits, dots, dashes and underscores.",
+    );
   const wantsGateway = token === undefined || asked.given.port !== undefined;
   if ((await readMachineState(dataPath))?.hasGateway ?? wantsGateway) await requirePort(settings.port, settings.host);
   if (settings.httpPort !== 0 || settings.https === "acme")

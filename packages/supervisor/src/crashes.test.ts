@@ -3,7 +3,7 @@ import { Crashes } from "./crashes.ts";
 
 const killed = { name: "node-2", reason: "signal SIGKILL", isRestarted: true };
 
-test("a crash is reported until the leader has answered, and one that came meanwhile is not lost", () => {
+test("a crash is reported until the leader has answered, and a crash during the report is not lost", () => {
   const crashes = new Crashes(100);
   crashes.note(killed, 0);
   crashes.unreported(500);

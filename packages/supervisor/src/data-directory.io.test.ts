@@ -22,7 +22,7 @@ async function writeMasterFormat(format: number): Promise<void> {
 }
 
 describe("the data directory", () => {
-  it("keeps its identity over claims", async () => {
+  it("keeps its identity when it is claimed again", async () => {
     const first = await claimDataDirectory(path.join(folder, "a/b"), wanted);
     await first.release();
     const second = await claimDataDirectory(path.join(folder, "a/b"), wanted);
@@ -52,7 +52,7 @@ describe("the data directory", () => {
     await (await claimDataDirectory(folder, wanted)).release();
     await writeMasterFormat(999);
     await (await claimDataDirectory(folder, wanted)).release();
-    await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("start the newer version again");
+    await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("Start the newer version instead");
   });
   it("is unlocked even if the format cannot be recorded at its release", async () => {
     const claim = await claimDataDirectory(folder, wanted);
@@ -67,7 +67,7 @@ describe("the data directory", () => {
     await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("Start it with version 0.1.0 first");
     expect((await readdir(folder)).toSorted()).toEqual(["holdfast.json", "master-2"]);
   });
-  it("starts after a crash whoever has the old process id now, and says that it crashed", async () => {
+  it("detects a crash and starts, even if another process has reused the old pid", async () => {
     const other = spawn("sh", ["-c", "read line", "packages/supervisor/src/main.ts"]);
     onTestFinished(() => void other.kill());
     const claim = await claimDataDirectory(folder, wanted);
@@ -80,7 +80,7 @@ describe("the data directory", () => {
     await afterStop.release();
     expect([claim, afterCrash, afterStop].map(({ hasCrashed }) => hasCrashed)).toEqual([false, true, false]);
   });
-  it("is refused while it is held, also if the holder's process id is that of another container", async () => {
+  it("is refused while it is locked, even by a process in another container", async () => {
     const claim = await claimDataDirectory(folder, wanted);
     const pidPath = path.join(claim.runPath, "supervisor.pid");
     await writeFile(pidPath, "1\n");

@@ -203,7 +203,11 @@ async function refuseOlder(dataPath: string): Promise<void> {
  * file, which must never be overwritten.
  */
 export function reconcileIdentity(file: string, found: string, spare: string): string {
-  refuseNewer(file, found, ` If no newer version has run here, ${file} is damaged. Delete it, and it will be restored from its spare copy.`);
+  refuseNewer(
+    file,
+    found,
+    ` If no newer version has run here, ${file} is damaged: delete it, and it will be restored from its spare copy.`,
+  );
   return spare;
 }
 

@@ -4,7 +4,7 @@ import { masterReserveBytes } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { requireSpareRoom } from "./full-disk.ts";
 
-test("a write that can wait is refused although it would fit, if it would take from the masters' reserve", async () => {
+test("a non-urgent write is refused if it would use the masters' reserved space", async () => {
   const { blocks, bavail, bsize } = await statfs(tmpdir());
   const intoReserveBytes = bavail * bsize - masterReserveBytes(blocks * bsize) / 2;
   await expect(requireSpareRoom(tmpdir(), intoReserveBytes)).rejects.toMatchObject({ kind: "noSpace" });

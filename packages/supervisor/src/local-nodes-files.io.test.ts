@@ -59,7 +59,7 @@ describe("a secret file", () => {
 });
 
 describe("the file of local nodes", () => {
-  it("reads back", async () => {
+  it("returns the content that was written", async () => {
     const file = path.join(folder, "local-nodes.json");
     const content = { added: ["node-5"], stopped: ["node-2", "node-5"] };
     await (await openLocalNodesFile(file)).write(content);
@@ -76,7 +76,7 @@ describe("the file of local nodes", () => {
   );
 });
 
-describe("the files to join with", () => {
+describe("join files", () => {
   it("keep the token's secret of a node, readable only by this user, until the node has joined", async () => {
     const shared = path.join(folder, "join.secret");
     const files = createJoinFiles(folder, shared);
@@ -113,7 +113,7 @@ describe("the port registry", () => {
     const again = await openPortRegistry(file);
     expect(await again.take(["c", "a"])).toEqual({ a: given["a"], c: given["c"] });
   });
-  it("never gives the port on which the gateway will listen, free as it is", async () => {
+  it("never assigns the gateway's port, even while it is free", async () => {
     const file = path.join(folder, "ports.json");
     const { a } = await (await openPortRegistry(file)).take(["a"]);
     const gatewayPort = a ?? 0;

@@ -27,7 +27,7 @@ class Machine {
 }
 
 describe("local nodes", () => {
-  it("run as configured; an added node is there after a restart too", async () => {
+  it("run as configured, and include added nodes after a restart", async () => {
     const machine = new Machine();
     const nodes = machine.open();
     await nodes.startAll();
@@ -42,7 +42,7 @@ describe("local nodes", () => {
     expect([...machine.running]).toEqual(["node-1", "node-2", "node-3"]);
   });
 
-  it("stay stopped over restarts until they are started again", async () => {
+  it("stay stopped across restarts until they are started again", async () => {
     const machine = new Machine();
     const nodes = machine.open();
     await nodes.startAll();
@@ -57,7 +57,7 @@ describe("local nodes", () => {
     expect(machine.kept).toEqual({ added: [], stopped: [] });
   });
 
-  it("are all stopped at the end, start again next time, and none starts meanwhile", async () => {
+  it("are all stopped at shutdown, refuse to start during it, and run again after a restart", async () => {
     const machine = new Machine();
     const nodes = machine.open();
     await nodes.startAll();

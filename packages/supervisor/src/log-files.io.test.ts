@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { logSizeMaxBytes, shortenLogs } from "./log-files.ts";
 
-it("a long log is truncated while its process writes, and its content is kept once", async () => {
+it("truncates a long log while its process is writing, and keeps one copy of the old lines", async () => {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-logs-"));
   const logPath = path.join(folder, "node-1.log");
   const log = await open(logPath, "a");

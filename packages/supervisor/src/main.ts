@@ -52,7 +52,8 @@ function watchForStop(environment: EnvironmentSettings): AbortSignal {
 }
 
 function describeRecovery(email: string, link: string | undefined): string {
-  if (link === undefined) return `There is no account with the e-mail address ${email}, or it is disabled. Nothing was changed.\n`;
+  if (link === undefined)
+    return `There is no account with the e-mail address ${email}, or it is disabled. Nothing was changed.\n`;
   return `Use this link to set a new password for ${email} and turn off two-factor authentication (valid once, for one hour): ${link.trim()}\n`;
 }
 
@@ -111,8 +112,12 @@ async function main(): Promise<number> {
     return error.kind === "wrongCluster" ? 2 : 1;
   }
   if (cluster.siteAuthority !== undefined) {
-    output.write(`To stop browser warnings, install this server's certificate on each device: ${cluster.origin}/trust\n`);
-    output.write(`Check that its SHA-256 fingerprint is: ${new X509Certificate(cluster.siteAuthority).fingerprint256}\n`);
+    output.write(
+      `To stop browser warnings, install this server's certificate on each device: ${cluster.origin}/trust\n`,
+    );
+    output.write(
+      `Check that its SHA-256 fingerprint is: ${new X509Certificate(cluster.siteAuthority).fingerprint256}\n`,
+    );
   }
   const setupLink = await cluster.setupLink();
   if (setupLink !== undefined) output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
@@ -126,7 +131,9 @@ async function main(): Promise<number> {
   }
   if (cluster.s3Endpoint !== undefined)
     output.write(`S3 is at ${cluster.s3Endpoint} (create a key: npx holdfast s3-key create NAME)\n`);
-  output.write(`Holdfast is ready: ${cluster.origin ?? "this machine has joined, and other machines serve the web app."}\n`);
+  output.write(
+    `Holdfast is ready: ${cluster.origin ?? "this machine has joined, and other machines serve the web app."}\n`,
+  );
   if (!stopWanted.aborted) await Promise.race([once(stopWanted, "abort"), cluster.removed]);
   report("Stopping ...");
   await cluster.stop();

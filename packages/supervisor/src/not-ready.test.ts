@@ -5,17 +5,17 @@ const origin = "http://127.0.0.1:8080";
 const waiting: StartState = { runPath: "/data/run", ended: [], leaderTrouble: "", gateway: undefined };
 
 test.each<[string, Partial<StartState>]>([
-  ["No node of this machine has joined the cluster yet. Read /data/run/node-1.log", {}],
-  ["No node of this machine has joined", { gateway: { origin, answer: { isOk: true, text: "ready\n" } } }],
-  [`does not answer at ${origin}. Read /data/run/gateway-1.log.`, { gateway: { origin, answer: undefined } }],
+  ["No node on this machine has joined the cluster yet. See /data/run/node-1.log", {}],
+  ["No node on this machine has joined", { gateway: { origin, answer: { isOk: true, text: "ready\n" } } }],
+  [`is not responding at ${origin}. See /data/run/gateway-1.log.`, { gateway: { origin, answer: undefined } }],
   [
-    "says: Start the missing nodes. More",
+    "reports: Start the missing nodes. For details",
     { gateway: { origin, answer: { isOk: false, text: "Start the missing nodes\n" } } },
   ],
   [
-    "master-1 has ended (the disk is full); read /data/run/master-1.log. No master leads.",
+    "master-1 has exited (the disk is full). See /data/run/master-1.log. No master leads.",
     { ended: [{ name: "master-1", reason: "the disk is full" }], leaderTrouble: "No master leads." },
   ],
-])("a start that is not ready says: %s", (words, state) => {
+])("explains a start that is not ready: %s", (words, state) => {
   expect(explainNotReady({ ...waiting, ...state })).toContain(words);
 });

@@ -14,7 +14,7 @@ const smallPage = {
   "vite.config.ts": "export default {};",
 };
 
-/** A checkout of its own, with what is installed in this one. Only a soak builds the real page. */
+/** Creates a checkout that uses this checkout's dependencies. Only the soak builds the real web app. */
 beforeAll(async () => {
   root = await mkdtemp(path.join(tmpdir(), "holdfast-page-"));
   const documents = (await readdir(checkout)).filter((name) => name.endsWith(".md"));
@@ -32,7 +32,7 @@ beforeAll(async () => {
 });
 afterAll(async () => rm(root, { recursive: true, force: true }));
 
-/** The files that the built page names, read. */
+/** Reads the files that the built web app refers to. */
 async function readPage(folder: string): Promise<readonly Buffer[]> {
   const page = await readFile(path.join(folder, "index.html"), "utf8");
   const names = [...page.matchAll(/"\/(assets\/[^"]+)"/g)].map(([, name = ""]) => name);
@@ -40,7 +40,7 @@ async function readPage(folder: string): Promise<readonly Buffer[]> {
   return Promise.all(names.map((name) => readFile(path.join(folder, name))));
 }
 
-test("whoever builds the page beside others has a whole one, and so has everybody after each of them", async () => {
+test("concurrent builds of the web app always leave a complete build", async () => {
   const reports: string[] = [];
   const build = async (): Promise<void> => {
     const folder = await ensurePageBuilt(root, process.execPath, (line) => void reports.push(line));

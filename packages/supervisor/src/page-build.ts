@@ -101,5 +101,8 @@ async function runBuild(cwd: string, nodePath: string, parameters: readonly stri
     throw new HoldfastError("internal", `The web app could not be built: ${errorMessageOf(cause)}`, { cause });
   });
   if (child.exitCode === 0) return;
-  throw new HoldfastError("internal", `The web app could not be built. Your data was not changed. Build output:\n${output}`);
+  throw new HoldfastError(
+    "internal",
+    `The web app could not be built. Your data was not changed. Build output:\n${output}`,
+  );
 }

@@ -3,15 +3,15 @@ import { createServer, type AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { chooseS3Port } from "./ports.ts";
 
-test("a taken port for S3 is an error only if it was asked for", async () => {
+test("an S3 port that is in use is an error only if it was requested explicitly", async () => {
   const other = createServer().listen(0, "127.0.0.1");
   await once(other, "listening");
   const { port: s3Port } = other.address() as AddressInfo;
   const settings = { s3Port, port: 8080, httpPort: 0, host: "127.0.0.1" };
   expect(await chooseS3Port(settings, false)).toBe(0);
-  await expect(chooseS3Port(settings, true)).rejects.toThrow("another program is listening on it");
+  await expect(chooseS3Port(settings, true)).rejects.toThrow("another application is listening on it");
   await once(other.close(), "close");
   expect(await chooseS3Port(settings, false)).toBe(s3Port);
   expect(await chooseS3Port({ ...settings, port: s3Port }, false)).toBe(0);
-  await expect(chooseS3Port({ ...settings, port: s3Port }, true)).rejects.toThrow("S3 needs a port of its own");
+  await expect(chooseS3Port({ ...settings, port: s3Port }, true)).rejects.toThrow("S3 needs its own port");
 });

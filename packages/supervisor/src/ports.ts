@@ -82,8 +82,8 @@ async function probeOnAll(port: number, hosts: readonly string[]): ReturnType<ty
  * Random ports are chosen below the ranges that Linux, macOS and Windows use for outgoing connections, which could take
  * a port between two starts.
  */
-const firstPort = 20_000;
-const endPort = 32_768;
+const randomPorts = { first: 20_000, end: 32_768 };
+const portMax = 65_535;
 const anyPortTries = 20;
 const portsAboveBase = 300;
 
@@ -127,7 +127,7 @@ export async function choosePorts(
 
 /** Lists the previous port first, because other machines know it, and then the ports that no other process has used. */
 function portsFrom(basePort: number, name: string, previous: Readonly<Record<string, number>>): number[] {
-  const range = Array.from({ length: portsAboveBase }, (_, step) => basePort + step).filter((port) => port < 65_536);
+  const range = Array.from({ length: portsAboveBase }, (_, step) => basePort + step).filter((port) => port <= portMax);
   const used = Object.values(previous);
   return [...range.filter((port) => port === previous[name]), ...range.filter((port) => !used.includes(port))];
 }
@@ -136,8 +136,8 @@ function portsFrom(basePort: number, name: string, previous: Readonly<Record<str
  * Lists the previous port, then random ones, and finally 0, which lets the system choose. Older versions chose ports in
  * the range of outgoing connections; such a port is kept only if other machines know it.
  */
-function anyPorts(previous = 0, isKnownElsewhere: boolean): number[] {
-  const isKept = previous !== 0 && (previous < endPort || isKnownElsewhere);
-  const random = Array.from({ length: anyPortTries }, () => randomInt(firstPort, endPort));
+function anyPorts(previous: number | undefined, isKnownElsewhere: boolean): number[] {
+  const isKept = previous !== undefined && (previous < randomPorts.end || isKnownElsewhere);
+  const random = Array.from({ length: anyPortTries }, () => randomInt(randomPorts.first, randomPorts.end));
   return [...(isKept ? [previous] : []), ...random, 0];
 }

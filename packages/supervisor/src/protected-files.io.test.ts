@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-test("a secret with another digit is repaired, stays private, and is reported", async () => {
+test("a secret with a damaged digit is repaired, stays private, and is reported", async () => {
   await writeFile(at("join.secret"), a);
   await protectFiles(folder);
   await writeFile(at("join.secret"), `c${a.slice(1)}`);
@@ -26,11 +26,11 @@ test("a secret with another digit is repaired, stays private, and is reported", 
   expect(lines).toEqual([expect.stringContaining(`${at("join.secret")} was damaged`)]);
 });
 
-test("an identity of a newer version is not overwritten, and the message says what to do if it is damage", async () => {
+test("an identity of a newer version is not overwritten, and the message says what to do if the file is damaged", async () => {
   await writeFile(at("holdfast.json"), '{"format":1}');
   await protectFiles(folder);
   await writeFile(at("holdfast.json"), '{"format":999}');
-  await expect(repairFiles(folder, () => undefined)).rejects.toThrow(/newer version again.*damaged: delete it/);
+  await expect(repairFiles(folder, () => undefined)).rejects.toThrow(/newer version instead.*damaged: delete it/);
   expect(await readFile(at("holdfast.json"), "utf8")).toBe('{"format":999}');
 });
 
@@ -41,11 +41,11 @@ test.each([
   ["it was cut in a key that was added", c.slice(0, 30), a + b],
   ["another machine's file lacks a key", c + b, c + a + b],
   ["it is missing", "", a + b],
-])("no encryption key is lost or made up when %s", (_, found, wanted) => {
+])("no encryption key is lost or invented when %s", (_, found, wanted) => {
   expect(reconcileEncryptionKeys(found, a + b)).toBe(wanted);
 });
 
-test("a key without a spare copy is refused with its path and a way out", async () => {
+test("a damaged key without a spare copy is refused, with its path and recovery advice", async () => {
   const refusal = (state: string): RegExp => new RegExp(`^${at("authority.pem")} is ${state}.*--restore`);
   await requireSoundKeys(folder, []);
   await expect(requireSoundKeys(folder, ["authority.pem"])).rejects.toThrow(refusal("missing"));

@@ -59,7 +59,8 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     refuse(
       `${backupPath} is not a backup, because it does not contain metadata.age. For automatic backups, specify one of the dated folders. If the file is lost, restore another backup.`,
     );
-  if (!existsSync(keyFile)) refuse(`The backup key was not found at ${keyFile}. Specify its location with --restore-key-file.`);
+  if (!existsSync(keyFile))
+    refuse(`The backup key was not found at ${keyFile}. Specify its location with --restore-key-file.`);
   const presentKeys = await readPresentKeys(dataPath);
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
@@ -194,7 +195,8 @@ function filesOf(header: BackupHeader, masters: number, oldPorts: readonly numbe
 async function requireSameCluster(dataPath: string, clusterId: string): Promise<void> {
   const names = ["holdfast.json", ...(await joinedNodesIn(dataPath)).map((node) => `${node}/node.json`)];
   for (const file of names.map((name) => path.join(dataPath, name)).filter(existsSync))
-    if (!(await readFile(file, "utf8")).includes(clusterId)) refuse(`${file} and this backup belong to different clusters.`);
+    if (!(await readFile(file, "utf8")).includes(clusterId))
+      refuse(`${file} and this backup belong to different clusters.`);
 }
 
 /**

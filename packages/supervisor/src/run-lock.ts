@@ -30,7 +30,8 @@ export async function refuseRunning(dataPath: string): Promise<void> {
   if (!existsSync(path.join(dataPath, "run", "lock"))) {
     // Earlier versions have only their pid file.
     const owner = await readOwnerPid(dataPath);
-    if (await isOurProcess(owner, "supervisor/src/main.ts")) throw alreadyRunning(dataPath, owner);
+    if (owner !== undefined && (await isOurProcess(owner, "supervisor/src/main.ts")))
+      throw alreadyRunning(dataPath, owner);
     return;
   }
   try {
@@ -42,15 +43,15 @@ export async function refuseRunning(dataPath: string): Promise<void> {
   }
 }
 
-/** The process id in the pid file; 0 if that is missing or unreadable. */
-async function readOwnerPid(dataPath: string): Promise<number> {
-  return Number(await readFile(path.join(dataPath, "run", pidName), "utf8").catch(ignoreSystemError)) || 0;
+/** Returns the process id in the pid file, or undefined if the file is missing or unreadable. */
+async function readOwnerPid(dataPath: string): Promise<number | undefined> {
+  return Number(await readFile(path.join(dataPath, "run", pidName), "utf8").catch(ignoreSystemError)) || undefined;
 }
 
-function alreadyRunning(dataPath: string, owner: number): HoldfastError {
+function alreadyRunning(dataPath: string, owner: number | undefined): HoldfastError {
   return new HoldfastError(
     "precondition",
-    `Holdfast is already running on ${dataPath}${owner === 0 ? "" : \` (process ${owner})\`}. Stop it first, or choose another folder with --data.`,
+    `Holdfast is already running on ${dataPath}${owner === undefined ? "" : ` (process ${owner})`}. Stop it first, or choose another folder with --data.`,
   );
 }
 

@@ -46,7 +46,7 @@ test("a process with wrong settings is not restarted, and its error is reported"
 test("a process that failed for another reason is restarted, and its error is reported", async () => {
   const { process: supervised, reports } = await failing(1);
   supervised.start();
-  const report = "x-1 ended (The accounts file /u.json is not valid.); starting it again in 1 s";
+  const report = "x-1 exited (The accounts file /u.json is not valid.); restarting it in 1 s";
   await vi.waitFor(() => expect(reports).toEqual([report]), { timeout: 20_000 });
   expect(supervised.state).toBe("restarting");
   expect(supervised.refusal).toBe("");
@@ -70,7 +70,7 @@ test("a process runs without its pid file if that cannot be written, and gets it
   const supervised = new SupervisedProcess(plan, { ...options, report: (line) => void reports.push(line) });
   supervised.start();
   expect(supervised.state).toBe("running");
-  expect(reports).toEqual([expect.stringMatching(/^x-1 runs, but its pid file cannot be written: /)]);
+  expect(reports).toEqual([expect.stringMatching(/^x-1 is running, but its pid file cannot be written: /)]);
   await rmdir(path.join(folder, "x-1.pid"));
   const pid = (): Promise<string> => readFile(path.join(folder, "x-1.pid"), "utf8");
   await vi.waitFor(async () => expect(await pid()).toBe(`${supervised.pid}\n`), { timeout: 20_000 });
@@ -83,7 +83,7 @@ test("a process that cannot be started is tried again", async () => {
   await mkdir(path.join(folder, "x-1.log"));
   supervised.start();
   expect(reports).toEqual([
-    expect.stringMatching(/^x-1 ended \(it could not be started: .*\); starting it again in 1 s$/),
+    expect.stringMatching(/^x-1 exited \(it could not be started: .*\); restarting it in 1 s$/),
   ]);
   expect(supervised.state).toBe("restarting");
   await rmdir(path.join(folder, "x-1.log"));
@@ -96,7 +96,7 @@ test("a process whose log was deleted is still restarted", async () => {
   const { process: supervised, reports } = await failing(1);
   supervised.start();
   rmSync(path.join(folder, "x-1.log"));
-  const report = "x-1 ended (exit code 1); starting it again in 1 s";
+  const report = "x-1 exited (exit code 1); restarting it in 1 s";
   await vi.waitFor(() => expect(reports).toEqual([report]), { timeout: 20_000 });
   await supervised.stop(100);
 });

@@ -26,7 +26,7 @@ async function saveKeys(gateways: readonly string[]): Promise<void> {
 
 async function welcome([shownUrl, ownUrl]: readonly string[]): Promise<void> {
   while ((await probeGateway(`${ownUrl}/readyz`))?.isOk !== true) {
-    if (performance.now() > readyTimeoutMs) fail("Holdfast is not ready. Run \"docker compose logs\" to find out why.");
+    if (performance.now() > readyTimeoutMs) fail('Holdfast is not ready. Run "docker compose logs" to find out why.');
     await delay(250);
   }
   const link = await readFile(path.join(dataPath, "setup-url"), "utf8").catch(ignoringCodes("ENOENT"));

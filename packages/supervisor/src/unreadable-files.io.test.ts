@@ -31,7 +31,7 @@ it("a restore does not overwrite encryption keys that it cannot read", async () 
 it("a master's folder that cannot be read does not count as empty", async () => {
   await createUnreadable("master-2");
   await expect(markRolledBack(dataPath, report)).rejects.toThrow(/master-2/);
-  await expect(restore()).rejects.toThrow(/has a master-2/);
+  await expect(restore()).rejects.toThrow(/already contains master-2/);
 });
 
 it("a backup key that cannot be read is reported as damaged", async () => {

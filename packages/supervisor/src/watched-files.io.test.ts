@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { WatchedFiles } from "./watched-files.ts";
 
-test("a file is read again only after a change, also in a folder that came later", async () => {
+test("a file is read again only after a change, including in a folder that was created later", async () => {
   const top = await mkdtemp(path.join(tmpdir(), "holdfast-watched-"));
   onTestFinished(() => rm(top, { recursive: true }));
   const inner = path.join(top, "inner");
@@ -20,7 +20,7 @@ test("a file is read again only after a change, also in a folder that came later
     await writeFile(path.join(inner, "a"), text);
     await expect.poll(() => read(2), { timeout: 5000 }).toBe(text);
   }
-  // A new mode counts too.
+  // A change of permissions also counts as a change.
   const { changeCount } = files;
   await chmod(path.join(inner, "a"), 0o604);
   await expect.poll(() => files.changeCount, { timeout: 5000 }).toBeGreaterThan(changeCount);

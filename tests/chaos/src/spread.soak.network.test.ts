@@ -144,7 +144,7 @@ it.skipIf(missing !== undefined)(
     expect(token.authorityFingerprint).toMatch(/^[0-9a-f]{32}$/);
 
     const far = world.node("far", token);
-    await far.says("knows this node");
+    await far.says("Connected to the leader");
     const content = randomBytes(6 << 20);
     await writeFile(world.path("kept.bin"), content);
     await world.holdfast(["put", world.path("kept.bin"), "/kept.bin"]);
@@ -164,7 +164,7 @@ it.skipIf(missing !== undefined)(
     );
 
     const thief = world.node("thief", await world.token());
-    await thief.says("knows this node");
+    await thief.says("Connected to the leader");
     await thief.stop();
     const identityFile = world.path("thief", "node.json");
     const own = await readFile(identityFile, "utf8");

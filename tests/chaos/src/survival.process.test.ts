@@ -37,7 +37,7 @@ async function leaderName(): Promise<string> {
 async function killAndAwaitRestart(name: string): Promise<void> {
   const killed = await cluster.kill(name);
   await waitFor(`${name} to be back`, async () => ![undefined, killed].includes(await cluster.pid(name)));
-  expect(cluster.output()).toContain(`${name} ended (signal SIGKILL); starting it again in 1 s`);
+  expect(cluster.output()).toContain(`${name} exited (signal SIGKILL); restarting it in 1 s`);
 }
 
 /**

@@ -97,7 +97,7 @@ describe("holdfast on the command line", () => {
   });
 
   it("asks for the code that was sent, and an administrator finds it in the outbox", async () => {
-    expect(cluster.output()).toContain("No way to send e-mail or SMS is set");
+    expect(cluster.output()).toContain("Sending e-mail or SMS is not set up");
     const [email, input] = ["karen@example.org", "a long passphrase"];
     await holdfast.ok(["user", "create", email, "--password", input, "--channels", "email"]);
     const karen = new CommandLine(path.join(folder, "karen"));

@@ -83,9 +83,9 @@ if (inject("isSoak"))
       expect(await hashOf(client, entryId)).toBe(sha256);
       // LevelDB ends a master that has no space. It restarts once and uses the space that was reserved for that. node-1
       // was killed by the test.
-      const ended = cluster.output().match(/^\S+ ended/gm) ?? [];
+      const ended = cluster.output().match(/^\S+ exited/gm) ?? [];
       expect(ended.toSorted()).toEqual([...new Set(ended)].sort());
-      for (const name of ended) expect(name).toMatch(/^(master-\d|node-1) ended/);
+      for (const name of ended) expect(name).toMatch(/^(master-\d|node-1) exited/);
     },
   );
 
@@ -136,7 +136,7 @@ if (inject("isSoak"))
       await cluster.stop();
       cluster = await startLocalCluster({ dataPath, flags });
       await makeRoomAndUseIt(cluster.origin);
-      expect(cluster.output()).not.toMatch(/^\S+ ended/m);
+      expect(cluster.output()).not.toMatch(/^\S+ exited/m);
     },
   );
 
@@ -171,6 +171,6 @@ it.skipIf(!isRoot)(
     const sha256 = createHash("sha256").update(bytes).digest("hex");
     for (const { entryId } of entries.filter((entry) => !deleted.includes(entry)))
       expect(await hashOf(client, entryId)).toBe(sha256);
-    expect(cluster.output()).not.toMatch(/^\S+ ended/m);
+    expect(cluster.output()).not.toMatch(/^\S+ exited/m);
   },
 );

@@ -77,7 +77,7 @@ describe("the chunkservers of npm start", () => {
     await again.client.admin.stopLocalNode({ name: "node-2" });
     await again.client.admin.startLocalNode({ name: "node-2" });
     await waitFor("node-2 to run", () => again.cluster.isRunning("node-2"));
-    expect(again.cluster.output()).not.toContain("node-2 ended");
+    expect(again.cluster.output()).not.toContain("node-2 exited");
   });
 
   // other-users.process.test.ts looks at the flags of their processes.

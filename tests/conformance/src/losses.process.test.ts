@@ -122,7 +122,7 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   expect(await older.holdfast("admin", "health", "--wait", "--strict")).toMatchObject({ code: 0 });
   await older.cluster.stop();
   const restoreNewer = ["--restore", at("tuesday"), "--restore-key-file", at("key")];
-  expect(await refusedStart(at("new"), ...restoreNewer)).toContain("Start without --restore");
+  expect(await refusedStart(at("new"), ...restoreNewer)).toContain("start without --restore");
   await lose("new", 1, 2, 3);
   await first.holdfast("admin", "new-sealing-key", "--data", at("new"));
   const keysIn = async (data: string) => (await readFile(at(`${data}/sealing.keys`), "utf8")).trim().split("\n");

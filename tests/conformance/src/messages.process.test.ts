@@ -49,7 +49,7 @@ it("codes are sent as the settings of npm start say", async () => {
   const admin = new CommandLine(path.join(folder, "admin"));
   const at = ["login", "--server", cluster.origin, "--password-stdin", "--email"];
   await admin.ok([...at, testUser.email], { input: testUser.password });
-  expect((await admin.ok(["admin", "test-message", "ann@example.org"])).stdout.toString()).toContain("was taken");
+  expect((await admin.ok(["admin", "test-message", "ann@example.org"])).stdout.toString()).toContain("was accepted");
   expect(mail.mails).toMatchObject([{ from: "files@example.org", to: ["ann@example.org"] }]);
   mail.refusals.push(550);
   const refused = await admin.run(["admin", "test-message", "gone@example.org"]);

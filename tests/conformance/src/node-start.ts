@@ -22,7 +22,7 @@ export class NodeStart {
   async isIn(): Promise<void> {
     await waitFor("the node to be in", () => {
       if (this.#child.exitCode !== null) throw new Error(`the node ended: ${this.output}`);
-      return this.output.includes("knows this node");
+      return this.output.includes("Connected to the leader");
     });
   }
 

@@ -119,7 +119,7 @@ describe.skipIf(!hasProc)("npm start", () => {
     expect(await start.exited).toBe(0);
     await start.allEnd();
     expect(start.output).toContain("Stopped. All data is safe on disk.");
-    expect(start.output).not.toContain("starting it again");
+    expect(start.output).not.toContain("restarting it");
     for (const name of ["master-1", "node-1", "gateway-1"])
       expect(await readFile(path.join(start.dataPath, "run", `${name}.log`), "utf8")).toContain("process.stopped");
   });
@@ -160,8 +160,8 @@ describe.skipIf(!hasProc)("npm start", () => {
     // A restart takes longer than noticing the end of npm, so this also shows that the cluster continues.
     process.kill(await start.pid("supervisor"), "SIGKILL");
     await waitFor("another ready line", () => start.origins.length === 2, 60_000);
-    expect(start.output).toContain("Holdfast ended (signal SIGKILL); starting it again in 1 s");
-    expect(start.output.match(/This link gives/g)).toHaveLength(1);
+    expect(start.output).toContain("Holdfast exited (signal SIGKILL); restarting it in 1 s");
+    expect(start.output.match(/Use this link to set a new password/g)).toHaveLength(1);
     const { entries } = await client.drive.listFolder({});
     const read = entries.map(async ({ entryId }) => Buffer.from(await (await client.get(entryId)).arrayBuffer()));
     expect(await Promise.all(read)).toEqual(files);

@@ -133,7 +133,7 @@ it("a new local process replaces a node and takes over its name", async () => {
   const world = await started();
   await world.begin(content);
   const before = await world.nodes();
-  expect(await world.admin("node", "replace", "node-2", "--here")).toContain("node-5 was started");
+  expect(await world.admin("node", "replace", "node-2", "--here")).toContain("Started node-5");
   await waitFor("the successor", async () => (await world.nodes()).get("node-2")?.nodeId === 5);
   await world.isOut("node-2.old");
   await world.isWhole();

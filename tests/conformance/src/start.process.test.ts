@@ -51,10 +51,10 @@ describe("npm start refuses with a reason", () => {
     const { code, output } = await refusal(path.join(folder, "data"), port);
     expect(code).toBe(1);
     expect(output).toContain(
-      `Port ${port} on 127.0.0.1 cannot be used: another program is listening on it. Nothing was started.`,
+      `Port ${port} on 127.0.0.1 cannot be used: another application is listening on it. Nothing was started.`,
     );
     const forS3 = await refusal(path.join(folder, "data"), await freePort(), ["--s3-port", String(port)]);
-    expect(forS3).toEqual({ code: 1, output: expect.stringContaining("Choose another with --s3-port.") });
+    expect(forS3).toEqual({ code: 1, output: expect.stringContaining("Choose another port with --s3-port.") });
   });
 
   it("a data directory with other files, and does not change it", async () => {
@@ -62,7 +62,7 @@ describe("npm start refuses with a reason", () => {
     await writeFile(path.join(folder, "thesis.doc"), "years of work");
     const { code, output } = await refusal(folder, await freePort());
     expect(code).toBe(1);
-    expect(output).toContain("holds something that is not Holdfast's (thesis.doc)");
+    expect(output).toContain("contains files that do not belong to Holdfast (thesis.doc)");
     expect(await readdir(folder)).toEqual(["thesis.doc"]);
   });
 
@@ -70,7 +70,7 @@ describe("npm start refuses with a reason", () => {
     for (const unwritable of ["/proc/holdfast/data", "/dev/null/data"]) {
       const { code, output } = await refusal(unwritable, await freePort());
       expect(code).toBe(1);
-      expect(output).toContain(`The data directory ${unwritable} cannot be written`);
+      expect(output).toContain(`The data folder ${unwritable} cannot be written`);
     }
   });
 
@@ -83,7 +83,7 @@ describe("npm start refuses with a reason", () => {
     expect(code).toBe(1);
     expect(output).toMatch(/^master-1 cannot start: .* is damaged/m);
     expect(output).toMatch(/^Holdfast cannot start\. .* is damaged/m);
-    expect(output).not.toContain("starting it again");
+    expect(output).not.toContain("restarting it");
   });
 
   it("settings that are wrong, all of them at once", async () => {
@@ -138,7 +138,7 @@ async function expectCleanStop(cluster: LocalCluster, names: readonly string[]):
   expect(await cluster.stop()).toBe(0);
   for (const pid of pids) expect(() => process.kill(pid ?? 0, 0)).toThrow("ESRCH");
   expect(await pidFiles()).toEqual([]);
-  expect(cluster.output()).not.toMatch(/ ended | did not stop /);
+  expect(cluster.output()).not.toMatch(/ exited | did not stop /);
 }
 
 /** Checks that the cluster has these files and no others, and adds a small and a large one to both. */

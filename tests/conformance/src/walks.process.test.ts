@@ -96,9 +96,9 @@ describe("uploading and downloading folders", () => {
       Object.fromEntries(
         [
           ["locked", "cannot be read: permission denied."],
-          ["link", "is a link (--links follow takes what it leads to)."],
-          ["dangling", "is a link (--links follow takes what it leads to)."],
-          ["open/up", "is a link (--links follow takes what it leads to)."],
+          ["link", "is a symbolic link (use --links follow to upload its target)."],
+          ["dangling", "is a symbolic link (use --links follow to upload its target)."],
+          ["open/up", "is a symbolic link (use --links follow to upload its target)."],
           ["pipe", "is a pipe."],
           ["socket", "is a socket."],
         ].map(([name = "", why]) => [name, `${path.join(source, name)} ${why}`]),
@@ -111,8 +111,8 @@ describe("uploading and downloading folders", () => {
     const followed = linesOf(await put("--links", "follow")).filter((line) => line.messageType === "error");
     expect(followed.map((line) => line.message)).toEqual(
       expect.arrayContaining([
-        `${source}/dangling is a link that leads nowhere.`,
-        `${source}/open/up is a link to a folder above it.`,
+        `${source}/dangling is a broken symbolic link.`,
+        `${source}/open/up is a symbolic link to one of its parent folders.`,
       ]),
     );
     expect((await holdfast.ok(["cat", "/mixed/mixed/link"])).stdout.toString()).toBe("x");
@@ -158,7 +158,7 @@ describe("uploading and downloading folders", () => {
     const broken = await holdfast.run(["get", "-r", "/many", back], { interrupt: begun });
     expect(broken.code).toBe(130);
     expect((await readdir(back)).filter((name) => name.startsWith("."))).toEqual([]);
-    const next = /To go on: holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
+    const next = /To resume, run: holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
     await holdfast.ok(next);
     expect((await readdir(back)).length).toBe(301);
     expect((await stat(path.join(back, "large"))).size).toBe(40 * 1024 * 1024);
@@ -189,7 +189,7 @@ describe("uploading and downloading folders", () => {
 
     const broken = await holdfast.run(["put", source, "/film"], { environment, interrupt: held.promise });
     expect(broken.code).toBe(130);
-    const next = /To go on: holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
+    const next = /To resume, run: holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
     expect(next).toEqual(["put", source, "/film"]);
     // Requests of the interrupted command must not get through any more.
     proxy.closeAllConnections();

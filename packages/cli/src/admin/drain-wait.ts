@@ -36,7 +36,10 @@ export async function waitForDrain(
     if (isDrained) return terminal.progress("");
     if (intent === Intent.ACTIVE) throw new ExitSignal(exitCodes.conflict, `The drain of ${node.name} was cancelled.`);
     if (performance.now() > untilMs)
-      throw new ExitSignal(exitCodes.unavailable, `${node.name} is still draining. To check its progress, run: holdfast admin node show ${node.name}`);
+      throw new ExitSignal(
+        exitCodes.unavailable,
+        `${node.name} is still draining. To check its progress, run: holdfast admin node show ${node.name}`,
+      );
     await delay(pollMs, undefined, { signal });
   }
 }

@@ -27,5 +27,5 @@ test.each([
 });
 
 test("a node on another machine is not confused with a local process of the same name", () => {
-  expect(() => findLocalProcess({ nodes }, processes, "node-3")).toThrow("node-3 does not run on the machine");
+  expect(() => findLocalProcess({ nodes }, processes, "node-3")).toThrow("node-3 runs on another machine");
 });

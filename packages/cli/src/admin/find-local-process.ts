@@ -19,5 +19,8 @@ export function findLocalProcess(
   const namesake = processes.find((process) => process.name === word);
   // A process has the node id 0 until it has joined the cluster.
   if (namesake === undefined || namesake.nodeId === 0) return word;
-  throw new HoldfastError("notFound", `${word} runs on another machine. This command only controls the nodes of the machine that created the cluster.`);
+  throw new HoldfastError(
+    "notFound",
+    `${word} runs on another machine. This command only controls the nodes of the machine that created the cluster.`,
+  );
 }

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { Session } from "../session.ts";
 import { readCompleteSnapshot } from "./overview.ts";
 
-/** A session whose leader gives these answers, one for each call. */
+/** Creates a session whose leader returns these answers, one for each call. */
 function answering(...answers: MessageInitShape<typeof GetOverviewResponseSchema>[]): Session {
   const overview: Session["overview"] = { getOverview: async () => create(GetOverviewResponseSchema, answers.shift()) };
   return { overview } as Session;
@@ -16,13 +16,13 @@ describe("health right after an election", () => {
     problems: [{ kind: "reports_pending", title: "The new leader has no report of slip yet" }],
   };
 
-  test("has the problems that a machine reports a moment later", async () => {
+  test("includes problems that a machine reports shortly afterwards", async () => {
     const session = answering(pending, { status: {}, problems: [{ kind: "disk_filling" }] });
     const { overview } = await readCompleteSnapshot(session, Infinity);
     expect(overview.problems).toMatchObject([{ kind: "disk_filling" }]);
   });
 
-  test("says what is missing when the time is up", async () => {
+  test("reports an incomplete result after the timeout", async () => {
     expect(await readCompleteSnapshot(answering(pending), 0)).toMatchObject({ isComplete: false, overview: pending });
   });
 });

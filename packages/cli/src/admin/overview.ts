@@ -105,7 +105,18 @@ const stateLabels: Readonly<Record<string, string>> = { live: "online", away: "o
 /** Formats all machines as a table. */
 export function machinesTable({ machines }: GetOverviewResponse): string {
   return formatTable(
-    ["MACHINE", "ADDRESS", "STATE", "MASTER", "NODES", "GATEWAY", "FREE", "VERSION", "BACKUP", "SINGLE POINT OF FAILURE"],
+    [
+      "MACHINE",
+      "ADDRESS",
+      "STATE",
+      "MASTER",
+      "NODES",
+      "GATEWAY",
+      "FREE",
+      "VERSION",
+      "BACKUP",
+      "SINGLE POINT OF FAILURE",
+    ],
     machines.map(({ name, host, liveness, masterRole, nodeIds, gatewayUrl, condition, mustStayReason }) => [
       name,
       host,

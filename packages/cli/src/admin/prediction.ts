@@ -50,7 +50,10 @@ export function predictionText(prediction: PredictResponse, status: GetClusterSt
     ["data to copy", bytesToCopy === 0n ? "nothing" : `${formatBytes(Number(bytesToCopy))}${time}`],
     ["all replicas can be restored", prediction.isRepairable ? "yes" : "NO"],
     ["uploads remain possible", prediction.isWritable ? "yes" : "NO"],
-    ["node capacity used by replicas", fills.map((fill) => `${nodeName(status, fill.nodeId)} ${percentOf(fill)}`).join(", ")],
+    [
+      "node capacity used by replicas",
+      fills.map((fill) => `${nodeName(status, fill.nodeId)} ${percentOf(fill)}`).join(", "),
+    ],
   ];
   const formatRow = (name: string, value: string): string => `  ${name.padEnd(32)} ${value}`;
   return [

@@ -9,8 +9,7 @@ import { withRetries } from "../transfer/retry.ts";
 /** Requests the cluster's status. Errors: `unavailable`, `denied`, `unauthenticated`. */
 export async function readStatus(session: Session): Promise<GetClusterStatusResponse> {
   const { status } = await withRetries(() => session.admin.getStatus({}));
-  if (status === undefined)
-    throw new HoldfastError("unavailable", "The cluster did not return its status. Try again.");
+  if (status === undefined) throw new HoldfastError("unavailable", "The cluster did not return its status. Try again.");
   return status;
 }
 
@@ -213,9 +212,8 @@ export function healthSentence(status: GetClusterStatusResponse): string {
   if (missing > 0) return `${missing} of ${total} chunks have no readable replica now.`;
   if (under > 0)
     return `${under} of ${total} chunks have fewer than ${status.replication} confirmed replicas. No data is lost.`;
-  return total === 0
-    ? "No chunks are stored yet."
-    : `All ${total} chunks have ${counted(status.replication, "confirmed replica")}.`;
+  if (total === 0) return "No chunks are stored yet.";
+  return `${total === 1 ? "The only chunk has" : `All ${total} chunks have`} ${counted(status.replication, "confirmed replica")}.`;
 }
 
 /** Summarises the disk space in one sentence. */

@@ -39,7 +39,9 @@ export function describeShares({ email }: User, shares: AccountShares | undefine
   const teams = listWords(soleTeamFolders.map(({ name }) => name));
   return [
     ...(entryCount === 0 ? [] : [`${email} shares ${what} ${ways.filter(Boolean).join(" or ")}.`]),
-    ...(teams === "" ? [] : [`This account is the only manager of ${teams}. Use "holdfast team appoint" to appoint a new manager.`]),
+    ...(teams === ""
+      ? []
+      : [`This account is the only manager of ${teams}. Use "holdfast team appoint" to appoint a new manager.`]),
   ];
 }
 

@@ -58,10 +58,13 @@ export const whoami = defineCommand({
 export const userCreate = defineCommand({
   name: "user create",
   summary: "create an account with a password that you choose",
-  details: "To let the user choose their own password, use \"holdfast user invite\" instead.",
+  details: 'To let the user choose their own password, use "holdfast user invite" instead.',
   arguments: { email: { value: anyText(), help: "the e-mail address that the user signs in with" } },
   options: {
-    password: { value: anyText("PASSWORD"), help: "the password (default: prompt for it, or read it from standard input)" },
+    password: {
+      value: anyText("PASSWORD"),
+      help: "the password (default: prompt for it, or read it from standard input)",
+    },
     phone: { value: anyText("NUMBER"), help: "the phone number for SMS codes, including the country code" },
     channels: {
       value: { ...anyText("email,sms"), choices: ["email", "sms", "email,sms"] },

@@ -45,7 +45,9 @@ export const adminBackup = defineCommand({
       await writeFile(unfinished, response, secretFile).catch((cause: unknown) => {
         // Only the connection is read here, so every other system call belongs to the local file.
         if (isSystemError(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
-        throw new HoldfastError("unavailable", "The backup was interrupted and has been discarded. Try again.", { cause });
+        throw new HoldfastError("unavailable", "The backup was interrupted and has been discarded. Try again.", {
+          cause,
+        });
       });
       await verify(unfinished, key);
       if (isKeyNew) await locally(keyFile, "written", () => writeFile(keyFile, `${key}\n`, secretFile));
@@ -67,7 +69,9 @@ export const adminBackup = defineCommand({
         `The backup key is stored next to the backup, so anyone with this folder can take over the cluster. Move ${keyFile} to a safe place.`,
       );
     else if (isKeyNew)
-      output.note(`A new backup key was saved to ${keyFile}. Keep a copy in a safe place, because you cannot restore the backup without it.`);
+      output.note(
+        `A new backup key was saved to ${keyFile}. Keep a copy in a safe place, because you cannot restore the backup without it.`,
+      );
   },
 });
 
@@ -96,6 +100,10 @@ async function verify(file: string, key: string): Promise<void> {
     const content = await decrypter.decrypt((await openAsBlob(file)).stream());
     await content.pipeTo(new WritableStream());
   } catch (cause) {
-    throw new HoldfastError("checksumMismatch", "The backup was damaged during the download and has been discarded. Try again.", { cause });
+    throw new HoldfastError(
+      "checksumMismatch",
+      "The backup was damaged during the download and has been discarded. Try again.",
+      { cause },
+    );
   }
 }

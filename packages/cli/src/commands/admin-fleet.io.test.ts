@@ -23,9 +23,9 @@ import { adminHealth, adminStatus } from "./admin-status.ts";
 import { adminWeakest, adminWhatIf } from "./admin-what-if.ts";
 
 let cluster: HttpGateway;
-/** What the masters carried out, in order. */
+/** The commands that the masters have executed, in order. */
 let commands: FleetCommand["command"][];
-/** The answers to that many next commands are lost after they were carried out. */
+/** The number of upcoming commands whose responses are dropped after execution. */
 let lostAnswerCount: number;
 
 beforeEach(async () => {
@@ -77,7 +77,7 @@ async function storeFile(): Promise<readonly string[]> {
   return confirmedNames();
 }
 
-describe("commands with consequences", () => {
+describe("commands that ask for confirmation", () => {
   test.each<[string, Command, string, string, object]>([
     ["drain", adminNodeDrain, "2 --reason disks", "drainNode", { nodeId: 2, reason: "disks" }],
     ["maintenance", adminNodeMaintenance, "2 --for 30m", "startMaintenance", { nodeId: 2, durationMs: 1_800_000n }],
@@ -118,7 +118,7 @@ describe("commands with consequences", () => {
     for (const answer of ["", "n", "nope"]) {
       const { code, questions, notes } = await run(adminNodeDrain, "node-2", { answer });
       expect(code).toBe(exitCodes.other);
-      expect(questions).toEqual(["Really drain node-2? [y/N] "]);
+      expect(questions).toEqual(["Do you want to drain node-2? [y/N] "]);
       expect(notes).toHaveLength(1);
     }
     expect(commands).toEqual([]);
@@ -143,7 +143,7 @@ describe("commands with consequences", () => {
     expect(commands).toHaveLength(1);
   });
 
-  test("bad words have their exit code and send nothing", async () => {
+  test("invalid arguments give the right exit code and send nothing", async () => {
     const cases: readonly (readonly [Command, string, number])[] = [
       [adminNodeDrain, "node-7", exitCodes.notFound],
       [adminNodeDrain, "", exitCodes.usage],
@@ -168,7 +168,7 @@ describe("commands with consequences", () => {
   });
 });
 
-describe("following", () => {
+describe("commands that show progress", () => {
   test("drain --wait shows progress and ends when the node is drained", async () => {
     const placed = await storeFile();
     const [name = ""] = placed;
@@ -182,14 +182,14 @@ describe("following", () => {
     const draining = run(adminNodeDrain, `${name} --wait`);
     await until(async () =>
       expect((await run(adminStatus, "")).lines.join()).toContain(
-        `${name}: drain 0 %: 1 of 1 replicas (10 kB) left; waits: 1 chunk needs a third node; ${spare.name} is 100 % full`,
+        `${name}: drain 0 % complete: 1 of 1 replicas (10 kB) left; blocked: 1 chunk needs a third node; ${spare.name} is 100 % full`,
       ),
     );
     disk.foreignBytes = 0;
     const { code, lines, documents, notes } = await draining;
     expect(code).toBe(exitCodes.ok);
     expect(lines.at(-1)).toBe(`${name} is drained and can be removed.`);
-    expect(notes).toContainEqual(expect.stringContaining("drain 0 %: 1 of 1 replicas"));
+    expect(notes).toContainEqual(expect.stringContaining("drain 0 % complete: 1 of 1 replicas"));
     expect(documents).toContainEqual(expect.objectContaining({ messageType: "status", copiesLeft: 1 }));
     expect(documents.at(-1)).toMatchObject({ messageType: "summary", copiesLeft: 0 });
     const trim = { kind: "trimOrdered", node: name, evidence: expect.arrayContaining([spare.name]), term: 1 };
@@ -200,7 +200,7 @@ describe("following", () => {
     );
   });
 
-  test("health is 12 only when it is asked to be strict", async () => {
+  test("health exits with 12 only with --strict", async () => {
     const [name] = await storeFile();
     expect((await run(adminHealth, "--wait --strict")).code).toBe(exitCodes.ok);
     await run(adminNodeFail, `${name}`);
@@ -210,7 +210,7 @@ describe("following", () => {
   });
 });
 
-describe("everything else", () => {
+describe("other node commands", () => {
   test("undrain, label, drills and pauses are sent as typed", async () => {
     await run(adminNodeUndrain, "2");
     await run(adminNodeLabel, "2 --zone attic");
@@ -243,13 +243,13 @@ describe("everything else", () => {
     const [token] = listed.joinTokens;
     expect(Number(token?.expiresAtMs) - Number(token?.issuedAtMs)).toBe(600_000);
     await run(adminJoinTokenRevoke, "2");
-    expect((await run(adminJoinTokenLs, "")).lines).toEqual(["No join token is out."]);
+    expect((await run(adminJoinTokenLs, "")).lines).toEqual(["There are no join tokens."]);
   });
 
   test("replace shows the prediction, then the command for the new machine", async () => {
     const { lines, notes, documents } = await run(adminNodeReplace, "node-2 --ttl 10m");
     expect(notes[0]).toContain("every chunk keeps a replica");
-    expect(notes[1]).toContain("Nothing has changed yet. When the new machine joins it is node-2");
+    expect(notes[1]).toContain("Nothing has changed yet. When the new node joins, it takes over the name node-2");
     expect(notes[1]).toContain("join-token revoke 1");
     expect(lines).toEqual([expect.stringMatching(/^HOLDFAST_JOIN=hfj_\S+ npx holdfast node start --data /)]);
     expect(documents).toMatchObject([{ node: "node-2", joinTokenId: 1 }]);
@@ -258,11 +258,11 @@ describe("everything else", () => {
 
   test("replace --here starts a replacement, which gets the node's name; after a refusal none is started", async () => {
     const [name = ""] = await storeFile();
-    // Just enough room for a node to join: the old one can't give its chunk away, and is not removed during the test.
+    // The new node has just enough space to join. The old node cannot move its chunk, so it is not removed.
     for (const { machine } of cluster.cluster.nodes) machine.disk.foreignBytes = machine.disk.capacityBytes - 65_536;
     const { lines, notes, documents } = await run(adminNodeReplace, `${name} --here`);
     expect(notes).toEqual([expect.stringContaining("every chunk keeps a replica")]);
-    expect(lines).toEqual([expect.stringMatching(`^node-5 was started on .* joins it is ${name}: the old one gives`)]);
+    expect(lines).toEqual([expect.stringMatching(`^Started node-5.* takes over the name ${name} and`)]);
     expect(documents).toMatchObject([{ node: name, process: "node-5", joinTokenId: 1 }]);
     await until(async () => expect((await run(adminNodeShow, `${name}.old`)).code).toBe(exitCodes.ok));
     expect((await run(adminJoinTokenLs, "")).lines[0]).toMatch(new RegExp(`${name}\\.old +${name} `));
@@ -282,8 +282,10 @@ describe("everything else", () => {
     const wordsOf = async (words: string) => (await run(adminWhatIf, words)).lines.join("\n");
     expect(await wordsOf(`--nodes ${placed.join(",")}`)).toContain("/kept.bin");
     expect(await wordsOf("--nodes node-1,2")).toContain("Without node-1 and node-2: every chunk keeps a replica");
-    expect(await wordsOf(`remove ${placed[0]}`)).toContain("It would be refused: ");
-    expect((await run(adminWeakest, "")).lines.join("\n")).toMatch(/^pair +node-\d and node-\d: nothing would be/m);
+    expect(await wordsOf(`remove ${placed[0]}`)).toContain("The cluster would refuse this action: ");
+    expect((await run(adminWeakest, "")).lines.join("\n")).toMatch(
+      /^pair +node-\d and node-\d: all files would remain/m,
+    );
     expect((await run(adminChunk, "1")).documents).toMatchObject([{ placed, confirmed: placed }]);
     expect(commands).toEqual([]);
     for (const name of placed) await run(adminNodeLabel, `${name} --zone cellar`);
@@ -292,7 +294,7 @@ describe("everything else", () => {
 
   test("local nodes are started and stopped; stopping shows the predicted effect", async () => {
     const [first, second, last] = await storeFile();
-    expect((await run(adminNodeStart, "")).lines).toEqual(["node-5 runs."]);
+    expect((await run(adminNodeStart, "")).lines).toEqual(["node-5 is running."]);
     for (const name of [first, second]) {
       expect((await run(adminNodeStop, `${name}`)).notes[0]).toContain("every chunk keeps a replica");
       await run(adminNodeFail, `${name} --force`);

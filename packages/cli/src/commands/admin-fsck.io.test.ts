@@ -31,14 +31,14 @@ async function startDrive() {
   return { edge, status };
 }
 
-test("a node that dies while fsck runs is named as not checked", async () => {
+test("a node that goes offline during fsck is reported as not checked", async () => {
   const { edge } = await startDrive();
   expect(await run(adminFsck, [])).toMatchObject({ code: 0, documents: [{ awayNodes: [] }] });
   edge.cluster.nodes[2]?.remove();
   expect(await run(adminFsck, [])).toMatchObject({ code: 0, documents: [{ lost: 0, awayNodes: ["node-3"] }] });
 });
 
-test("after a restore with a lost node, fsck lists, asks, gives up, and the node can be removed", async () => {
+test("after a restore with a lost node, fsck lists and deletes the lost files after confirmation, and the node can be removed", async () => {
   const { edge, status } = await startDrive();
   const kept = await edge.store("kept", Buffer.alloc(9000, "kept"));
   await edge.store("deleted", Buffer.alloc(200_000, "deleted"));
@@ -58,7 +58,7 @@ test("after a restore with a lost node, fsck lists, asks, gives up, and the node
   const session = await openSession();
 
   const listed = await run(adminFsck, []);
-  expect(listed).toMatchObject({ code: 12, message: expect.stringContaining("--include-away") });
+  expect(listed).toMatchObject({ code: 12, message: expect.stringContaining("--include-offline") });
   expect(listed.documents).toMatchObject([
     { messageType: "file", state: "away", owner: "ada@example.org", path: "/deleted", isCurrent: true },
     { messageType: "chunk", state: "orphan", sizeBytes: 9000, nodes: [expect.any(String), expect.any(String)] },
@@ -74,7 +74,7 @@ test("after a restore with a lost node, fsck lists, asks, gives up, and the node
 
   expect(await run(adminFsck, ["--give-up", "--yes"])).toMatchObject({
     code: 12,
-    lines: expect.arrayContaining(["Nothing was given up."]),
+    lines: expect.arrayContaining(["Nothing was deleted."]),
   });
   const all = ["--give-up", "--include-away"];
   expect(await run(adminFsck, all)).toMatchObject({ code: 2, message: expect.stringContaining("--yes") });

@@ -15,10 +15,14 @@ const releaseWaitMs = 10_000;
 export const adminFsck = defineCommand({
   name: "admin fsck",
   summary: "find unreadable files and unused chunks",
-  details: "The command exits with code 12 if it finds a problem that needs attention. See /help/administration/recover-from-a-failure in the web app.",
+  details:
+    "The command exits with code 12 if it finds a problem that needs attention. See /help/administration/recover-from-a-failure in the web app.",
   options: {
     giveUp: { help: "permanently delete lost files and unused chunks" },
-    includeOffline: { alias: "include-away", help: "with --give-up, also delete files that may still exist on an offline node" },
+    includeOffline: {
+      alias: "include-away",
+      help: "with --give-up, also delete files that may still exist on an offline node",
+    },
     timeout: { value: duration, default: "2m", help: "how long to wait for the nodes to respond" },
     yes: yesOption,
   },
@@ -70,7 +74,8 @@ function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStat
     );
   if (awayNodes.length > 0)
     sentences.push(`Offline nodes were not checked: ${listWords(awayNodes.map(({ name }) => name))}.`);
-  if (checkingNodes.length > 0) sentences.push(`This list may be incomplete. Still checking ${listWords(checkingNodes)}.`);
+  if (checkingNodes.length > 0)
+    sentences.push(`This list may be incomplete. Still checking ${listWords(checkingNodes)}.`);
   return sentences;
 }
 
@@ -103,7 +108,10 @@ async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolea
   // Orphan chunks are kept while an unreadable file may still need them.
   const orphanCount = isAwayLeft ? 0 : findings.orphanChunkCount;
   if (count + orphanCount > 0 && !isYes)
-    await ask(run, `permanently delete ${counted(count, "unreadable item")} and ${counted(orphanCount, "unused chunk")}`);
+    await ask(
+      run,
+      `permanently delete ${counted(count, "unreadable item")} and ${counted(orphanCount, "unused chunk")}`,
+    );
   const given = await giveUp(run, { versionIds, uploadChunkIds });
   const status = await awaitStatus(run, {
     timeoutMs: orphanCount > 0 && count > 0 ? releaseWaitMs : 0,
@@ -118,10 +126,14 @@ async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolea
     [given.uploadCount, "upload", "cancelled"],
     [freedReplicaCount, "replica", "freed"],
   ] as const;
-  const results = done.filter(([number]) => number > 0).map(([number, noun, verb]) => `${counted(number, noun)} ${verb}`);
+  const results = done
+    .filter(([number]) => number > 0)
+    .map(([number, noun, verb]) => `${counted(number, noun)} ${verb}`);
   output.line(results.length === 0 ? "Nothing was deleted." : `Result: ${listWords(results)}.`);
   if (isAwayLeft) return [awayStep(status)];
-  return orphanCount > 0 && status.orphansKeptReason !== "" ? [`The unused chunks were kept. ${status.orphansKeptReason}`] : [];
+  return orphanCount > 0 && status.orphansKeptReason !== ""
+    ? [`The unused chunks were kept. ${status.orphansKeptReason}`]
+    : [];
 }
 
 async function ask({ terminal }: FsckRun, action: string): Promise<void> {
@@ -154,7 +166,11 @@ function free({ session, signal, includeAway }: FsckRun, { orphans }: Findings):
  */
 function asPartialFailure(error: unknown): unknown {
   if (!(error instanceof HoldfastError)) return error;
-  return new HoldfastError(error.kind, `Some items were deleted before this error occurred: ${error.message} Run the command again to delete the rest.`, {
-    cause: error,
-  });
+  return new HoldfastError(
+    error.kind,
+    `Some items were deleted before this error occurred: ${error.message} Run the command again to delete the rest.`,
+    {
+      cause: error,
+    },
+  );
 }

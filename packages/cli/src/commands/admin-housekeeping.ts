@@ -91,7 +91,8 @@ export const adminReplication = defineCommand({
 export const adminTrash = defineCommand({
   name: "admin trash",
   summary: "show or set how long deleted files stay in the trash",
-  details: "The setting applies to all users. Files are deleted permanently when the time is up. If you shorten the time, it is counted from now for files that are already in the trash.",
+  details:
+    "The setting applies to all users. Files are deleted permanently when the time is up. If you shorten the time, it is counted from now for files that are already in the trash.",
   arguments: {
     days: {
       value: orZero("off", wholeNumber(trashDaysMax)),
@@ -139,7 +140,9 @@ export const adminChunk = defineCommand({
       entry.index,
       entry.kind,
       entry.node,
-      entry.evidence === undefined ? entry.reason : `${entry.reason}; other replicas at that time: ${entry.evidence.join(", ")}`,
+      entry.evidence === undefined
+        ? entry.reason
+        : `${entry.reason}; other replicas at that time: ${entry.evidence.join(", ")}`,
       entry.actor,
     ]);
     output.line(formatTable(["TIME", "INDEX", "EVENT", "NODE", "REASON", "BY"], rows));

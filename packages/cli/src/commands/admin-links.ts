@@ -87,7 +87,8 @@ export const adminLinksPolicy = defineCommand({
 
 function policySentence(policy: Omit<LinkPolicy, "$typeName">): string {
   const { expiryDaysMax: days } = policy;
-  if (policy.isForbidden) return "Public links are turned off. Existing links do not work, and new links cannot be created.";
+  if (policy.isForbidden)
+    return "Public links are turned off. Existing links do not work, and new links cannot be created.";
   const expiry = days === 0 ? "an expiry date" : `an expiry date within ${counted(days, "day")}`;
   const required = [...(policy.requiresPassword ? ["a password"] : []), ...(policy.requiresExpiry ? [expiry] : [])];
   if (required.length === 0) return "Public links are allowed without restrictions.";

@@ -67,7 +67,9 @@ export const adminMachineRemove = defineCommand({
   summary: "remove a machine permanently",
   arguments: machineArgument,
   options: {
-    force: { help: "remove the machine even if its nodes are not drained; files that lose their last replica are kept until you delete them with \"holdfast admin fsck\"" },
+    force: {
+      help: 'remove the machine even if its nodes are not drained; files that lose their last replica are kept until you delete them with "holdfast admin fsck"',
+    },
     timeout: timeoutOption,
     yes: yesOption,
   },
@@ -109,7 +111,10 @@ async function untilDone(
     if (isDone(overview.machines)) return show(overview, context);
     await delay(pollMs, undefined, { signal });
   }
-  throw new ExitSignal(exitCodes.unhealthy, "The change has not finished yet. To check the cluster, run: holdfast admin health");
+  throw new ExitSignal(
+    exitCodes.unhealthy,
+    "The change has not finished yet. To check the cluster, run: holdfast admin health",
+  );
 }
 
 function show(overview: GetOverviewResponse, { output }: CommandContext): void {

@@ -7,7 +7,8 @@ import { anyText } from "../values.ts";
 export const adminOutbox = defineCommand({
   name: "admin outbox",
   summary: "show messages that could not be sent",
-  details: "If e-mail or SMS is not set up, messages with sign-in codes and links are kept in this outbox instead of being sent.",
+  details:
+    "If e-mail or SMS is not set up, messages with sign-in codes and links are kept in this outbox instead of being sent.",
   examples: ["holdfast admin outbox"],
   async run(_given, { output }) {
     const session = await openSession();

@@ -79,8 +79,14 @@ export const adminNodeMaintenance = defineCommand({
       case: "startMaintenance",
       value: { nodeId, durationMs: BigInt(durationMs), reason, isForced },
     });
-    const { name } = await changeNode(given, { describe: (node) => `put ${node} into maintenance`, commandFor }, context);
-    context.output.line(`${name} is in maintenance. To end maintenance early, run: holdfast admin node undrain ${name}`);
+    const { name } = await changeNode(
+      given,
+      { describe: (node) => `put ${node} into maintenance`, commandFor },
+      context,
+    );
+    context.output.line(
+      `${name} is in maintenance. To end maintenance early, run: holdfast admin node undrain ${name}`,
+    );
   },
 });
 
@@ -145,7 +151,11 @@ export const adminFaultStart = defineCommand({
       case: "startDrill",
       value: { nodeId, kind: drillKinds[kind], durationMs: BigInt(durationMs), delayMs },
     });
-    const { name } = await changeNode(given, { describe: (node) => `run a failure drill on ${node}`, commandFor }, context);
+    const { name } = await changeNode(
+      given,
+      { describe: (node) => `run a failure drill on ${node}`, commandFor },
+      context,
+    );
     context.output.line(`The drill on ${name} has started. To stop it, run: holdfast admin fault stop ${name}`);
   },
 });

@@ -25,7 +25,8 @@ export const adminNodeReplace = defineCommand({
   },
   examples: ["holdfast admin node replace node-2"],
   async run({ node, ttl, here: isHere, yes }, context) {
-    if (isHere && ttl !== undefined) throw new UsageError("--ttl cannot be used with --here, because no join command is created.");
+    if (isHere && ttl !== undefined)
+      throw new UsageError("--ttl cannot be used with --here, because no join command is created.");
     const lifetimeMs = BigInt(ttl ?? hourMs);
     const session = await openSession();
     const status = await readStatus(session);
@@ -36,9 +37,7 @@ export const adminNodeReplace = defineCommand({
     if (isHere) {
       const { name: process, joinTokenId } = await session.admin.startLocalNode({ replacesNodeId: nodeId });
       context.output.document({ node: name, nodeId, process, joinTokenId, prediction });
-      context.output.line(
-        `Started ${process}. ${consequences(name)}`,
-      );
+      context.output.line(`Started ${process}. ${consequences(name)}`);
       return;
     }
     const issued = await session.admin.createJoinToken({ lifetimeMs, replacesNodeId: nodeId });

@@ -90,7 +90,7 @@ export const adminNodeStart = defineCommand({
 export const adminNodeStop = defineCommand({
   name: "admin node stop",
   summary: "stop a node on the machine that created the cluster",
-  details: "The node remains stopped, even after a restart, until you run \"holdfast admin node start\".",
+  details: 'The node remains stopped, even after a restart, until you run "holdfast admin node start".',
   arguments: { node: nodeArgument },
   options: { yes: yesOption },
   examples: ["holdfast admin node stop node-2"],

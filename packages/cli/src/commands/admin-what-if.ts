@@ -23,7 +23,11 @@ const whatIfArguments = {
     isOptional: true,
     help: "drain, fail, remove, replace, maintenance or replication",
   },
-  subject: { value: nodeArgument.value, isOptional: true, help: "the node, or the number of replicas for the replication action" },
+  subject: {
+    value: nodeArgument.value,
+    isOptional: true,
+    help: "the node, or the number of replicas for the replication action",
+  },
 } as const;
 const whatIfOptions = {
   nodes: { value: anyText("A,B", "node"), help: "predict the loss of these nodes" },
@@ -57,7 +61,9 @@ export const adminWhatIf = defineCommand({
 
 function questionOf({ action, subject, nodes, zone, for: durationMs }: WhatIf, status: GetClusterStatusResponse) {
   if ([nodes, zone, action].filter((given) => given !== undefined).length !== 1)
-    throw new UsageError("Specify exactly one of --nodes, --zone or an action. For details, run: holdfast help admin what-if");
+    throw new UsageError(
+      "Specify exactly one of --nodes, --zone or an action. For details, run: holdfast help admin what-if",
+    );
   if (nodes !== undefined) {
     const nodeIds = commaList(nodes).map((word) => findNode(status, word).nodeId);
     return { case: "lostNodes", value: { nodeIds } } as const;

@@ -14,7 +14,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-test("11 minutes after the sign-in, a new app password says how to go on, and then works", async () => {
+test("creating an app password 11 minutes after sign-in requires the password again", async () => {
   const { masters, commands } = cluster;
   const { getSession } = masters.queries;
   const aged: typeof getSession = async (request) => {
@@ -41,7 +41,7 @@ test("the permission to delete permanently is given by a flag, and shown in the 
   expect(context.lines.at(-1)).toMatch(/Cleaner +all files, may delete permanently/);
 });
 
-test("an S3 key is made with its limits, listed apart from app passwords, and removed by its id", async () => {
+test("an S3 key is created with restrictions, listed separately from app passwords, and revoked by its id", async () => {
   const context = recordedContext();
   await s3KeyCreate.run(["DuckDB", "--read-only"], context);
   const [accessKeyId = "", secretAccessKey] = context.lines.map((line) => line.split("=")[1]);

@@ -28,7 +28,9 @@ export const appPasswordCreate = defineCommand({
   arguments: { name: { value: anyText(), help: "a name that identifies the app or device" } },
   options: {
     ...limitOptions,
-    bypassTrash: { help: "delete files permanently instead of moving them to the trash; requires --allow-permanent-delete" },
+    bypassTrash: {
+      help: "delete files permanently instead of moving them to the trash; requires --allow-permanent-delete",
+    },
   },
   examples: [
     "holdfast app-password create Backup",
@@ -108,7 +110,8 @@ export const s3KeyCreate = defineCommand({
     if (s3Endpoint !== "") output.line(`AWS_ENDPOINT_URL=${s3Endpoint}`);
     if (output.isJson) return;
     output.note("The secret key will not be shown again.");
-    if (s3Endpoint === "") output.note("S3 is turned off on this server. An administrator can turn it on with --s3-port.");
+    if (s3Endpoint === "")
+      output.note("S3 is turned off on this server. An administrator can turn it on with --s3-port.");
   },
 });
 

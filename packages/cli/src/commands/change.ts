@@ -30,8 +30,7 @@ export async function makeFolder(session: Session, path: string, withParents: bo
   }
   const parentId = withParents ? await ensureFolder(session, folder) : (await folderAt(session, folder)).entryId;
   const { entry } = await sendChange(session.drive.createFolder, { parentId, name, keepExisting: withParents });
-  if (entry === undefined)
-    throw new HoldfastError("internal", `The server did not confirm that ${path} was created.`);
+  if (entry === undefined) throw new HoldfastError("internal", `The server did not confirm that ${path} was created.`);
   return entry.entryId;
 }
 
@@ -53,7 +52,7 @@ export const mkdir = defineCommand({
     const session = await openSession();
     const made: { path: string; entryId: string }[] = [];
     for (const path of paths) {
-      if (path === "/" && !parents) throw new HoldfastError("/ already exists.", "/ exists.");
+      if (path === "/" && !parents) throw new HoldfastError("nameTaken", "/ already exists.");
       made.push({ path, entryId: String(await makeFolder(session, path, parents)) });
     }
     output.document({ folders: made });
@@ -63,7 +62,7 @@ export const mkdir = defineCommand({
 export const rm = defineCommand({
   name: "rm",
   summary: "move to the trash, or delete permanently",
-  details: "Items directly inside \"/Shared with me\" are hidden instead of deleted.",
+  details: 'Items directly inside "/Shared with me" are hidden instead of deleted.',
   arguments: { path: { value: remoteText, isRepeated: true, help: "files or folders" } },
   options: {
     recursive: { short: "r", help: "delete folders and their contents" },
@@ -84,10 +83,7 @@ export const rm = defineCommand({
       const isReceived = isSharedWithMe(entry.parentId);
       const onlyIfEmpty = isFolder(entry) && !recursive && !isReceived;
       if (onlyIfEmpty && entry.childCount > 0 && !isSharedWithMe(entry.entryId)) {
-        throw new HoldfastError(
-          "notEmpty",
-          `The folder ${path} is not empty. Use -r to delete it with its contents.`,
-        );
+        throw new HoldfastError("notEmpty", `The folder ${path} is not empty. Use -r to delete it with its contents.`);
       }
       if (forever) await sendChange(session.drive.purgeEntry, { entryId: entry.entryId });
       else await sendChange(session.drive.trashEntry, { entryId: entry.entryId, onlyIfEmpty });

@@ -26,7 +26,11 @@ export const get = defineCommand({
   details:
     'Files of the same size and date are skipped, so an interrupted download can resume. "/" contains only your own files; team folders and other shares are in "/Shared with me".',
   arguments: {
-    remote: { value: remoteText, isRepeated: true, help: "files or folders; FOLDER/. means the contents of the folder" },
+    remote: {
+      value: remoteText,
+      isRepeated: true,
+      help: "files or folders; FOLDER/. means the contents of the folder",
+    },
     local: {
       value: localEntry,
       isOptional: true,
@@ -70,26 +74,20 @@ export const get = defineCommand({
         );
       wanted.push({ entry, path: remote, localPath });
     }
-    const above = isInto ? local : path.dirname(path.resolve(local));
-    await locally(above, "written", () => mkdir(above, { recursive: true }));
+    const targetFolder = isInto ? local : path.dirname(path.resolve(local));
+    await locally(targetFolder, "written", () => mkdir(targetFolder, { recursive: true }));
     const report = new TransferReport(context);
     const openings = new Openings(session);
     if (!recursive) for (const { entry } of wanted) openings.record(entry);
     const [only] = wanted;
     if (only !== undefined && wanted.length === 1 && !isFolder(only.entry)) {
-      const content = contentOf(only.entry);
-      const progress = report.file(only.path, content.sizeBytes);
-      const download = downloadFile(session, content, { localPath: only.localPath, progress, signal: context.signal });
-      await download.catch((error: unknown) => {
-        throw withPath(only.path, error);
-      });
-      report.done(only, content.sizeBytes);
+      await downloadOne(session, only, report, context.signal);
     } else {
       const download = { session, report, signal: context.signal, comparesContent: checksum };
       await downloadTree(download, wanted).catch((thrown: unknown) => {
         // The local folder exists now, so the same command would create another one inside it.
-        const again = words.map((word) => (!isInto && word === sources[0] ? `${remotePath(word)}/.` : word));
-        throw report.broken(thrown, ["get", ...again, ...(target === undefined ? [local] : [])]);
+        const resumeWords = words.map((word) => (!isInto && word === sources[0] ? `${remotePath(word)}/.` : word));
+        throw report.broken(thrown, ["get", ...resumeWords, ...(target === undefined ? [local] : [])]);
       });
     }
     await openings.finish();
@@ -106,6 +104,16 @@ export const cat = defineCommand({
     await streamAll(await openSession(), paths, context);
   },
 });
+
+/** Downloads a single file. Unlike in a download of several files, any error ends the command. */
+async function downloadOne(session: Session, file: Wanted, report: TransferReport, signal: AbortSignal): Promise<void> {
+  const content = contentOf(file.entry);
+  const progress = report.file(file.path, content.sizeBytes);
+  await downloadFile(session, content, { localPath: file.localPath, progress, signal }).catch((error: unknown) => {
+    throw withPath(file.path, error);
+  });
+  report.done(file, content.sizeBytes);
+}
 
 /** Writes files to standard output. If there are several, an unreadable one is reported and skipped, as cat(1) does. */
 async function streamAll(session: Session, remotes: readonly string[], context: CommandContext): Promise<void> {

@@ -10,7 +10,11 @@ import { findNamed, profileDocument } from "./share-words.ts";
 import { userWith } from "./user.ts";
 
 const groupArgument = { value: anyText("GROUP", "group"), help: "the name of a group" } as const;
-const membersArgument = { value: anyText("EMAIL", "user"), isRepeated: true, help: "the e-mail addresses of the users" } as const;
+const membersArgument = {
+  value: anyText("EMAIL", "user"),
+  isRepeated: true,
+  help: "the e-mail addresses of the users",
+} as const;
 /** The server accepts at most this many members in one change. */
 const changedAtOnceMax = 250;
 
@@ -54,7 +58,7 @@ export const groupCreate = defineCommand({
   name: "group create",
   summary: "create a group that users can share with",
   arguments: {
-    name: { value: anyText("NAME"), help: "the name of the group, which must not contain \"@\"" },
+    name: { value: anyText("NAME"), help: 'the name of the group, which must not contain "@"' },
     email: { ...membersArgument, isOptional: true, help: "the e-mail addresses of the first members" },
   },
   examples: ["holdfast group create Board ada@example.org bo@example.org"],

@@ -10,20 +10,27 @@ const supervisorScript = path.resolve(import.meta.dirname, "../../../supervisor/
 export const join = defineCommand({
   name: "join",
   summary: "join this machine to a cluster and run until Ctrl+C",
-  details: "This command accepts every setting that \"npm start -- --help\" lists. The most common settings are shown here.",
+  details:
+    'This command accepts every setting that "npm start -- --help" lists. The most common settings are shown here.',
   arguments: {
     token: {
       value: anyText(),
       isOptional: true,
-      help: "the join token from \"holdfast admin machine add\" (or set HOLDFAST_JOIN); required only for the first start",
+      help: 'the join token from "holdfast admin machine add" (or set HOLDFAST_JOIN); required only for the first start',
     },
   },
   options: {
     data: { value: localFolder, help: "the data folder of this machine (default: HOLDFAST_DATA, or data)" },
     name: { value: anyText("NAME"), help: "this machine's name (default: its host name)" },
     zone: { value: anyText("ZONE"), help: "this machine's zone; replicas are spread across zones" },
-    master: { value: oneOf("auto", "yes", "no"), help: "whether this machine runs a master; auto adds one if the cluster needs it" },
-    gateway: { value: oneOf("auto", "yes", "no"), help: "whether this machine runs a gateway; auto adds one if the cluster needs it" },
+    master: {
+      value: oneOf("auto", "yes", "no"),
+      help: "whether this machine runs a master; auto adds one if the cluster needs it",
+    },
+    gateway: {
+      value: oneOf("auto", "yes", "no"),
+      help: "whether this machine runs a gateway; auto adds one if the cluster needs it",
+    },
     rolledBack: { help: "use once after restoring this machine or its data folder from a snapshot" },
   },
   passesWordsOn: true,

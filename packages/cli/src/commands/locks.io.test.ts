@@ -38,7 +38,7 @@ test("a lock is shown, refuses changes, and is broken", async () => {
   ).toBe(423);
 
   expect((await run(locksBreak, "/Plans/a.odt", "/Plans")).lines).toEqual([
-    "Broke the lock of ada@example.org on /Plans/a.odt.",
+    "Removed the lock that ada@example.org held on /Plans/a.odt.",
     "/Plans is not locked.",
   ]);
   expect((await run(locksLs)).lines).toEqual(["Nothing is locked."]);

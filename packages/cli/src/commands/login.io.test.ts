@@ -26,7 +26,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-test("on a terminal login asks for the code until it is right, and sends another one", async () => {
+test("on a terminal, login asks again after a wrong code, and can send a new code", async () => {
   const context = recordedContext({ answer: "" });
   const answers = [() => account.password, () => "12", () => "sms", () => texts.at(-1)?.slice(0, 7) ?? ""];
   const ask = async () => answers.shift()?.() ?? "";
@@ -34,7 +34,7 @@ test("on a terminal login asks for the code until it is right, and sends another
   await login.run(["--server", edge.origin, "--email", account.email], { ...context, terminal });
   expect(context.notes).toEqual([
     "A code was sent to k•••@example.org.",
-    "For another one, type email or sms.",
+    "To get a new code, type email or sms.",
     "A code has six digits. This was not counted.",
     "A code was sent to +49•••78.",
   ]);

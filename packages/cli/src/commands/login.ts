@@ -15,7 +15,8 @@ import { readPassword } from "./account.ts";
 export const login = defineCommand({
   name: "login",
   summary: "sign in and save the session",
-  details: "On a terminal, you are prompted for any missing details. Scripts can set HOLDFAST_SERVER and HOLDFAST_TOKEN instead of signing in.",
+  details:
+    "On a terminal, you are prompted for any missing details. Scripts can set HOLDFAST_SERVER and HOLDFAST_TOKEN instead of signing in.",
   options: {
     server: {
       value: anyText("URL"),
@@ -78,7 +79,8 @@ async function signIn({ server, email }: AccountAtServer, context: CommandContex
 /** Finishes the sign-in that an earlier run of `login` left waiting for a two-factor code. */
 async function finishWithCode({ server, email }: AccountAtServer, code: string): Promise<SignedIn> {
   const pending = await loadPendingSignIn(server, email);
-  if (pending === undefined) throw new UsageError("No sign-in is waiting for a code. Run this command without --code first.");
+  if (pending === undefined)
+    throw new UsageError("No sign-in is waiting for a code. Run this command without --code first.");
   return edgeClient(SessionService, { server }).continueSignIn({
     ticket: pending.ticket,
     way: factorOf(code, pending.way),
@@ -97,7 +99,8 @@ async function askForCode(
   const sentFactors = ways.filter(({ sentTo }) => sentTo !== "");
   let factor = usedFactor(secondStep).kind;
   output.note(whereTheCodeIs(secondStep));
-  if (sentFactors.length > 0) output.note(`To get a new code, type ${sentFactors.map(({ kind }) => kind).join(" or ")}.`);
+  if (sentFactors.length > 0)
+    output.note(`To get a new code, type ${sentFactors.map(({ kind }) => kind).join(" or ")}.`);
   for (;;) {
     const typed = (await terminal.ask("Code: ")).trim();
     const wanted = sentFactors.find(({ kind }) => kind === typed.toLowerCase());

@@ -62,7 +62,9 @@ export const masterRecover = defineCommand({
     const recovered = (await askScript(script, ["recover", ...place])) as Knowledge;
     output.document({ ...recovered, isRecovered: true });
     const others = known.otherIds.length === 0 ? "" : ". The other masters rejoin when they start with empty folders";
-    output.line(`master-${known.id} was recovered and can now run without the other masters. Start the cluster as usual${others}.`);
+    output.line(
+      `master-${known.id} was recovered and can now run without the other masters. Start the cluster as usual${others}.`,
+    );
     const advice = recovered.suspension && describeSuspension(recovered.suspension);
     if (advice !== undefined) output.line(`${advice.title}. ${advice.cause} ${advice.action}`);
   },

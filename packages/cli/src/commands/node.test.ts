@@ -34,7 +34,7 @@ describe("node start", () => {
     [["--data", "/a", "--join", "secret-of-something-else"], "begins with hfj_"],
     [["--data", "/a", "--colour", "red"], "--colour"],
     [["--data", "/a", "extra"], "extra"],
-  ])("refuses %j in words", async (words, reason) => {
+  ])("refuses %j with an explanation", async (words, reason) => {
     const run = nodeStart.run(words, recordedContext());
     await expect(run).rejects.toThrow(reason);
     await expect(run).rejects.not.toThrow("secret-of-something-else");

@@ -39,7 +39,10 @@ const options = {
   },
   join: { value: anyText("TOKEN"), help: "the join token (or set HOLDFAST_JOIN); required only for the first start" },
   ...passedOn,
-  clusterData: { value: localFolder, help: "join without a token, using the join secret in this data folder of a cluster" },
+  clusterData: {
+    value: localFolder,
+    help: "join without a token, using the join secret in this data folder of a cluster",
+  },
   trustedNetwork: { help: "connect to the cluster without TLS" },
 } as const;
 
@@ -48,7 +51,7 @@ type NodeOptions = Given<unknown, typeof options>;
 export const nodeStart = defineCommand({
   name: "node start",
   summary: "run a single storage node until Ctrl+C",
-  details: "To add a whole machine, which can also run a master and a gateway and keep backups, use \"holdfast join\".",
+  details: 'To add a whole machine, which can also run a master and a gateway and keep backups, use "holdfast join".',
   options,
   examples: ["holdfast node start --join TOKEN --data /mnt/disk1 --data /mnt/disk2"],
   async run(given, { output }) {

@@ -19,7 +19,10 @@ export const objectLockEnable = defineCommand({
   },
   options: {
     days: { value: wholeNumber(retentionDaysMax), help: "the default retention period, in days" },
-    mode: { value: oneOf("governance", "compliance"), help: "the retention mode; governance mode can be bypassed through S3" },
+    mode: {
+      value: oneOf("governance", "compliance"),
+      help: "the retention mode; governance mode can be bypassed through S3",
+    },
     yes: yesOption,
   },
   examples: ["holdfast object-lock enable /vault --days 30 --mode compliance"],
@@ -55,4 +58,3 @@ export const adminMaxRetention = defineCommand({
     context.output.line(`Object Lock accepts a retention of at most ${counted(retentionLimitDays, "day")}.`);
   },
 });
-

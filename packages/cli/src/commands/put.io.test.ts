@@ -34,7 +34,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** Writes a file with always the same date. */
+/** Writes a file with a fixed modification time. */
 function writeDated(name: string, bytes: Uint8Array): string {
   const file = path.join(directory, name);
   writeFileSync(file, bytes);
@@ -81,7 +81,7 @@ test("--checksum transfers the files that changed and kept their size and date",
   expect(await run(get, "-r", "--checksum", "/tree/.", tree)).toEqual(["/tree/packed"]);
 });
 
-test("a download does not write one file over another, and keeps names apart that the disk does", async () => {
+test("a download never overwrites one file with another, and keeps names that the disk distinguishes", async () => {
   const { entry } = await (await openSession()).drive.createFolder({ name: "other" });
   await cluster.put("same", Buffer.from("first"));
   await cluster.put("SAME", Buffer.from("upper"));
@@ -94,7 +94,7 @@ test("a download does not write one file over another, and keeps names apart tha
   expect((await readdir(into)).sort()).toEqual(["SAME", "same"]);
 });
 
-test("a download knows decomposed local names again, and keeps them apart from composed ones", async () => {
+test("a download recognises decomposed local names, and distinguishes them from composed names", async () => {
   const top = path.join(directory, "forms");
   await mkdir(path.join(top, "e\u0301"), { recursive: true });
   for (const name of ["a\u0308", "o\u0308", "\u00f6"]) writeDated(`forms/e\u0301/${name}`, Buffer.from(name));
@@ -106,18 +106,18 @@ test("a download knows decomposed local names again, and keeps them apart from c
 
 test("a file that is rewritten while it is sent is not stored, even if it keeps its size and date", async () => {
   const write = () => writeDated("rewritten", randomBytes(4 * partSizeBytes));
-  await expect(putInParts(write(), "rewritten", write)).rejects.toThrow("Nothing of it was stored");
+  await expect(putInParts(write(), "rewritten", write)).rejects.toThrow("It was not stored");
   expect(await findEntry(await openSession(), "/rewritten")).toBeUndefined();
 });
 
 test("a file that grows while it is sent is stored as far as it was read", async () => {
   const bytes = randomBytes(4 * partSizeBytes);
   const file = writeDated("log", bytes);
-  await expect(putInParts(file, "log", () => appendFileSync(file, "more"))).rejects.toThrow("stored as it was read");
+  await expect(putInParts(file, "log", () => appendFileSync(file, "more"))).rejects.toThrow("may be incomplete");
   expect((await stored("/log")).equals(bytes)).toBe(true);
 });
 
-test("unfinished uploads are listed and cancelled, and the refusal at the limit says how", async () => {
+test("unfinished uploads are listed and cancelled, and the error at the limit explains how to cancel them", async () => {
   const { drive } = await openSession();
   const start = (name: string) => drive.startUpload({ uploadId: name.repeat(32), name });
   const listed = async () => {
@@ -136,18 +136,18 @@ test("unfinished uploads are listed and cancelled, and the refusal at the limit 
   expect(await listed()).toEqual([]);
 });
 
-test("targets can be left out, and a slip of the hand replaces and deletes nothing", async () => {
+test("the target is optional, and a forgotten target does not replace or delete anything", async () => {
   const before = process.cwd();
   onTestFinished(() => process.chdir(before));
   process.chdir(directory);
   for (const name of ["one.txt", "other.txt"]) writeDated(name, Buffer.from(name));
   expect(await run(put, "one.txt")).toEqual(["/one.txt"]);
   expect(await run(put, "one.txt", "third.txt")).toEqual(["/third.txt"]);
-  await expect(run(put, "one.txt", "other.txt")).rejects.toThrow("other.txt is on this machine too");
-  await expect(run(put, "./one.txt", "./other.txt")).rejects.toThrow("end the line with the target /");
+  await expect(run(put, "one.txt", "other.txt")).rejects.toThrow("other.txt also exists locally");
+  await expect(run(put, "./one.txt", "./other.txt")).rejects.toThrow("add / as the last argument");
   await run(get, "third.txt");
   expect(await readFile("third.txt", "utf8")).toBe("one.txt");
   await expect(run(get, "third.txt")).rejects.toMatchObject({ kind: "nameTaken" });
-  await expect(run(remove, "--forever", "/one.txt", "third.txt")).rejects.toThrow("give the whole path");
+  await expect(run(remove, "--forever", "/one.txt", "third.txt")).rejects.toThrow("use an absolute path");
   expect(String(await stored("/one.txt"))).toBe("one.txt");
 });

@@ -62,7 +62,9 @@ export const put = defineCommand({
     const [only = ""] = sources;
     if (sources.includes("-")) {
       if (sources.length > 1 || isInto)
-        throw new UsageError("Standard input must be the only source, and its target must be a file: holdfast put - /folder/name");
+        throw new UsageError(
+          "Standard input must be the only source, and its target must be a file: holdfast put - /folder/name",
+        );
       await putStream(session, process.stdin, place, context);
       return;
     }

@@ -30,7 +30,7 @@ async function run(command: Command, ...words: string[]): Promise<RecordedContex
   return context;
 }
 
-test("search takes filters with and without text, and names what is similar", async () => {
+test("search takes filters with and without text, and suggests similar names", async () => {
   const found = async (...words: string[]) => (await run(search, ...words)).lines;
   expect(await found("*.pdf", "--max-size", "2kB")).toEqual(["/Trips/2026/ticket.pdf"]);
   expect(await found("--type", "picture", "--since", "1d")).toEqual(["/Trips/2026/flower.jpg"]);
@@ -41,15 +41,15 @@ test("search takes filters with and without text, and names what is similar", as
     notes: expect.arrayContaining([expect.stringContaining("/flower.jpg")]),
   });
   await expect(run(search, "--since", "2026-02-30")).rejects.toThrow("neither a date");
-  await expect(run(search)).rejects.toThrow("Give words");
+  await expect(run(search)).rejects.toThrow("Specify words");
 });
 
-test("search shows excerpts, and says while files are being read", async () => {
+test("search shows excerpts, and reports when files are still being indexed", async () => {
   await cluster.names("ferry");
   cluster.heldNames.add("plan.txt");
   await cluster.write("plan.txt", "Take the Ferry at six");
   const filling = await run(search, "ferry");
-  expect(filling.notes.at(-1)).toContain("still being read");
+  expect(filling.notes.at(-1)).toContain("still being indexed");
   expect(filling.documents).toEqual([{ entries: [], isIndexComplete: false, indexState: "filling" }]);
   cluster.heldNames.clear();
   await cluster.names("ferry");

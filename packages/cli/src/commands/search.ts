@@ -27,12 +27,18 @@ interface IndexGap {
 }
 
 const indexGaps: Partial<Record<IndexState, IndexGap>> = {
-  [IndexState.FILLING]: { state: "filling", note: "Some files are still being indexed, so more results may appear later." },
+  [IndexState.FILLING]: {
+    state: "filling",
+    note: "Some files are still being indexed, so more results may appear later.",
+  },
   [IndexState.SCANNING]: {
     state: "scanning",
     note: "Images and scans are still being indexed, so more results may appear later.",
   },
-  [IndexState.FULL]: { state: "full", note: "The search index is full, so the contents of some files were not searched." },
+  [IndexState.FULL]: {
+    state: "full",
+    note: "The search index is full, so the contents of some files were not searched.",
+  },
   [IndexState.OFF]: { state: "off", note: "Only names were searched, because search inside files is turned off." },
 };
 
@@ -88,7 +94,9 @@ export const search = defineCommand({
     const sizeBelowBytes = maxSize === undefined ? undefined : BigInt(maxSize + 1);
     const isFiltered = [kinds[0], given.since, given.before, minSize, maxSize].some((option) => option !== undefined);
     if (given.text.length === 0 && !isFiltered)
-      throw new UsageError("Specify words to search for, or a filter such as --type pdf.\nFor details, run: holdfast help search");
+      throw new UsageError(
+        "Specify words to search for, or a filter such as --type pdf.\nFor details, run: holdfast help search",
+      );
     const conditions = { kinds: [...kinds], modifiedFromMs, modifiedBeforeMs, sizeFromBytes, sizeBelowBytes };
     const filter = isFiltered ? create(SearchFilterSchema, conditions) : undefined;
     const question = { text, filter, isNamesOnly: given.namesOnly };

@@ -16,7 +16,12 @@ export const serviceInstall = defineCommand({
   name: "service install",
   summary: "run Holdfast as a systemd service, now and at every boot",
   arguments: {
-    setting: { value: anyText(), isRepeated: true, isOptional: true, help: "settings of \"npm start\", written after --" },
+    setting: {
+      value: anyText(),
+      isRepeated: true,
+      isOptional: true,
+      help: 'settings of "npm start", written after --',
+    },
   },
   options: {
     user: { value: anyText("NAME"), help: "run as this user (default: the owner of Holdfast's folder)" },
@@ -30,14 +35,18 @@ export const serviceInstall = defineCommand({
       );
     const once = flags.find((flag) => /^--(restore|recover-account|new-backup-key|moved)\b/.test(flag));
     if (once !== undefined)
-      throw new UsageError(`${once} must be used only once, but the service would repeat it at every boot. Install the service without it.`);
+      throw new UsageError(
+        `${once} must be used only once, but the service would repeat it at every boot. Install the service without it.`,
+      );
     const user = await run("id", "-nu", "--", given.user ?? String(statSync(root).uid));
     const searchPath = (process.env["PATH"] ?? "")
       .split(":")
       .filter((folder) => path.isAbsolute(folder) && !folder.includes("node_modules"));
     const unit = unitOf({ user, flags, directory: process.cwd(), searchPath: searchPath.join(":") });
     if (user === "root")
-      output.note("The service will run as root. To give it a dedicated user, see /help/administration/run-as-a-service in the web app.");
+      output.note(
+        "The service will run as root. To give it a dedicated user, see /help/administration/run-as-a-service in the web app.",
+      );
     if (given.print) return void process.stdout.write(unit);
     if (!existsSync("/run/systemd/system"))
       throw new HoldfastError(
@@ -48,7 +57,9 @@ export const serviceInstall = defineCommand({
     for (const step of [["daemon-reload"], ["enable", "holdfast"], ["restart", "holdfast"]])
       await run("systemctl", ...step);
     output.document({ unitFile, user });
-    output.line(`Holdfast is starting as the user ${user}, and will start at every boot. To follow its log, run: journalctl -fu holdfast`);
+    output.line(
+      `Holdfast is starting as the user ${user}, and will start at every boot. To follow its log, run: journalctl -fu holdfast`,
+    );
   },
 });
 

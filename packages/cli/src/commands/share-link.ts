@@ -45,9 +45,13 @@ export function typedLinkId(typed: string): bigint | undefined {
 export const shareLink = defineCommand({
   name: "share link",
   summary: "create a public link and print its URL",
-  details: "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link.",
+  details:
+    "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link.",
   arguments: { path: { value: remoteEntry, help: "a file or a folder" } },
-  options: { uploadOnly: { help: "let visitors upload files to the folder without seeing its contents" }, ...settingOptions },
+  options: {
+    uploadOnly: { help: "let visitors upload files to the folder without seeing its contents" },
+    ...settingOptions,
+  },
   examples: [
     "holdfast share link /Trips --expires 7d",
     "holdfast share link /Contract.pdf --count 1 --password-stdin < password.txt",
@@ -70,7 +74,9 @@ export const shareLink = defineCommand({
     if (!terminal.isInteractive || output.isJson) return;
     output.note(`Link ${link.linkId}: ${settingsLabel(link)}.`);
     if (isLoopbackUrl(link.address))
-      output.note("This URL only works on this computer. To get a URL that others can open, sign in using the server's network address.");
+      output.note(
+        "This URL only works on this computer. To get a URL that others can open, sign in using the server's network address.",
+      );
   },
 });
 
@@ -92,14 +98,17 @@ export const shareLinksLs = defineCommand({
 export const shareLinksSet = defineCommand({
   name: "share links set",
   summary: "change a public link's settings without changing its URL",
-  details: "If you change the password, current visitors must enter the new password. To reactivate a link, extend its expiry date or raise its visitor limit.",
+  details:
+    "If you change the password, current visitors must enter the new password. To reactivate a link, extend its expiry date or raise its visitor limit.",
   arguments: { link: linkArgument },
   options: { ...settingOptions, noPassword: { help: "remove the password" } },
   examples: ["holdfast share links set 12 --expires 30d", "holdfast share links set 12 --no-password --count any"],
   async run({ link: typed, passwordStdin, noPassword, expires, count, maxSize }, { output, terminal, signal }) {
     if (passwordStdin && noPassword) throw new UsageError("--password-stdin cannot be combined with --no-password.");
     if (!passwordStdin && !noPassword && (expires ?? count ?? maxSize) === undefined)
-      throw new UsageError("Specify a setting to change: --expires, --count, --max-size, --password-stdin or --no-password.");
+      throw new UsageError(
+        "Specify a setting to change: --expires, --count, --max-size, --password-stdin or --no-password.",
+      );
     const session = await openSession();
     const request = {
       linkId: await findLinkId(session, typed),

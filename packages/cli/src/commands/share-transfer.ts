@@ -18,10 +18,13 @@ export const shareTransfer = defineCommand({
   name: "share transfer",
   summary: "transfer ownership of a file or folder",
   details:
-    "The new owner has 14 days to accept with \"share accept\". A transfer to a team folder that you manage takes effect immediately. Versions, shares and links are kept. Unless you remain a manager, the links that you created stop working until the new owner takes them over. People who had access through a parent folder lose that access.",
+    'The new owner has 14 days to accept with "share accept". A transfer to a team folder that you manage takes effect immediately. Versions, shares and links are kept. Unless you remain a manager, the links that you created stop working until the new owner takes them over. People who had access through a parent folder lose that access.',
   arguments: {
     path: { value: remoteEntry, help: "a file or folder that you own" },
-    to: { value: anyText("TO", "grantee"), help: "the new owner's e-mail address, or the name of one of your team folders" },
+    to: {
+      value: anyText("TO", "grantee"),
+      help: "the new owner's e-mail address, or the name of one of your team folders",
+    },
   },
   options: {
     keep: { value: oneOf("none", "viewer", "editor", "manager"), default: "editor", help: "the role that you keep" },
@@ -117,5 +120,8 @@ async function findOffer(session: Session, word: string): Promise<TransferOffer>
   if (byId !== undefined) return byId;
   const named = findNamed(offers, word, "There is no offer");
   if (offers.filter(({ name }) => name.toLowerCase() === named.name.toLowerCase()).length === 1) return named;
-  throw new HoldfastError("precondition", `Several offers are named "${word}". Specify the id from "holdfast share offers" instead.`);
+  throw new HoldfastError(
+    "precondition",
+    `Several offers are named "${word}". Specify the id from "holdfast share offers" instead.`,
+  );
 }

@@ -48,7 +48,7 @@ const lines = async (...line: Parameters<typeof run>) => (await run(...line)).li
 const json = async (...line: Parameters<typeof run>) => (await run(...line)).documents[0];
 const exitCode = (...line: Parameters<typeof run>) => run(...line).then(() => 0, exitCodeOf);
 
-test("line 9: shares are made and listed with where they come from; an unknown name changes nothing", async () => {
+test("shares are created and listed with their origin; an unknown name changes nothing", async () => {
   expect(await exitCode("ada", "share", "add", "/Trips", bob.email, "nobody@example.org")).toBe(3);
   expect(await lines("bob", "ls", "/")).toEqual([]);
   await run("ada", "share", "add", "/Trips", bob.email);
@@ -72,7 +72,7 @@ test("a download of / names the shares that it skips, and how to download them",
   expect(notes.join()).toContain(`holdfast get -r "${shared}"`);
 });
 
-test("line 7: what is received has a path, and a viewer is denied every change", async () => {
+test("a received share has a path, and a viewer is denied every change", async () => {
   expect(await lines("bob", "ls", "/")).toEqual(["Shared with me/"]);
   expect(await lines("bob", "ls", "-R", "/")).toEqual([]);
   expect(await answerShell("fish", ["holdfast ls /Sh"])).toBe("words\n/Shared with me/\t");
@@ -110,17 +110,17 @@ test("an editor uploads into a received folder and onto a received file, and dow
   expect(await lines("bob", "ls", "/Mine")).toEqual(["2026/", "note.txt"]);
 });
 
-test("lines 1 and 2: a move to another owner leaves the original in the owner's trash, which says who did it", async () => {
+test("a move to another owner leaves the original in the owner's trash, which says who did it", async () => {
   expect((await lines("bob", "mv", `${shared}/Trips/2026`, "/"))[0]).toContain("The original is in its owner's trash");
   expect(await json("ada", "trash", "ls")).toMatchObject({ entries: [{ trashedBy: { email: bob.email } }] });
-  expect((await lines("bob", "trash", "purge"))[0]).toContain("stays in theirs");
+  expect((await lines("bob", "trash", "purge"))[0]).toContain("remain in their trash");
   expect(await json("bob", "trash", "ls")).toMatchObject({ entries: [{ owner: { email: ada.email } }] });
   expect(await exitCode("bob", "trash", "purge", "2026")).toBe(5);
   expect(await lines("bob", "trash", "restore", "2026")).toEqual([`${shared}/Trips/2026`]);
 });
 
-test("line 4: removing what was received only hides it, until the share ends", async () => {
-  expect((await lines("bob", "rm", `${shared}/Trips`))[0]).toContain("only hidden");
+test("rm only hides a received share, until its owner removes the share", async () => {
+  expect((await lines("bob", "rm", `${shared}/Trips`))[0]).toContain("hidden, not deleted");
   await run("bob", "share", "hide", `${shared}/plan.txt`);
   expect(await lines("bob", "ls", shared)).not.toContain("plan.txt");
   await run("bob", "share", "unhide", "Trips", "plan.txt");
@@ -129,7 +129,7 @@ test("line 4: removing what was received only hides it, until the share ends", a
   expect(await exitCode("bob", "cat", `${shared}/plan.txt`)).toBe(3);
 });
 
-test("line 16: a link is made, listed, changed and ended; a date means the end of that day here", async () => {
+test("a link is created, listed, changed and revoked; a date means the end of that local day", async () => {
   const [address = ""] = await lines("ada", "share", "link", "/plan.txt", "--expires", "2999-01-17", "--count", "2");
   expect(await (await fetch(`${address}/download`)).text()).toBe("ferry");
   const expiresAt = new Date(new Date(2999, 0, 18).getTime() - 1).toISOString();
@@ -146,18 +146,18 @@ test("line 16: a link is made, listed, changed and ended; a date means the end o
   expect((await fetch(`${address}/download`)).status).toBe(404);
 });
 
-test("administrators set the policy, and end a link by its address", async () => {
+test("administrators set the policy, and revoke a link by its URL", async () => {
   const [address = ""] = await lines("bob", "share", "link", "/Mine", "--upload-only", "--max-size", "1MB");
   expect(await json("ada", "admin", "links", "policy", "--max-days", "7")).toMatchObject({ requiresExpiry: true });
   expect(await json("ada", "admin", "links", "ls")).toMatchObject({ links: [{ address: null, state: "needsExpiry" }] });
   await run("ada", "admin", "links", "policy", "--expiry", "optional");
-  expect((await lines("bob", "share", "links", "ls"))[0]).toMatch(/works +0 +upload only, 0 B of 1(\.0)? MB/);
+  expect((await lines("bob", "share", "links", "ls"))[0]).toMatch(/active +0 +upload only, 0 B of 1(\.0)? MB/);
   expect(await exitCode("bob", "admin", "links", "rm", address)).toBe(5);
   await run("ada", "admin", "links", "rm", address);
   expect(await json("bob", "share", "links", "ls")).toEqual({ links: [] });
 });
 
-test("removing a manager names their links, which the owner takes over or revokes", async () => {
+test("removing a manager lists their links, which the owner takes over or revokes", async () => {
   await run("ada", "mkdir", "/Clients");
   await run("ada", "share", "add", "/Clients", bob.email, "--role", "manager");
   const [address = ""] = await lines("bob", "share", "link", `${shared}/Clients`);

@@ -8,8 +8,8 @@ import {
   roles,
   sharedWithMeName,
 } from "@holdfast/base";
-import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
-import { ProfileKind, type Entry, type Share } from "@holdfast/proto/model/v1/model";
+import type { ReceivedShare, Share, SharedEntry } from "@holdfast/proto/master/v1/shares";
+import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";
 import { entryAt, isFolder, joinPath, markFolder, remoteEntry, sharedWithMePath } from "../remote-path.ts";
@@ -141,7 +141,9 @@ async function listAll(session: Session, output: Output): Promise<void> {
     owner?.kind === ProfileKind.TEAM ? "team folder" : profileLabel(owner),
     `${roleName(entry.role)}${isHidden ? " (hidden)" : ""}`,
   ]);
-  output.line(given.length > 0 ? formatTable(["SHARED BY YOU", "WITH", "ROLE"], givenRows) : "You have not shared anything.");
+  output.line(
+    given.length > 0 ? formatTable(["SHARED BY YOU", "WITH", "ROLE"], givenRows) : "You have not shared anything.",
+  );
   output.line("");
   output.line(
     received.length > 0
@@ -200,7 +202,10 @@ function hidingCommand(verb: string, summary: string, isHidden: boolean): Comman
       const found = typed.map((word) => {
         const share = received.find(({ path }) => path === word || path === sharedWithMePath + word);
         if (share !== undefined) return share;
-        throw new HoldfastError("notFound", `"${word.slice(1)}" is not shared with you. To list your shares, run: holdfast share ls`);
+        throw new HoldfastError(
+          "notFound",
+          `"${word.slice(1)}" is not shared with you. To list your shares, run: holdfast share ls`,
+        );
       });
       for (const { entry, path } of found) {
         await sendChange(session.shares.setShareHidden, { entryId: entry.entryId, isHidden }, signal);

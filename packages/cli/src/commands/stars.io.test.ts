@@ -44,7 +44,7 @@ test("stars are set, listed and removed", async () => {
   await expect(run(ls, "--starred", "--recent")).rejects.toThrow("only one of");
 });
 
-test("stat says what is starred, and where the content is", async () => {
+test("stat shows the star and the replicas of a file", async () => {
   await cluster.put("large", Buffer.alloc(100_000));
   expect((await run(stat, "/Trips")).documents).toMatchObject([{ isStarred: true, treeBytes: 1, treeFileCount: 1 }]);
   expect((await run(stat, "/c")).documents).toMatchObject([{ isStarred: false, replicas: { state: "inline" } }]);

@@ -58,7 +58,8 @@ test("after a restore without recovery records, access works only once it is con
     { kind: "account", name: bob.email },
   ]);
   expect((await run(token, "suspended", "ls")).lines.at(-1)).toContain("remove its account and add it again");
-  for (const kind of ["app-password", "s3-key"])
+  expect((await run(token, "share", "ls", "/plan.txt")).lines[0]).toMatch(/bob@example.org +viewer, suspended/);
+  for (const kind of ["app-password", "s3-key", "user", "share"])
     expect((await run(token, kind, "ls")).lines.join()).toContain("suspended");
   const [linkId = "", shareId = "", accountId = ""] = suspended.slice(2).map(({ id }) => id);
   await expect(edge.signIn(bob)).rejects.toThrow("This account is suspended");
@@ -79,5 +80,6 @@ test("after a restore without recovery records, access works only once it is con
   expect([await (await download()).text(), (await readByWebdav()).status]).toEqual(["plan", 403]);
   expect((await run(token, "suspended", "confirm", "--all")).documents).toEqual([{ confirmedCount: 2 }]);
   expect([(await readByWebdav()).status, (await s3.send("GET", "/")).status]).toEqual([200, 200]);
-  expect((await run(token, "app-password", "ls")).lines.join()).not.toContain("suspended");
+  for (const kind of ["app-password", "user", "share"])
+    expect((await run(token, kind, "ls")).lines.join()).not.toContain("suspended");
 });

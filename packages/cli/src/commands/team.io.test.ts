@@ -24,7 +24,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-/** Words with blanks are written with "_". */
+/** In `line`, "_" stands for a space within a word. */
 async function run(who: keyof typeof tokens, line: string, answer?: string): Promise<RecordedContext> {
   vi.stubEnv("HOLDFAST_TOKEN", tokens[who]);
   const context = recordedContext(answer === undefined ? {} : { answer });
@@ -35,7 +35,7 @@ async function run(who: keyof typeof tokens, line: string, answer?: string): Pro
 
 const json = async (who: keyof typeof tokens, line: string) => (await run(who, line)).documents[0];
 
-test("a group's members work in a team folder, whose manager has its trash", async () => {
+test("a group's members work in a team folder, and its manager can open its trash", async () => {
   await run("ada", `group create Board ${cy}`);
   await run("ada", "group rename board Crew");
   await run("ada", `team create Design --manager ${bob} --quota 5GB`);
@@ -68,12 +68,12 @@ test("a folder is offered, accepted, and found by its new owner's search", async
   expect(await json("bob", "search Design")).toMatchObject({ entries: [{ path: "/Shared with me/Design" }] });
 });
 
-test("line 5: before an account is disabled or removed, the administrator sees what it shares, and decides", async () => {
+test("before an account is disabled or removed, the administrator sees what it shares, and decides", async () => {
   await run("bob", `share add /Trips ${cy}`);
   const disabling = await run("ada", `user disable ${bob}`, "n");
   expect(disabling.notes).toEqual([
     `${bob} shares 1 file or folder with ${cy}.`,
-    expect.stringContaining("manages Design"),
+    expect.stringContaining("only manager of Design"),
   ]);
   await run("cy", "ls /Shared_with_me/Trips");
   await run("ada", `team appoint Design ${cy}`);

@@ -17,7 +17,7 @@ const managerValue = anyText("WHO", "grantee");
 export const teamLs = defineCommand({
   name: "team ls",
   summary: "list your team folders with their usage and managers",
-  details: "Team folders are in \"/Shared with me\". Managers add and remove members with \"share add\" and \"share rm\".",
+  details: 'Team folders are in "/Shared with me". Managers add and remove members with "share add" and "share rm".',
   options: { all: { help: "list all team folders in the cluster (administrators only)" } },
   examples: ["holdfast team ls", "holdfast team ls --all"],
   async run({ all }, { output }) {
@@ -33,7 +33,9 @@ export const teamLs = defineCommand({
       team.quotaBytes === 0n ? "-" : formatBytes(Number(team.quotaBytes)),
       team.managers.map(profileLabel).join(", ") || "none",
     ]);
-    output.line(rows.length === 0 ? "No team folders." : formatTable(["NAME", "ROLE", "USED", "QUOTA", "MANAGERS"], rows));
+    output.line(
+      rows.length === 0 ? "No team folders." : formatTable(["NAME", "ROLE", "USED", "QUOTA", "MANAGERS"], rows),
+    );
     for (const { name, appointment } of teamFolders) {
       if (appointment === undefined) continue;
       const [by, whom] = [appointment.administrator, appointment.manager].map(profileLabel);
@@ -72,7 +74,9 @@ function teamDocument(team: TeamFolder) {
 export const teamCreate = defineCommand({
   name: "team create",
   summary: "create a team folder",
-  arguments: { name: { value: anyText("NAME"), help: "the name of the team folder, which must not contain \"@\" or \"/\"" } },
+  arguments: {
+    name: { value: anyText("NAME"), help: 'the name of the team folder, which must not contain "@" or "/"' },
+  },
   options: {
     manager: { value: managerValue, isRequired: true, help: "the first manager: an e-mail address or a group name" },
     quota: quotaOption,
@@ -131,10 +135,14 @@ export const teamDelete = defineCommand({
   name: "team delete",
   aliases: ["team remove"],
   summary: "delete a team folder and transfer its files to a manager",
-  details: "The team folder becomes an ordinary folder of that manager, who also receives its trash. Members keep their access, and public links continue to work.",
+  details:
+    "The team folder becomes an ordinary folder of that manager, who also receives its trash. Members keep their access, and public links continue to work.",
   arguments: { team: teamArgument },
   options: {
-    filesTo: { value: anyText("EMAIL", "user"), help: "the manager who receives the files; required unless the team folder is empty" },
+    filesTo: {
+      value: anyText("EMAIL", "user"),
+      help: "the manager who receives the files; required unless the team folder is empty",
+    },
     yes: yesOption,
   },
   examples: ["holdfast team delete Design --files-to ada@example.org"],

@@ -127,7 +127,8 @@ async function chosen(session: TrashSession, words: readonly string[]): Promise<
   return [...named.values()].filter(({ folderIds }) => !folderIds.some((folderId) => named.has(folderId)));
 }
 
-const entryHelp = "an id from \"holdfast trash ls\", a name or an original path; the item can also be inside a trashed folder";
+const entryHelp =
+  'an id from "holdfast trash ls", a name or an original path; the item can also be inside a trashed folder';
 
 export const trashLs = defineCommand({
   name: "trash ls",
@@ -200,7 +201,11 @@ export const trashRestore = defineCommand({
       const { ancestors } = await withRetries(() => session.drive.getEntry({ entryId: entry.entryId }));
       const target = [...ancestors.map((folder) => folder.name), name].join("/");
       output.record({ entryId: String(entry.entryId), name, path: target });
-      output.line(path.startsWith("/") ? target : `${target}  (restored to the root folder, because its original folder was deleted)`);
+      output.line(
+        path.startsWith("/")
+          ? target
+          : `${target}  (restored to the root folder, because its original folder was deleted)`,
+      );
     }
   },
 });
@@ -221,8 +226,7 @@ export const trashPurge = defineCommand({
   async run({ item: named, team, yes }, { output, terminal }) {
     const session = await openTrash(team);
     if (named.length === 0) {
-      if (terminal.isInteractive && !yes)
-        await confirm(terminal, "Permanently delete everything in the trash?");
+      if (terminal.isInteractive && !yes) await confirm(terminal, "Permanently delete everything in the trash?");
       await sendChange(session.drive.emptyTrash, session.trash);
       output.record({ emptied: true });
       const { origins } = await withRetries(() => session.drive.listTrash({ ...session.trash, limit: 1 }));

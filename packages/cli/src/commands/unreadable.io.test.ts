@@ -30,7 +30,7 @@ async function lose(entryId: string, name: string): Promise<void> {
   await cluster.damage(entryId, -1);
   await vi.waitFor(async () => {
     await (await cluster.get(entryId, { Range: "bytes=-9000" })).arrayBuffer();
-    expect((await run(ls, ["/"])).notes).toContain(`can't be read: ${name}  (lost)`);
+    expect((await run(ls, ["/"])).notes).toContain(`unreadable: ${name}  (lost)`);
   }, 20_000);
 }
 
@@ -78,14 +78,14 @@ test("a file whose nodes are all down is unavailable, not lost", async () => {
   }, 30_000);
 });
 
-test("get -r, a zip and cat name it, go on and end with 8", async () => {
+test("get -r, get --zip and cat report a lost file, continue, and exit with 8", async () => {
   const tree = await run(get, ["-r", "/", path.join(directory, "tree")]);
   expect(tree.code).toBe(8);
   expect(tree.documents).toContainEqual(expect.objectContaining({ messageType: "error", path: "/lost" }));
   expect(await readdir(path.join(directory, "tree"))).toEqual(["empty", "good"]);
 
   const zip = await run(get, ["--zip", "/", path.join(directory, "all.zip")]);
-  expect(zip).toMatchObject({ code: 8, notes: expect.arrayContaining([expect.stringMatching(/^left out: lost: /)]) });
+  expect(zip).toMatchObject({ code: 8, notes: expect.arrayContaining([expect.stringMatching(/^skipped: lost: /)]) });
   expect(await readFile(path.join(directory, "all.zip"), "latin1")).toContain("goodgood");
   const body = JSON.stringify({ entryIds: [lostId] });
   const refused = await fetch(`${cluster.origin}/api/v1/archives`, { method: "POST", headers: cluster.bearer, body });
@@ -118,12 +118,12 @@ test.each([[[]], [["--checksum"]]])(
   },
 );
 
-test("cp leaves a lost file out, and names those in a copied folder", async () => {
+test("cp skips a lost file, and reports lost files in a copied folder", async () => {
   await run(mkdir, ["/folder"]);
   const files = await run(cp, ["/lost", "/good", "/folder"]);
-  expect(files).toMatchObject({ code: 8, notes: [expect.stringMatching(/^left out: \/lost: /)] });
+  expect(files).toMatchObject({ code: 8, notes: [expect.stringMatching(/^skipped: \/lost: /)] });
   expect((await run(cp, ["/lost", "/good"])).code).toBe(9);
   await run(mv, ["/lost", "/folder"]);
   const folder = await run(cp, ["-r", "/folder", "/copy"]);
-  expect(folder).toMatchObject({ code: 8, notes: ["can't be read: /copy/lost  (lost)"] });
+  expect(folder).toMatchObject({ code: 8, notes: ["unreadable: /copy/lost  (lost)"] });
 });

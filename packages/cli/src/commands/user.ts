@@ -227,7 +227,8 @@ export const userDelete = defineCommand({
     const { email, userId } = user;
     const newOwner = newOwnerEmail === undefined ? undefined : await findUser(session, newOwnerEmail);
     const endsShares = await askAboutShares(session, user, given, context);
-    if (terminal.isInteractive && !given.yes) await confirm(terminal, `Delete the account ${email}? This cannot be undone.`);
+    if (terminal.isInteractive && !given.yes)
+      await confirm(terminal, `Delete the account ${email}? This cannot be undone.`);
     const { folderName } = await session.admin.removeUser({ userId, heirId: newOwner?.userId ?? 0n, endsShares });
     output.document({
       email,
@@ -263,7 +264,9 @@ export const userPasswordLink = defineCommand({
     const { userId, email } = await findUser(session, given.email);
     const { link, expiresAtMs } = await session.admin.createPasswordLink({ userId, pageUrl: session.profile.server });
     output.document({ email, link, expiresAt: isoTimeIfSet(expiresAtMs) });
-    output.line(`Send this link only to ${email}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);
+    output.line(
+      `Send this link only to ${email}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`,
+    );
   },
 });
 
@@ -289,6 +292,7 @@ async function findUser(session: Session, email: string): Promise<User> {
 export function userWith(users: readonly User[], email: string): User {
   const wanted = email.trim().toLowerCase();
   const found = users.find((user) => user.email === wanted);
-  if (found === undefined) throw new HoldfastError("notFound", `There is no account with the e-mail address ${wanted}. Nothing was changed.`);
+  if (found === undefined)
+    throw new HoldfastError("notFound", `There is no account with the e-mail address ${wanted}. Nothing was changed.`);
   return found;
 }

@@ -25,7 +25,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** Returns what `--json` prints. */
+/** Returns the output of `--json`. */
 async function run(command: Command, ...words: string[]): Promise<unknown> {
   const context = recordedContext();
   let printed: unknown;
@@ -33,7 +33,7 @@ async function run(command: Command, ...words: string[]): Promise<unknown> {
   return printed;
 }
 
-test("versions are listed, kept, restored, deleted and downloaded", async () => {
+test("versions are listed, pinned, restored, deleted and downloaded", async () => {
   const first = Buffer.alloc(9000, "first");
   for (const content of [first, Buffer.from("second")]) await cluster.put("a.txt", content, { conflict: "replace" });
   const ids = async () => {
@@ -64,11 +64,11 @@ test("versions are listed, kept, restored, deleted and downloaded", async () => 
   }
 });
 
-test("cp -r ends when a large folder is complete", async () => {
+test("cp -r waits until a large folder is completely copied", async () => {
   await cluster.put("b.txt", Buffer.alloc(9000));
   await run(mkdir, "/0");
   await run(cp, "/b.txt", "/0");
-  await expect(run(cp, "/0", "/1")).rejects.toThrow("use -r");
+  await expect(run(cp, "/0", "/1")).rejects.toThrow("Use -r");
   for (let level = 1; level <= 6; level++) {
     await run(mkdir, `/${level}`);
     for (const half of ["a", "b"]) await run(cp, "-r", `/${level - 1}`, `/${level}/${half}`);

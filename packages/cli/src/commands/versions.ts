@@ -33,7 +33,10 @@ async function namedVersion({ path: remote, id }: { readonly path: string; reado
   const file = await namedFile(remote);
   const version = file.versions.find(({ versionId }) => String(versionId) === id);
   if (version === undefined)
-    throw new HoldfastError("notFound", `${file.remote} has no version ${id}. To list its versions, use "holdfast versions ls".`);
+    throw new HoldfastError(
+      "notFound",
+      `${file.remote} has no version ${id}. To list its versions, use "holdfast versions ls".`,
+    );
   const request = { requestId: newRequestId(), entryId: file.entry.entryId, versionId: version.versionId };
   return { ...file, id, version, request };
 }
@@ -130,7 +133,8 @@ export const versionsPin = defineCommand({
   examples: ['holdfast versions pin /contract.odt 12 --name "As signed"'],
   async run({ name, off, ...given }, { output }) {
     const isKept = !off;
-    if (!isKept && name !== undefined) throw new UsageError("--name cannot be combined with --off, because only pinned versions have names.");
+    if (!isKept && name !== undefined)
+      throw new UsageError("--name cannot be combined with --off, because only pinned versions have names.");
     const { session, remote, id, request } = await namedVersion(given);
     await withRetries(() => session.drive.keepVersion({ ...request, isKept, name }));
     output.document({ path: remote, versionId: id, isKept });

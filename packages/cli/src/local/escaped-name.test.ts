@@ -57,6 +57,7 @@ describe("names that the server does not accept", () => {
 });
 
 it("a name from the server cannot lead out of the target folder", () => {
-  for (const name of ["../x", "..", ".", "", "a/b"]) expect(() => safeLocalName(name)).toThrow("leaves the target");
+  for (const name of ["../x", "..", ".", "", "a/b"])
+    expect(() => safeLocalName(name)).toThrow("points outside the target");
   expect(safeLocalName("..x").toString()).toBe("..x");
 });

@@ -60,7 +60,10 @@ export function unescapeName(name: string): Buffer {
  */
 export function safeLocalName(name: string): Buffer {
   if (!/[/\0]/.test(name) && name !== "" && name !== "." && name !== "..") return unescapeName(name);
-  throw new HoldfastError("invalidArgument", `The name "${name}" points outside the target folder, so the item was skipped.`);
+  throw new HoldfastError(
+    "invalidArgument",
+    `The name "${name}" points outside the target folder, so the item was skipped.`,
+  );
 }
 
 /** Formats a local path for people and for JSON, with invalid bytes escaped. */

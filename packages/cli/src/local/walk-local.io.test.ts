@@ -4,7 +4,7 @@ import { walkLocal } from "./walk-local.ts";
 
 test("a walk that is stopped at its first folder leaves nothing open", async () => {
   const folder = await stat(import.meta.dirname);
-  // Only those of the folder: other tests of this process may still be closing their sockets.
+  // Count only this folder's descriptors, because other tests of this process may still be closing their sockets.
   const openCount = async () => {
     const descriptors = await readdir("/dev/fd");
     const opened = await Promise.all(descriptors.map((name) => stat(`/dev/fd/${name}`).catch(() => undefined)));

@@ -34,7 +34,8 @@ export async function downloadZip(
       for await (const one of childrenOf(session, entryId)) entryIds.push(String(one.entryId));
     else entryIds.push(String(entryId));
   }
-  if (entryIds.length === 0) throw new HoldfastError("notFound", "Nothing is shared with you, so no zip file was created.");
+  if (entryIds.length === 0)
+    throw new HoldfastError("notFound", "Nothing is shared with you, so no zip file was created.");
   const content = await withRetries(() => makeZip(session, entryIds, signal), signal);
   for (const leftOut of content.leftOut) {
     const { kind, message } = unreadableError(leftOut.reason);

@@ -14,7 +14,10 @@ export class BodyRefusedError extends HoldfastError {
   readonly bodyBytes: number;
 
   constructor(bodyBytes: number) {
-    super("tooLarge", "A proxy in front of the server rejects even small uploads, so nothing was stored. Ask your administrator to raise its request size limit.");
+    super(
+      "tooLarge",
+      "A proxy in front of the server rejects even small uploads, so nothing was stored. Ask your administrator to raise its request size limit.",
+    );
     this.bodyBytes = bodyBytes;
   }
 }
@@ -43,7 +46,9 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
     const fail = (cause: unknown): void => {
       reject(
         request.signal?.aborted === true
-          ? new HoldfastError("cancelled", "Interrupted. Completed files were kept, and no partial files were left.", { cause })
+          ? new HoldfastError("cancelled", "Interrupted. Completed files were kept, and no partial files were left.", {
+              cause,
+            })
           : connectionBroke(cause),
       );
     };

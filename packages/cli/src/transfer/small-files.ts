@@ -77,13 +77,9 @@ export class SmallFiles {
     return (await answer.promise)?.folderResults[position]?.entry;
   }
 
+  /** Returns a batch that can take one more item of this size. A full batch is sent first. */
   #withRoomFor(sizeBytes: number): Batch {
-    const open = this.#batch;
-    if (
-      open !== undefined &&
-      (open.files.length + open.folders.length >= itemsMax || open.sizeBytes + sizeBytes > bytesMax)
-    )
-      this.#send();
+    if (this.#batch !== undefined && !hasRoomFor(this.#batch, sizeBytes)) this.#send();
     this.#batch ??= {
       files: [],
       folders: [],
@@ -105,6 +101,10 @@ export class SmallFiles {
       answer.resolve(undefined);
     });
   }
+}
+
+function hasRoomFor({ files, folders, sizeBytes }: Batch, addedBytes: number): boolean {
+  return files.length + folders.length < itemsMax && sizeBytes + addedBytes <= bytesMax;
 }
 
 /**

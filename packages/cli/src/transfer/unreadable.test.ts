@@ -7,7 +7,7 @@ import { withRetries } from "./retry.ts";
 import { TransferReport } from "./transfer-report.ts";
 import { requireWorthTrying } from "./unreadable.ts";
 
-it("waits for nodes that are away once for the whole command, and then goes on without their files", async () => {
+it("waits for offline nodes once per command, and then skips their files", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const session = {} as Session;

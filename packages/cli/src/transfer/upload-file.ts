@@ -49,13 +49,19 @@ export async function uploadFile(
     const requireUnchanged = async (ranges: readonly HashedRange[]): Promise<void> => {
       // Programs can set the modification time back, but not the ctime.
       if ((await file.stat()).ctimeMs === before.ctimeMs || (await onDisk(() => beginsWith(file, ranges)))) return;
-      throw new HoldfastError("precondition", `${changed} It was not stored. Upload it again when it has stopped changing.`);
+      throw new HoldfastError(
+        "precondition",
+        `${changed} It was not stored. Upload it again when it has stopped changing.`,
+      );
     };
     await upload({ session, target, onStored, modifiedAtMs, memory, requireUnchanged }, source);
     target.progress.done();
     const after = await file.stat();
     if (before.size === after.size && before.mtimeMs === after.mtimeMs) return;
-    throw new HoldfastError("precondition", `${changed} The stored file may be incomplete. Upload it again when it has stopped changing.`);
+    throw new HoldfastError(
+      "precondition",
+      `${changed} The stored file may be incomplete. Upload it again when it has stopped changing.`,
+    );
   } finally {
     await file.close();
   }

@@ -73,12 +73,13 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
   const options = { concurrencyMax: foundAheadMax, signal: upload.signal };
   await forEachConcurrently(found, options, async (one, signal) => {
     if (one.kind === "leftOut") return report.failed({ localPath: one.path }, one.failure);
-    if (one.kind === "named") return putFile({ ...upload, ...senders, signal }, one, into);
-    const above = one.kind === "folder" ? one.folder.parent : one.folder;
-    const parent = above === undefined ? Promise.resolve(into) : remotes.get(above);
+    const work = { ...upload, ...senders, signal };
+    if (one.kind === "named") return putFile(work, one, into);
+    const localParent = one.kind === "folder" ? one.folder.parent : one.folder;
+    const parent = localParent === undefined ? Promise.resolve(into) : remotes.get(localParent);
     if (one.kind === "folder") {
       const made = Promise.resolve(parent)
-        .then((remote) => makeRemote({ ...upload, ...senders, signal }, one.folder, remote))
+        .then((remote) => makeRemote(work, one.folder, remote))
         .catch((thrown: unknown) => {
           one.folder.isGivenUp = true;
           report.failed({ localPath: one.folder.path }, thrown);
@@ -89,8 +90,7 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
       return;
     }
     const folder = await parent;
-    if (folder !== undefined)
-      await senders.limitReadFiles(() => putFile({ ...upload, ...senders, signal }, one, folder), signal);
+    if (folder !== undefined) await senders.limitReadFiles(() => putFile(work, one, folder), signal);
   });
 }
 

@@ -96,7 +96,9 @@ export class Backups {
     const newestMs = await this.#readNewestMs();
     const folder = path.join(this.#folder, backupName(newestMs));
     if (this.#options.intervalMs === 0 || newestMs === 0 || !(await isBackupDamaged(folder))) return;
-    this.#options.report(`The backup ${folder} is damaged, so a new backup will be created. Check this disk for errors.`);
+    this.#options.report(
+      `The backup ${folder} is damaged, so a new backup will be created. Check this disk for errors.`,
+    );
     this.#isNewestUnusable = true;
     this.#triedAtMs = -Infinity;
   }
@@ -122,12 +124,19 @@ export class Backups {
     const text = await saveFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
     const recipient = await recipientOf(text);
     if (recipient === undefined)
-      throw new HoldfastError("dataLoss", `${this.#keyFile} is damaged. Delete it, and Holdfast will create a new key.`);
+      throw new HoldfastError(
+        "dataLoss",
+        `${this.#keyFile} is damaged. Delete it, and Holdfast will create a new key.`,
+      );
     this.newRecipient = recipient;
     this.#isKeyNew = false;
     if (this.newRecipient === this.#recipient)
-      return this.#options.report(`${this.#keyFile} is already the backup key. To create a new key, move this file away first.`);
-    this.#options.report(`Backups are saved to ${this.#folder}. You need ${this.#keyFile} to restore them, so move that file to a safe place off this machine.`);
+      return this.#options.report(
+        `${this.#keyFile} is already the backup key. To create a new key, move this file away first.`,
+      );
+    this.#options.report(
+      `Backups are saved to ${this.#folder}. You need ${this.#keyFile} to restore them, so move that file to a safe place off this machine.`,
+    );
   }
 
   async #fetch(signal: AbortSignal): Promise<void> {

@@ -3,7 +3,7 @@ import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
 const dayMs = 86_400_000;
 
-it("keeps a week of daily backups, and one of each of five weeks", () => {
+it("keeps seven daily backups and five weekly backups", () => {
   const kept = new Set<number>();
   for (let day = 0; day < 100; day++) {
     kept.add(day * dayMs);
@@ -12,7 +12,7 @@ it("keeps a week of daily backups, and one of each of five weeks", () => {
   expect([...kept].map((atMs) => atMs / dayMs)).toEqual([70, 77, 84, 91, 93, 94, 95, 96, 97, 98, 99]);
 });
 
-it("takes only its own names for backups, so that other folders are never deleted", () => {
+it("recognises only its own backup names, so that other folders are never deleted", () => {
   expect([backupName(dayMs), "2026-12-25", "monday", "1"].map(backupTimeMs)).toEqual([
     dayMs,
     undefined,

@@ -41,7 +41,7 @@ async function openStore() {
   return { nodePath, leader, records, read, signal: stopping.signal };
 }
 
-it("appends changes while a rewrite takes long, and the new file has them too", async () => {
+it("appends changes during a slow rewrite, and includes them in the new file", async () => {
   const { leader, records, read, signal } = await openStore();
   let index = 0n;
   const untilFileIs = (text: string, recipient: string) =>

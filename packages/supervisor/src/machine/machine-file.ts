@@ -54,7 +54,7 @@ export async function readMachineState(dataPath: string): Promise<MachineState |
     return state as unknown as MachineState;
   throw new HoldfastError(
     "precondition",
-    `${file} is damaged, and there is no intact spare copy. Nothing was changed. If this machine created the cluster, delete the file and start with the same flags as the first time. Otherwise, remove the machine from the cluster and join again with an empty data folder.`,
+    `${file} is damaged, and there is no intact spare copy. Nothing was changed. If this machine created the cluster, delete it and start with the same flags as the first time. Otherwise, remove the machine from the cluster and join again with an empty data folder.`,
   );
 }
 
@@ -111,7 +111,10 @@ export async function readKnownAddresses(dataPath: string, moved: readonly strin
     moved.map((pair) => {
       const [, from, to] = /^([\w.:-]+)=([\w.:-]+)$/.exec(pair) ?? [];
       if (from !== undefined && to !== undefined) return [from, to];
-      throw new HoldfastError("invalidArgument", `"${pair}" is not valid for --moved. Use OLD=NEW, such as 10.0.0.1=10.0.1.1.`);
+      throw new HoldfastError(
+        "invalidArgument",
+        `"${pair}" is not valid for --moved. Use OLD=NEW, such as 10.0.0.1=10.0.1.1.`,
+      );
     }),
   );
   const { masters = [], gateways = [] } = (await readAddresses(addressesFileOf(dataPath))) ?? {};

@@ -118,8 +118,7 @@ export class Reporter {
     const known = { masters: isRemoved ? shape.masters : this.#options.moves.applyTo(masters), gateways: gatewayUrls };
     await files.remember("roles", [wanted, known], () => roles.apply(wanted, known));
     if (isRemoved) return this.removed.resolve();
-    if (masterIds.some((id) => !state.masterIds.includes(id)))
-      this.#options.report(`${name} now runs a master.`);
+    if (masterIds.some((id) => !state.masterIds.includes(id))) this.#options.report(`${name} now runs a master.`);
     if (hasGateway && !state.hasGateway) this.#options.report(`${name} now runs a gateway.`);
     this.#announceRollback(answer);
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;

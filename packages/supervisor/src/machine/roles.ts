@@ -129,6 +129,8 @@ export class Roles {
     await mkdir(retired, { recursive: true });
     if (existsSync(folder)) await rename(folder, path.join(retired, `master-${id}-${Date.now()}`));
     this.masters.delete(id);
-    report(`master-${id} is no longer needed on this machine. Its folder was moved to ${retired}, and you can delete it.`);
+    report(
+      `master-${id} is no longer needed on this machine. Its folder was moved to ${retired}, and you can delete it.`,
+    );
   }
 }

@@ -82,7 +82,7 @@ function requireRunning(cluster: RunningCluster): void {
 
 function findTrouble({ output, hasEnded }: RunningCluster): Finding | undefined {
   if (/^\s+at .+:\d+:\d+/m.test(output)) return { kind: "deadEnd", text: `a stack trace: ${output}` };
-  const restarts = output.match(/^.*; starting it again in/gm) ?? [];
+  const restarts = output.match(/^.*; restarting it in/gm) ?? [];
   if (restarts.length >= restartsMax) return { kind: "deadEnd", text: `a restart loop: ${restarts.at(-1)}` };
   const [refusal] = /^.*cannot (start|go on).*\n/m.exec(output) ?? [];
   if (refusal !== undefined) return { kind: "complaint", text: refusal.trim() };

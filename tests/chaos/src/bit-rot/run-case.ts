@@ -71,7 +71,7 @@ async function judge(scene: Scene): Promise<{ readonly outcome: Outcome; readonl
   const isOnlyReplica = kind.isReplica === true && shape.masterCount === 1;
   if (isOnlyReplica && first.kind === "complaint" && first.text.includes("admin fsck"))
     return { outcome: "reportedLoss", text: first.text };
-  const [warning] = /^.*files.* (may be|are) lacking.*$/m.exec(first.output) ?? [];
+  const [warning] = /^.*(files may be missing|after the backup were not restored).*$/m.exec(first.output) ?? [];
   if (kind.name === "records" && restoreSource !== undefined && first.kind === "absent" && warning !== undefined)
     return { outcome: "reportedLoss", text: `${first.text}; ${warning}` };
   if (first.kind !== "complaint") return { outcome: failureOf(first), text: first.text };

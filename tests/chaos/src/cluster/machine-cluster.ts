@@ -53,8 +53,10 @@ export class MachineCluster implements CheckedCluster {
 
   /** The launcher and the supervisor print every end that they did not ask for. */
   get unexpectedExits(): readonly UnexpectedExit[] {
-    const ends = [...this.#output.matchAll(/^(\S+) (ended \(.*|cannot start.*|did not stop.*)$/gm)];
-    const kills = ends.filter(([line]) => line.startsWith("Holdfast ended (signal SIGKILL)")).slice(0, this.#killCount);
+    const ends = [...this.#output.matchAll(/^(\S+) (exited \(.*|cannot start.*|did not stop.*)$/gm)];
+    const kills = ends
+      .filter(([line]) => line.startsWith("Holdfast exited (signal SIGKILL)"))
+      .slice(0, this.#killCount);
     return ends
       .filter((end) => !kills.includes(end))
       .map(({ 1: name = "", 2: how = "", index }) => {

@@ -27,9 +27,9 @@ export function loseOneMachine(site: Site): Promise<Experience> {
     await cellar.cutPower();
     await cellar.lose(/./);
     await site.users.goOn();
-    assert.match((await laptop.run("npx holdfast whoami")).output, /does not answer; going on with/);
-    assert.match(await site.admin("npx holdfast admin fsck"), /No file lacks a chunk/);
-    assert.match(await site.admin("npx holdfast admin fsck --give-up"), /Nothing was given up/);
+    assert.match((await laptop.run("npx holdfast whoami")).output, /is not responding\. Continuing with/);
+    assert.match(await site.admin("npx holdfast admin fsck"), /No files have missing chunks/);
+    assert.match(await site.admin("npx holdfast admin fsck --give-up"), /Nothing was deleted/);
     await remove(site, cellar);
     await site.join(cellar);
     await site.untilAnyCanFail();
