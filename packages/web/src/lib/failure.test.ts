@@ -14,6 +14,11 @@ test("the server's message is shown without repeating its advice", () => {
   });
 });
 
+test("Object Lock is recognised by its reason, in any language", () => {
+  const { advice } = explainFailure(new HoldfastError("denied", "Die Version ist gesperrt.", { reason: "ObjectLock" }));
+  expect(advice).toBe("Object Lock also applies to administrators.");
+});
+
 test("the browser's message for a connection error is replaced", () => {
   expect(explainFailure(new HoldfastError("unavailable", "Failed to fetch")).title).toBe(
     "The server cannot be reached",

@@ -47,10 +47,9 @@ export function explainFailure(thrown: unknown): Failure {
 }
 
 /** The server's message is already translated and has its own advice, so this adds only facts that it omits. */
-function explainRefusal({ kind, message }: HoldfastError): Explanation {
+function explainRefusal({ message, reason }: HoldfastError): Explanation {
   if (message === "") return { title: t("The request failed"), advice: t("Try again.") };
-  if (kind === "quotaExceeded")
-    return { title: message, advice: t("The Storage page shows which files use the most space.") };
+  if (reason === "ObjectLock") return { title: message, advice: t("Object Lock also applies to administrators.") };
   return { title: message, advice: "" };
 }
 

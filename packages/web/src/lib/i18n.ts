@@ -20,6 +20,8 @@ export const locale: string = browserLocale ?? (language === "en" ? "en-GB" : la
 /**
  * Translates an ICU message. `message` must be a string literal, because the build replaces it with the parsed
  * translation (build/translations.ts).
+ *
+ * @__NO_SIDE_EFFECTS__
  */
 export function t(message: string, values?: Readonly<Record<string, string | number>>): string {
   return format(message, values) as string;

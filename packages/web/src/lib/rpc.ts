@@ -12,7 +12,10 @@ export function onSignedOut(listener: () => void): void {
   signedOutListener = listener;
 }
 
-/** Calls the listener for the end of the session. Requests that bypass Connect must call this themselves. */
+/**
+ * Reports that the session has expired or was signed out. Code that sends requests without Connect must call this
+ * itself.
+ */
 export function reportSignedOut(): void {
   signedOutListener();
 }
@@ -20,8 +23,8 @@ export function reportSignedOut(): void {
 let askForPassword: () => Promise<boolean> = () => Promise.resolve(false);
 
 /**
- * Registers the function that asks for the user's password when the server requires it before a sensitive change. If
- * the function returns true, the right password was given and the call is repeated.
+ * Registers the function that asks for the user's password when the server requires it before a sensitive change. The
+ * function returns true if the password was correct, and the call is then repeated.
  */
 export function onPasswordNeeded(ask: () => Promise<boolean>): void {
   askForPassword = ask;
@@ -33,9 +36,9 @@ export function fromConnect(thrown: unknown): HoldfastError {
   const error = ConnectError.from(thrown);
   const detail = error.findDetails(ErrorDetailSchema)[0];
   const kind = detail === undefined ? undefined : errorKinds[detail.kind - 1];
-  // `fetch` reports `Unknown` if the server cannot be reached.
-  const nearest = error.code === Code.Unknown ? "unavailable" : errorKindOfStatusCode(error.code);
-  return new HoldfastError(kind ?? nearest ?? "internal", detail?.message ?? error.rawMessage, {
+  // Connect reports the code `Unknown` if `fetch` cannot reach the server.
+  const kindOfCode = error.code === Code.Unknown ? "unavailable" : errorKindOfStatusCode(error.code);
+  return new HoldfastError(kind ?? kindOfCode ?? "internal", detail?.message ?? error.rawMessage, {
     ...(detail === undefined ? {} : { requestId: detail.requestId, reason: errorReasonOf(detail.reason) }),
     cause: thrown,
   });
