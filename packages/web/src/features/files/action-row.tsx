@@ -1,18 +1,19 @@
-import { formatBytes, sumOf } from "@holdfast/base";
+import { sumOf } from "@holdfast/base";
 import { ArrowDownUp, ClipboardPaste, Ellipsis, X } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
-import { formatCount, formatItems } from "../../lib/format.ts";
+import { formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { IconButton } from "../../ui/button.tsx";
 import { openMenu } from "../../ui/overlay-store.ts";
 import styles from "./action-row.module.css";
 import { clearClipboard, paste, useClipboard } from "./clipboard.ts";
-import { orderWord } from "./grid/column-headers.tsx";
 import { useDrive } from "./drive-store.ts";
+import { orderTitle } from "./grid/column-headers.tsx";
 import { orderAfterClick } from "./model/entry-order.ts";
-import { idsInRange } from "./model/rows.ts";
+import { loadedIds } from "./model/rows.ts";
 import { clear, isSelected, selectedCount } from "./model/selection.ts";
 import { useMay } from "./permissions.ts";
-import type { List, RowSource } from "./row-source.ts";
+import { itemCountOf, type List, type RowSource } from "./row-source.ts";
 import { actionsFor, openSelectionMenu, withSelected } from "./selected-entries.ts";
 import { changeSelection, useSelection } from "./selection-store.ts";
 import { useView } from "./view-store.ts";
@@ -20,12 +21,12 @@ import { useView } from "./view-store.ts";
 /** Shows the number of items, or the actions for the selected ones. */
 export function ActionRow({ list }: { readonly list: List }): ReactNode {
   const { source } = list;
-  const total = source.whole?.count ?? source.rows.count ?? 0;
+  const total = itemCountOf(source);
   const count = useSelection((state) => selectedCount(state.selection, total));
   return (
     <>
       <p className="visually-hidden" role="status">
-        {count > 0 ? `${formatCount(count)} selected` : ""}
+        {count > 0 ? t("{count, number} selected", { count }) : ""}
       </p>
       {count > 0 ? (
         <SelectionBar list={list} count={count} />
@@ -49,9 +50,9 @@ function PasteButtons({ folderId }: { readonly folderId: number }): ReactNode {
     <>
       <button type="button" className={`${styles["order"]} ${styles["paste"]}`} onClick={() => void paste(folderId)}>
         <ClipboardPaste size={14} aria-hidden />
-        Paste {formatItems(count, "item")}
+        {t("{count, plural, one {Paste # item} other {Paste # items}}", { count })}
       </button>
-      <IconButton label="Clear the clipboard" onClick={clearClipboard}>
+      <IconButton label={t("Clear the clipboard")} onClick={clearClipboard}>
         <X size={14} />
       </IconButton>
     </>
@@ -60,20 +61,22 @@ function PasteButtons({ folderId }: { readonly folderId: number }): ReactNode {
 
 const orders = ["name", "modified", "size", "kind"] as const;
 
-/** Sort menu for views without column headers, and for an order that no column describes. */
+/**
+ * The sort menu. It is shown in the grid view, which has no column headers, and for sort orders that have no column.
+ */
 function OrderButton({ source }: { readonly source: RowSource }): ReactNode {
   const { order, sortBy, ownOrder } = source;
   const { layout } = useView(source.viewKey);
-  const word = order === undefined ? ownOrder?.title : orderWord(source, order.by);
+  const orderLabel = order === undefined ? ownOrder?.title : orderTitle(source, order.by);
   const open = (event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
-      label: "Sort by",
+      label: t("Sort by"),
       anchor: event.currentTarget,
       align: "end",
       items: [
         ...(ownOrder === undefined ? [] : [{ label: ownOrder.title, onSelect: ownOrder.restore }]),
         ...orders.map((by) => ({
-          label: orderWord(source, by),
+          label: orderTitle(source, by),
           ...(by === order?.by ? { shortcut: order.isDescending ? "↓" : "↑" } : {}),
           onSelect: () => sortBy(orderAfterClick(order, by)),
         })),
@@ -87,8 +90,8 @@ function OrderButton({ source }: { readonly source: RowSource }): ReactNode {
       onClick={open}
     >
       <ArrowDownUp size={14} aria-hidden />
-      <span className="visually-hidden">Sort by: </span>
-      <span className={source.filters === undefined ? "" : styles["wide"]}>{word ?? "Sort"}</span>
+      <span className="visually-hidden">{t("Sort by:")} </span>
+      <span className={source.filters === undefined ? "" : styles["wide"]}>{orderLabel ?? t("Sort")}</span>
     </button>
   );
 }
@@ -97,24 +100,26 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
   const { source } = list;
   const selection = useSelection((state) => state.selection);
   const ids = selection.mode === "some" ? [...selection.ids] : [];
-  // Render again when stars change, because they determine which actions apply.
+  // Subscribes to the starred entries, because they determine whether Star or Remove star is offered.
   useDrive((state) => state.starredIds);
   const sizeBytes = useDrive(({ entries }) =>
     sumOf(ids, (id) => source.infoOf?.(id)?.sizeBytes ?? entries.get(id)?.sizeBytes ?? 0),
   );
-  // Entries of a listing can have different owners and roles, so "select all" must check each loaded row.
+  // The entries of a listing can have different owners and roles, so after "Select all" each loaded row is checked.
   const judgedIds =
     selection.mode === "all" && source.folderId === undefined
-      ? idsInRange(source.rows, 0, (source.rows.count ?? 0) - 1).filter((id) => isSelected(selection, id))
+      ? loadedIds(source.rows).filter((id) => isSelected(selection, id))
       : ids;
   const isCounting = selection.mode === "all" && source.whole !== undefined && source.whole.count === undefined;
   return (
-    <div className={styles["bar"]} role="toolbar" aria-label="Selected items">
-      <IconButton label="Clear the selection" shortcut="Esc" onClick={() => changeSelection(clear)}>
+    <div className={styles["bar"]} role="toolbar" aria-label={t("Selected items")}>
+      <IconButton label={t("Clear the selection")} shortcut="Esc" onClick={() => changeSelection(clear)}>
         <X size={18} />
       </IconButton>
-      <span className={styles["selected"]}>{`${isCounting ? "More than " : ""}${formatCount(count)} selected`}</span>
-      <span className={styles["bytes"]}>{sizeBytes === 0 ? "" : formatBytes(sizeBytes)}</span>
+      <span className={styles["selected"]}>
+        {isCounting ? t("More than {count, number} selected", { count }) : t("{count, number} selected", { count })}
+      </span>
+      <span className={styles["bytes"]}>{sizeBytes === 0 ? "" : formatSize(sizeBytes)}</span>
       {actionsFor(source, judgedIds).map(
         ({ label, toggle, barWord, icon: Icon, run }) =>
           barWord !== undefined && (
@@ -133,7 +138,7 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
       )}
       {source.actions.some(({ barWord }) => barWord === undefined) && (
         <IconButton
-          label="More actions"
+          label={t("More actions")}
           aria-haspopup="menu"
           onClick={({ currentTarget }) => openSelectionMenu(list, { anchor: currentTarget, align: "end" })}
         >

@@ -23,6 +23,7 @@ import {
   UserPlus,
   Users,
 } from "lucide-react";
+import { t } from "../../lib/i18n.ts";
 import { chooseVersion } from "../../lib/upload-port.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
@@ -30,20 +31,20 @@ import { downloadEntries } from "./download.ts";
 import { folderName } from "./drag.ts";
 import { areStarred, entriesOf, useDrive } from "./drive-store.ts";
 import { entryAddress } from "./entry-link.tsx";
-import { type DriveEntry } from "./model/entry.ts";
+import { revealInNextFolder } from "./grid/use-list-place.ts";
+import { noParentId, type DriveEntry } from "./model/entry.ts";
 import { clear } from "./model/selection.ts";
 import { may } from "./permissions.ts";
 import type { EntryAction } from "./row-source.ts";
 import { changeSelection, showVersions, toggleDetails, useSelection } from "./selection-store.ts";
-import { comeFrom } from "./grid/use-list-place.ts";
 
-const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? 0;
+const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? noParentId;
 
 const isOneEntry = (single: DriveEntry | undefined): boolean => single !== undefined;
 const isOneFile = (single: DriveEntry | undefined): boolean => single?.kind === "file";
 
 const open = {
-  label: "Open",
+  label: t("Open"),
   shortcut: "Enter",
   isForVisitors: true,
   isListOnly: true,
@@ -55,10 +56,10 @@ const share = {
   run: ([entryId]) => openDialog({ kind: "share", entryId }),
 } satisfies Partial<EntryAction>;
 
-function clip(mode: "copy" | "cut"): EntryAction["run"] {
+function clipboardAction(mode: "copy" | "cut"): EntryAction["run"] {
   return (ids, _list, by) => {
     putOnClipboard(ids, mode);
-    // A selection would hide the button that pastes, and make the next tap select a folder instead of opening it.
+    // Clearing the selection reveals the Paste button, and lets the next tap open a folder instead of selecting it.
     if (by === "pointer") changeSelection(clear);
   };
 }
@@ -82,11 +83,11 @@ export const openActions: readonly EntryAction[] = [
   { ...open, icon: FolderOpen, appliesTo: (single) => single?.kind === "folder" },
 ];
 
-/** The actions for entries outside the trash, in the order of the menu. */
+/** The actions for entries that are not in the trash, in menu order. */
 export const entryActions: readonly EntryAction[] = [
   ...openActions,
   {
-    label: "Open in a new tab",
+    label: t("Open in a new tab"),
     icon: ExternalLink,
     isForVisitors: true,
     isListOnly: true,
@@ -94,71 +95,71 @@ export const entryActions: readonly EntryAction[] = [
     run: (ids) => entriesOf(ids).map((entry) => window.open(entryAddress(entry))),
   },
   {
-    label: "Go to its folder",
+    label: t("Show in folder"),
     icon: FolderSearch,
     appliesTo: (single, source) =>
       single !== undefined && source.folderId === undefined && single.parentId !== sharedWithMeId,
     run: ([id], list) => {
-      comeFrom(id);
+      revealInNextFolder(id);
       list.openFolder(parentOf(id));
     },
   },
-  { label: "Download", icon: Download, barWord: "Download", isForVisitors: true, run: downloadEntries },
-  { ...share, label: "Share…", icon: UserPlus, barWord: "Share", needs: "share", appliesTo: isOneEntry },
+  { label: t("Download"), icon: Download, barWord: t("Download"), isForVisitors: true, run: downloadEntries },
+  { ...share, label: t("Share…"), icon: UserPlus, barWord: t("Share"), needs: "share", appliesTo: isOneEntry },
   {
     ...share,
-    label: "Who has access",
+    label: t("Who has access"),
     icon: Users,
     appliesTo: (single) => single !== undefined && !may("share", single.id),
   },
   {
-    label: "Rename",
+    label: t("Rename"),
     needs: "change",
     icon: PencilLine,
     shortcut: "F2",
-    barWord: "Rename",
+    barWord: t("Rename"),
     appliesTo: isOneEntry,
     run: ([id], list) => list.rename(id),
   },
   {
-    label: "Move to…",
+    label: t("Move to…"),
     icon: FolderInput,
-    barWord: "Move to…",
+    barWord: t("Move to…"),
     needs: "change",
     run: (ids) => {
       const fromId = parentOf(ids[0]);
-      openDialog({ kind: "move", ids, fromId: ids.every((id) => parentOf(id) === fromId) ? fromId : 0 });
+      openDialog({ kind: "move", ids, fromId: ids.every((id) => parentOf(id) === fromId) ? fromId : noParentId });
     },
   },
-  { label: "Copy to…", icon: FolderOutput, run: (ids) => openDialog({ kind: "copy", ids }) },
+  { label: t("Copy to…"), icon: FolderOutput, run: (ids) => openDialog({ kind: "copy", ids }) },
   {
-    label: "Star",
+    label: t("Star"),
     icon: Star,
-    barWord: "Star",
+    barWord: t("Star"),
     toggle: "star",
     appliesTo: (_single, _source, ids) => !areStarred(ids),
     run: async (ids) => (await import("./stars.ts")).setStars(ids, true),
   },
   {
-    label: "Remove star",
+    label: t("Remove star"),
     icon: StarOff,
-    barWord: "Remove star",
+    barWord: t("Remove star"),
     toggle: "star",
     appliesTo: (_single, _source, ids) => areStarred(ids),
     run: async (ids) => (await import("./stars.ts")).setStars(ids, false),
   },
   {
-    label: "Cut",
+    label: t("Cut"),
     icon: Scissors,
     shortcut: "Ctrl+X",
     startsGroup: true,
     isListOnly: true,
     needs: "change",
-    run: clip("cut"),
+    run: clipboardAction("cut"),
   },
-  { label: "Copy", icon: Copy, shortcut: "Ctrl+C", isListOnly: true, run: clip("copy") },
+  { label: t("Copy"), icon: Copy, shortcut: "Ctrl+C", isListOnly: true, run: clipboardAction("copy") },
   {
-    label: "Duplicate",
+    label: t("Duplicate"),
     icon: CopyPlus,
     shortcut: "Ctrl+D",
     needs: "change",
@@ -166,44 +167,44 @@ export const entryActions: readonly EntryAction[] = [
     run: async (ids) => (await import("./copy-entries.ts")).copyEntries(ids, parentOf(ids[0])),
   },
   {
-    label: "Paste into this folder",
+    label: t("Paste into this folder"),
     icon: ClipboardPaste,
     needs: "add",
     appliesTo: (single) => single?.kind === "folder" && useClipboard.getState().ids.size > 0,
     run: ([id]) => paste(id),
   },
-  details("Show details", false),
-  details("Hide details", true),
-  { label: "Versions", icon: History, appliesTo: isOneFile, run: showVersions },
+  details(t("Show details"), false),
+  details(t("Hide details"), true),
+  { label: t("Version history"), icon: History, appliesTo: isOneFile, run: showVersions },
   {
-    label: "Upload a new version…",
+    label: t("Upload a new version…"),
     icon: FileUp,
     needs: "edit",
     appliesTo: isOneFile,
     run: (ids) => entriesOf(ids).map((file) => chooseVersion(file, folderName(file.parentId))),
   },
   {
-    label: "Break the lock…",
+    label: t("Break the lock…"),
     icon: Lock,
     needs: "share",
     appliesTo: (single) => single?.locks?.[0] !== undefined,
     run: async ([id]) => (await import("./locks/break-locks.ts")).askToBreakLocks(id),
   },
   {
-    label: "Hide for me",
+    label: t("Hide for me"),
     icon: EyeOff,
     shortcut: "Del",
-    barWord: "Hide",
+    barWord: t("Hide"),
     startsGroup: true,
     appliesTo: (_single, _source, ids) => ids.length > 0 && ids.every((id) => parentOf(id) === sharedWithMeId),
     run: async (ids) => (await import("./received-shares.ts")).setHidden(ids, true),
   },
   {
-    label: "Move to the trash",
+    label: t("Move to trash"),
     needs: "change",
     icon: Trash2,
     shortcut: "Del",
-    barWord: "Trash",
+    barWord: t("Move to trash"),
     startsGroup: true,
     isDangerous: true,
     run: async (ids) => (await import("./operations.ts")).trashEntries(ids),

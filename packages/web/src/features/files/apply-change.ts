@@ -1,14 +1,14 @@
-/** Applies the change of one entry to the drive store, and to the rows of the folders that show it. */
+/** Applies a change of one entry to the drive store, including the rows of the affected folders. */
 import { useDrive } from "./drive-store.ts";
-import { compareEntries, withNewerTotals, type DriveEntry } from "./model/entry.ts";
+import { compareEntries, isTrashed, noParentId, withNewerTotals, type DriveEntry } from "./model/entry.ts";
 import { withChangeAt, withInsertedId, withoutId } from "./model/folder-pages.ts";
 
-/** The `atIndex` of a change that this page shows without knowing its log index. */
+/** The `atIndex` of an optimistic change, which is shown before its log index is known. */
 export const unconfirmedIndex = 0;
 
 /**
- * Applies a changed entry to all folders that show it. `atIndex` is the log index of the change, or `unconfirmedIndex`.
- * `sourceParentId` is the entry's previous folder, or 0 if it is new.
+ * Applies a changed entry to all folders that list it. `atIndex` is the log index of the change, or `unconfirmedIndex`.
+ * `sourceParentId` is the entry's previous folder, or `noParentId` for a new entry.
  */
 export function applyEntry(
   entry: DriveEntry,
@@ -17,14 +17,15 @@ export function applyEntry(
   const { entries } = useDrive.getState();
   const before = entries.get(entry.id);
   if (before !== undefined && before.revision > entry.revision) return;
-  // The change feed does not say whether content can be read.
+  // The change feed does not report unreadable content, so the known state is kept for the same version.
   const isStillUnreadable = before?.unreadable !== undefined && before.versionId === entry.versionId;
   entries.set(
     entry.id,
     isStillUnreadable ? { ...entry, unreadable: before.unreadable } : withNewerTotals(entry, before),
   );
-  const isInTrash = entry.trashedAtMs > 0;
-  // A tab may have missed that the entry left, and listed its folder without it.
+  const isInTrash = isTrashed(entry);
+  // The entry can be known and yet missing from its folder, if this tab listed the folder while the entry was
+  // elsewhere.
   const hasArrived =
     before === undefined || (change.sourceParentId !== entry.parentId && before.revision < entry.revision);
   const hasMoved = hasArrived || before.name !== entry.name || before.parentId !== entry.parentId || isInTrash;
@@ -35,7 +36,7 @@ export function applyEntry(
       countChild(entries, entry.parentId, 1);
     }
     const folders = new Map(state.folders);
-    for (const parentId of new Set([change.sourceParentId, before?.parentId ?? 0, entry.parentId])) {
+    for (const parentId of new Set([change.sourceParentId, before?.parentId ?? noParentId, entry.parentId])) {
       const folder = folders.get(parentId);
       if (folder === undefined) continue;
       const without =
@@ -50,7 +51,7 @@ export function applyEntry(
   });
 }
 
-/** Applies the removal of an entry to all folders that show it. */
+/** Removes an entry from the store and from all folders that list it. */
 export function applyGone(gone: { readonly id: number; readonly parentId: number; readonly atIndex: number }): void {
   const { entries } = useDrive.getState();
   const parentIds = new Set([gone.parentId, entries.get(gone.id)?.parentId ?? gone.parentId]);

@@ -1,13 +1,15 @@
-import { counted, listWords } from "@holdfast/base";
 import { gatewayUrl } from "../../lib/base-path.ts";
+import { t } from "../../lib/i18n.ts";
 import { postJson } from "../../lib/post-json.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { folderName } from "./drag.ts";
 import { entriesOf } from "./drive-store.ts";
+import { noParentId } from "./model/entry.ts";
+import { formatShortList } from "./model/item-text.ts";
 
 interface Archive {
   readonly address: string;
-  /** Files that can't be read. */
+  /** The files that the zip omits because their content cannot be read. */
   readonly leftOut: readonly { readonly path: string }[];
 }
 
@@ -15,13 +17,15 @@ const namedFilesMax = 5;
 
 /**
  * Names a zip of several entries after their folder, as in "Trips (3 items)". For a single entry other than the root,
- * the name is empty, and the server uses that entry's name.
+ * returns an empty string, which tells the server to use the entry's name.
  */
 function archiveName(ids: readonly number[]): string {
-  const [parentId = 0, ...others] = new Set(entriesOf(ids).map((entry) => entry.parentId));
-  if (ids.length === 1) return parentId === 0 ? folderName(ids[0] ?? 0) : "";
-  const place = others.length === 0 && entriesOf([parentId]).length > 0 ? folderName(parentId) : "Holdfast";
-  return `${place} (${ids.length} items)`;
+  const [parentId = noParentId, ...otherParentIds] = new Set(entriesOf(ids).map((entry) => entry.parentId));
+  const [firstId] = ids;
+  if (firstId !== undefined && ids.length === 1) return parentId === noParentId ? folderName(firstId) : "";
+  const hasKnownFolder = otherParentIds.length === 0 && entriesOf([parentId]).length > 0;
+  const folder = hasKnownFolder ? folderName(parentId) : "Holdfast";
+  return t("{folder} ({count, plural, one {# item} other {# items}})", { folder, count: ids.length });
 }
 
 /**
@@ -36,9 +40,9 @@ export async function prepareArchive(ids: readonly number[]): Promise<string> {
 }
 
 function warnAboutSkippedFiles(paths: readonly string[]): void {
-  const more = paths.length > namedFilesMax ? [`${paths.length - namedFilesMax} more`] : [];
-  showToast(`The zip lacks ${counted(paths.length, "file")} that can’t be read`, {
-    detail: listWords([...paths.slice(0, namedFilesMax), ...more]),
-    isError: true,
-  });
+  const title = t(
+    "{count, plural, one {The zip file is missing # file that can’t be read} other {The zip file is missing # files that can’t be read}}",
+    { count: paths.length },
+  );
+  showToast(title, { detail: formatShortList(paths.slice(0, namedFilesMax), paths.length), isError: true });
 }

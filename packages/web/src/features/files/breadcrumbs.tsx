@@ -3,6 +3,7 @@ import { Link, useNavigate } from "@tanstack/react-router";
 import { ArrowLeft, ChevronDown, ChevronRight, Ellipsis, Folder } from "lucide-react";
 import { useMemo, type MouseEvent, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
+import { t } from "../../lib/i18n.ts";
 import { openMenu } from "../../ui/overlay-store.ts";
 import { useIsNarrow } from "../../ui/use-media.ts";
 import styles from "./breadcrumbs.module.css";
@@ -10,7 +11,7 @@ import { useDropTarget } from "./drag.ts";
 import { useDrive } from "./drive-store.ts";
 import { openFolderMenu } from "./folder-menu.ts";
 
-/** A longer path shows only its first part and its last two. */
+/** A path with more folders than this shows only the first folder and the last two. */
 const shownMax = 4;
 
 interface Crumb {
@@ -19,8 +20,8 @@ interface Crumb {
 }
 
 /**
- * The path of the folder. Entries can be dropped on every part; in long paths the middle parts are in a menu. A phone
- * shows only an arrow to the folder above.
+ * Shows the path of the open folder. Each folder in the path is a drop target, and the middle of a long path is
+ * collapsed into a menu. On a phone, an arrow to the parent folder replaces the path.
  */
 export function Breadcrumbs({ folderId, rootId }: { readonly folderId: number; readonly rootId: number }): ReactNode {
   const isNarrow = useIsNarrow();
@@ -32,15 +33,16 @@ export function Breadcrumbs({ folderId, rootId }: { readonly folderId: number; r
     }),
   );
   const crumbs = useMemo(() => names.map((text): Crumb => toCrumb(text, rootId)), [names, rootId]);
-  const hidden = isNarrow ? crumbs.slice(0, -1) : crumbs.length > shownMax ? crumbs.slice(1, -2) : [];
+  const isLong = crumbs.length > shownMax;
+  const hidden = isNarrow ? crumbs.slice(0, -1) : isLong ? crumbs.slice(1, -2) : [];
   const shown = crumbs.filter((crumb) => !hidden.includes(crumb));
   const above = crumbs.at(-2);
   return (
-    <nav aria-label="Breadcrumb" className={styles["nav"]}>
+    <nav aria-label={t("Breadcrumb")} className={styles["nav"]}>
       <ol className={styles["list"]}>
         {isNarrow && above !== undefined && (
           <li>
-            <Link {...addressOf(above, rootId)} className={styles["more"]} aria-label={`Up to ${above.name}`}>
+            <Link {...addressOf(above, rootId)} className={styles["more"]} aria-label={t("Up to {folder}", { folder: above.name })}>
               <ArrowLeft size={20} />
             </Link>
           </li>
@@ -66,7 +68,7 @@ function CurrentCrumb({ crumb }: { readonly crumb: Crumb }): ReactNode {
       <button
         type="button"
         className={styles["more"]}
-        aria-label="Menu of this folder"
+        aria-label={t("Folder actions")}
         aria-haspopup="menu"
         onClick={({ currentTarget }) => openFolderMenu(crumb.id, { anchor: currentTarget })}
       >
@@ -96,14 +98,14 @@ function HiddenCrumbs({ crumbs, rootId }: { readonly crumbs: readonly Crumb[]; r
   const go = (crumb: Crumb) => void navigate(addressOf(crumb, rootId));
   const open = (event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
-      label: "Folders above",
+      label: t("Parent folders"),
       anchor: event.currentTarget,
       items: crumbs.map((crumb) => ({ label: crumb.name, icon: Folder, onSelect: () => go(crumb) })),
     });
   return (
     <>
       <ChevronRight size={16} className={styles["divider"]} aria-hidden />
-      <button type="button" className={styles["more"]} aria-label="Folders above" aria-haspopup="menu" onClick={open}>
+      <button type="button" className={styles["more"]} aria-label={t("Parent folders")} aria-haspopup="menu" onClick={open}>
         <Ellipsis size={18} />
       </button>
     </>
@@ -114,5 +116,6 @@ function toCrumb(text: string, rootId: number): Crumb {
   const slash = text.indexOf("/");
   const id = Number(text.slice(0, slash));
   const name = text.slice(slash + 1);
-  return { id, name: name || (id === rootId ? "My files" : "…") };
+  if (id === sharedWithMeId) return { id, name: t("Shared with me") };
+  return { id, name: name || (id === rootId ? t("My files") : "…") };
 }

@@ -1,6 +1,6 @@
 import { create } from "zustand";
 import { copyText } from "../../lib/copy-text.ts";
-import { formatItems } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { showToast, closeToast } from "../../ui/toast-store.ts";
 import { entriesOf } from "./drive-store.ts";
 
@@ -12,7 +12,7 @@ interface Clipboard {
 /** The entries that were copied or cut in this tab. */
 export const useClipboard = create<Clipboard>(() => ({ ids: new Set(), mode: "copy" }));
 
-let hintToastId = 0;
+let hintToastId: number | undefined;
 
 /** Remembers entries for pasting, and shows a hint about the next step. */
 export function putOnClipboard(ids: readonly number[], mode: Clipboard["mode"]): void {
@@ -21,12 +21,18 @@ export function putOnClipboard(ids: readonly number[], mode: Clipboard["mode"]):
   const names = entriesOf(ids).map(({ name }) => name);
   // Overwrite the system clipboard, because an image in it would otherwise be pasted instead of the entries.
   void copyText(names.join("\n"), document.querySelector("main") ?? document.body);
-  closeToast(hintToastId);
-  hintToastId = showToast(`Ready to ${mode === "cut" ? "move" : "copy"} ${formatItems(ids.length, "item")}`, {
-    detail: "Open a folder and paste.",
-  });
+  closeHint();
+  const count = ids.length;
+  const hint =
+    mode === "cut"
+      ? t("{count, plural, one {Ready to move # item} other {Ready to move # items}}", { count })
+      : t("{count, plural, one {Ready to copy # item} other {Ready to copy # items}}", { count });
+  hintToastId = showToast(hint, { detail: t("Open the destination folder and choose Paste.") });
 }
 
+function closeHint(): void {
+  if (hintToastId !== undefined) closeToast(hintToastId);
+}
 export function clearClipboard(): void {
   useClipboard.setState({ ids: new Set() });
 }
@@ -34,7 +40,7 @@ export function clearClipboard(): void {
 /** Pastes the clipboard into a folder. Copied entries can be pasted again, but cut entries are moved only once. */
 export async function paste(folderId: number): Promise<void> {
   const { ids, mode } = useClipboard.getState();
-  closeToast(hintToastId);
+  closeHint();
   if (mode === "copy") return (await import("./copy-entries.ts")).copyEntries([...ids], folderId);
   clearClipboard();
   return (await import("./move-entries.ts")).moveEntries([...ids], folderId);

@@ -1,33 +1,38 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { isRetryable } from "../../lib/failure.ts";
-import { formatItems } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { after, delay } from "../../lib/time.ts";
 import { closeToast, rewordToast, showToast } from "../../ui/toast-store.ts";
 import { folderName } from "./drag.ts";
 import { entriesOf } from "./drive-store.ts";
-import type { DriveEntry } from "./model/entry.ts";
+import { noParentId, type DriveEntry } from "./model/entry.ts";
+import { subjectOf } from "./model/item-text.ts";
 import { adopt, trashEntries } from "./operations.ts";
-import { runBulkAction, describeEntries } from "./bulk-action.ts";
+import { runBulkAction } from "./bulk-action.ts";
 
-/** A copy that finishes sooner shows no progress message. */
+/** A progress message appears only if copying takes longer than this. */
 const progressAfterMs = 300;
 const pollMs = 400;
 
-/** Copies entries into a folder. If a name exists there, the copy gets a number. Stop and undo trash the copies. */
+/**
+ * Copies entries into a folder. If a name is already in use there, a number is added to the name of the copy. Stop and
+ * Undo move the copies to the trash.
+ */
 export async function copyEntries(ids: readonly number[], targetId: number): Promise<void> {
   const sources = entriesOf(ids);
   const copyIds: number[] = [];
   const copied: DriveEntry[] = [];
   const stop = new AbortController();
-  let toastId = 0;
+  let toastId: number | undefined;
   const cancelToast = after(progressAfterMs, () => {
-    const action = { label: "Stop", onSelect: () => stop.abort() };
-    toastId = showToast(`Copying ${describeEntries(sources)}`, { isBusy: true, action });
+    const action = { label: t("Stop"), onSelect: () => stop.abort() };
+    const text = t("{count, plural, one {Copying {name}} other {Copying # items}}", subjectOf(sources));
+    toastId = showToast(text, { isBusy: true, action });
   });
   await runBulkAction(sources, {
-    refused: "could not be copied",
+    refused: (subject) => t("{count, plural, one {{name} could not be copied} other {# items could not be copied}}", subject),
     act: async (source) => {
       if (stop.signal.aborted) return;
       const { entry, isCopying } = await drive.copyEntry({
@@ -36,24 +41,28 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
         targetParentId: BigInt(targetId),
         conflict: ConflictPolicy.KEEP_BOTH,
       });
-      const copyId = adopt(entry, 0);
+      const copyId = adopt(entry, noParentId);
       copyIds.push(copyId);
-      const showProgress = (count: number) =>
-        rewordToast(toastId, `Copying ${source.name}: ${formatItems(count, "file")} so far`);
+      const showProgress = (count: number) => {
+        const text = t("Copying {name}: {count, plural, one {# file} other {# files}} so far", { name: source.name, count });
+        if (toastId !== undefined) rewordToast(toastId, text);
+      };
       if (isCopying) await awaitCopy(copyId, showProgress, stop.signal);
       copied.push(source);
     },
   });
   cancelToast();
-  closeToast(toastId);
+  if (toastId !== undefined) closeToast(toastId);
   const undo = () => trashEntries(copyIds);
-  if (stop.signal.aborted) await undo();
-  else if (copied.length > 0) showToast(`Copied ${describeEntries(copied)} to ${folderName(targetId)}`, { undo });
+  if (stop.signal.aborted) return undo();
+  if (copied.length === 0) return;
+  const values = { ...subjectOf(copied), folder: folderName(targetId) };
+  showToast(t("{count, plural, one {Copied {name} to {folder}} other {Copied # items to {folder}}}", values), { undo });
 }
 
 /**
- * Waits until the server has finished copying into a new folder, or until the signal aborts, and reports the number of
- * files meanwhile. Throws the error with which the copy failed.
+ * Polls until the server has finished copying into a new folder or the signal aborts, and reports the number of files
+ * copied so far. Throws if the copy fails.
  */
 export async function awaitCopy(
   folderId: number,

@@ -1,7 +1,8 @@
 import { ignoreHoldfastError, unreadableReason } from "@holdfast/base";
 import { contentUrl } from "../../lib/addresses.ts";
 import { isLinkPage } from "../../lib/base-path.ts";
-import { explainFailure } from "../../lib/failure.ts";
+import { explainFailure, failureText } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { unreadableTexts } from "../../ui/unreadable-badge.tsx";
@@ -16,23 +17,22 @@ export async function downloadEntries(ids: readonly number[]): Promise<void> {
     const { prepareArchive } = await import("./archive.ts");
     save(await prepareArchive(ids));
   } catch (thrown) {
-    const { title, advice } = explainFailure(thrown);
-    showToast(`Nothing was downloaded. ${title}`, { detail: advice, isError: true });
+    showToast(t("The download could not be started"), { detail: failureText(explainFailure(thrown)), isError: true });
   }
 }
 
 /**
- * Downloads one file. A browser would not say why a download failed, so the server is asked first if the file is marked
- * as unreadable or is reached through a link, which may have expired.
+ * Downloads one file. Browsers do not say why a download failed, so the file is checked first if it is marked as
+ * unreadable or is opened through a public link, which may have expired.
  */
 async function downloadFile(file: DriveEntry): Promise<void> {
-  const isDoubtful = file.unreadable !== undefined || isLinkPage;
-  const fresh = isDoubtful ? await drive.getEntry({ entryId: BigInt(file.id) }) : undefined;
+  const needsCheck = file.unreadable !== undefined || isLinkPage;
+  const fresh = needsCheck ? await drive.getEntry({ entryId: BigInt(file.id) }) : undefined;
   const reason = unreadableReason(fresh?.entry?.unreadable ?? 0);
   if (reason === undefined) {
     save(contentUrl(file));
     recordOpening(file.id);
-  } else showToast(`“${file.name}” can’t be downloaded`, { detail: unreadableTexts[reason].advice, isError: true });
+  } else showToast(t("“{name}” can’t be downloaded", { name: file.name }), { detail: unreadableTexts[reason].advice, isError: true });
 }
 
 /** Adds a file to the Recent list in the background. A failure is ignored, because it affects only that list. */
@@ -40,7 +40,7 @@ export function recordOpening(id: number): void {
   if (!isLinkPage) drive.recordOpening({ entryId: BigInt(id) }).catch(ignoreHoldfastError);
 }
 
-/** Lets the browser download a URL. The response provides the file name. */
+/** Starts a browser download of a URL. The response provides the file name. */
 export function save(address: string): void {
   const anchor = document.createElement("a");
   anchor.href = address;

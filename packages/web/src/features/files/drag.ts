@@ -1,16 +1,17 @@
-import { sharedWithMeId, sharedWithMeName } from "@holdfast/base";
+import { sharedWithMeId } from "@holdfast/base";
 import type { DragEvent } from "react";
 import { create } from "zustand";
-import { formatItems } from "../../lib/format.ts";
-import { useDrive } from "./drive-store.ts";
+import { t } from "../../lib/i18n.ts";
+import { entriesOf, useDrive } from "./drive-store.ts";
+import { subjectOf } from "./model/item-text.ts";
 
-/** The type of the data when entries of this page are dragged. */
+/** The `DataTransfer` type that marks a drag of entries within the web app. */
 export const entriesType = "application/x-holdfast-entries";
 
 interface Drag {
-  /** The entries that are being dragged; empty for files from outside. */
+  /** The entries that are being dragged. The list is empty when files are dragged in from outside the browser. */
   readonly ids: readonly number[];
-  /** The folder that a drop would go to now. */
+  /** The folder that would receive a drop at the pointer's current position. */
   readonly targetId: number | undefined;
   /** Whether the pointer is over an element that represents that folder, rather than elsewhere in the window. */
   readonly isAimed: boolean;
@@ -18,7 +19,7 @@ interface Drag {
 
 export const noDrag: Drag = { ids: [], targetId: undefined, isAimed: false };
 
-/** What is being dragged over the window. `WindowDrop` keeps it up to date, and takes the drop. */
+/** The state of the current drag. `WindowDrop` updates it and handles the drop. */
 export const useDrag = create<Drag>(() => noDrag);
 
 /** Starts dragging entries, with their name or their number as the drag image. */
@@ -26,9 +27,8 @@ export function startDrag(event: DragEvent, ids: readonly number[]): void {
   useDrag.setState({ ids });
   event.dataTransfer.setData(entriesType, ids.join(","));
   event.dataTransfer.effectAllowed = "move";
-  const first = useDrive.getState().entries.get(ids[0] ?? 0)?.name ?? "";
   const pill = document.createElement("div");
-  pill.textContent = ids.length === 1 ? first : formatItems(ids.length, "item");
+  pill.textContent = t("{count, plural, one {{name}} other {# items}}", { ...subjectOf(entriesOf(ids)), count: ids.length });
   pill.style.cssText =
     "position:fixed;top:-100px;max-width:280px;overflow:hidden;text-overflow:ellipsis;white-space:nowrap;padding:6px 12px;border-radius:6px;font:500 13px/18px var(--sans);background:var(--accent);color:var(--on-accent)";
   document.body.append(pill);
@@ -38,8 +38,8 @@ export function startDrag(event: DragEvent, ids: readonly number[]): void {
 
 /** Returns the display name of a folder. The root and folders that are not loaded are called "My files". */
 export function folderName(folderId: number): string {
-  const name = useDrive.getState().entries.get(folderId)?.name ?? "";
-  return name || (folderId === sharedWithMeId ? sharedWithMeName : "My files");
+  if (folderId === sharedWithMeId) return t("Shared with me");
+  return useDrive.getState().entries.get(folderId)?.name || t("My files");
 }
 
 interface DropTarget {

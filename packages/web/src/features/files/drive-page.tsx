@@ -1,5 +1,6 @@
 import { Navigate, useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense, useEffect, useState, type ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import { Sheet } from "../../ui/sheet.tsx";
 import { Breadcrumbs } from "./breadcrumbs.tsx";
@@ -8,6 +9,7 @@ import { FileList, ViewButtons } from "./file-list.tsx";
 import { useFolderSource } from "./folder-source.tsx";
 import { loadingDelayMs } from "./list-states.tsx";
 import { ensureRows } from "./load-folder.ts";
+import { isTrashed } from "./model/entry.ts";
 
 const ShareButton = lazy(() =>
   import("../sharing/access-summary.tsx").then((module) => ({ default: module.ShareButton })),
@@ -24,12 +26,13 @@ interface DrivePageProps {
 export function DrivePage({ folderId: wantedId, rootId }: DrivePageProps): ReactNode {
   const folderId = useShownFolder(wantedId);
   const name = useDrive(
-    (state) => (state.entries.get(folderId)?.name ?? "") || (folderId === rootId ? "My files" : "Folder"),
+    (state) => (state.entries.get(folderId)?.name ?? "") || (folderId === rootId ? t("My files") : t("Folder")),
   );
-  // The ancestors of a folder in the trash begin with the folder that was deleted.
+  // For a folder in the trash, the first ancestor is the folder that was moved to the trash.
   const isInTrash = useDrive(({ ancestors, entries }) => {
     const above = ancestors.get(wantedId);
-    return above !== undefined && (entries.get(above[0] ?? wantedId)?.trashedAtMs ?? 0) > 0;
+    const top = above && entries.get(above[0] ?? wantedId);
+    return top !== undefined && isTrashed(top);
   });
   if (isInTrash) return <Navigate to="/trash/$folderId" params={{ folderId: String(wantedId) }} search replace />;
   return (
@@ -48,7 +51,7 @@ export function DrivePage({ folderId: wantedId, rootId }: DrivePageProps): React
   );
 }
 
-/** The contents of a folder. It needs the folder's id as its `key`. */
+/** Lists the contents of a folder. Pass the folder's id as the `key`. */
 export function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
   const navigate = useNavigate();
   const onUp = () => {
@@ -59,7 +62,10 @@ export function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
   return <FileList source={{ ...useFolderSource(folderId), onUp }} />;
 }
 
-/** Returns the folder to show: the previous one until the wanted one has loaded, but for at most `loadingDelayMs`. */
+/**
+ * Returns the folder to show. The previous folder stays on screen until `wantedId` has loaded, but for at most
+ * `loadingDelayMs`.
+ */
 export function useShownFolder(wantedId: number): number {
   const [shownId, setShownId] = useState(wantedId);
   const isReady = useDrive(

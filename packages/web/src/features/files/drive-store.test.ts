@@ -6,7 +6,7 @@ import { folderPages, resetDrive, setFolderPages, storeEntries } from "./drive-s
 import { entryFromWire } from "./model/entry.ts";
 import { emptyFolderPages, idsOf, withPage } from "./model/folder-pages.ts";
 
-test("a restored entry is shown also by a tab that missed its deletion and listed the folder without it", () => {
+test("a restored entry appears even if the tab missed its deletion and listed the folder without it", () => {
   onTestFinished(resetDrive);
   const entry = entryFromWire(create(EntrySchema, { entryId: 2n, parentId: 1n, name: "Trips", revision: 5n }));
   storeEntries([entry]);

@@ -19,13 +19,13 @@ interface DriveState {
   readonly connection: Connection;
   /** Latest log index received on the change feed. */
   readonly liveIndex: number;
-  /** Ids of entries that somebody else has just changed; they are highlighted for a moment. */
+  /** The ids of entries that were just changed outside this tab. Their rows are highlighted briefly. */
   readonly fresh: ReadonlySet<number>;
   /** Ids of the entries that the user has starred. */
   readonly starredIds: ReadonlySet<number>;
-  /** Increases with changes on the server, after which listings are loaded again. */
+  /** Increases whenever files change on the server. Listings reload when it changes. */
   readonly changeCount: number;
-  /** Increases with changes that may concern who has access to something. */
+  /** Increases with each change that may affect who has access to an entry. */
   readonly sharingCount: number;
   /** Increases with changes that may affect the notifications. */
   readonly notificationChangeCount: number;
@@ -48,10 +48,10 @@ function initialState(): DriveState {
   };
 }
 
-/** All files and folders that the page has loaded. Components subscribe to a single entry or folder. */
+/** All files and folders that this tab has loaded. Components subscribe to a single entry or folder. */
 export const useDrive = create<DriveState>(initialState);
 
-/** Forgets everything that was loaded. Call it when the session ends. */
+/** Clears all loaded data. Call this when the session ends. */
 export function resetDrive(): void {
   useDrive.setState(initialState());
 }
@@ -62,7 +62,7 @@ export function entriesOf(ids: readonly number[]): DriveEntry[] {
   return ids.flatMap((id) => entries.get(id) ?? []);
 }
 
-/** Whether there are entries, and all of them have a star. */
+/** Whether all the entries are starred. Returns false for an empty list. */
 export function areStarred(ids: readonly number[]): boolean {
   const { starredIds } = useDrive.getState();
   return ids.length > 0 && ids.every((id) => starredIds.has(id));
@@ -76,7 +76,7 @@ export function setFolderPages(folderId: number, pages: FolderPages): void {
   useDrive.setState((state) => ({ folders: new Map(state.folders).set(folderId, pages) }));
 }
 
-/** Drops what is known about a folder's contents and place, so that it is loaded anew. */
+/** Drops the cached rows and ancestors of a folder, so that they are loaded again. */
 export function forgetFolder(folderId: number): void {
   useDrive.setState((state) => {
     const [folders, ancestors] = [new Map(state.folders), new Map(state.ancestors)];

@@ -1,6 +1,7 @@
 import { FilePlus2, FolderPlus, FolderUp } from "lucide-react";
 import type { ReactNode } from "react";
 import { isLinkPage } from "../../lib/base-path.ts";
+import { t } from "../../lib/i18n.ts";
 import { chooseFiles } from "../../lib/upload-port.ts";
 import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
@@ -10,10 +11,12 @@ import { useMay } from "./permissions.ts";
 
 /** Shown for a folder that has entries, none of which match the filters. */
 export function NothingMatches({ onClear }: { readonly onClear: () => void }): ReactNode {
-  const hint = isLinkPage ? "" : " Search also looks into subfolders.";
+  const text = isLinkPage
+    ? t("Filters apply only to this folder.")
+    : t("Filters apply only to this folder. Use search to include subfolders.");
   return (
-    <EmptyNote title="Nothing matches" text={`The filters look only at this folder.${hint}`}>
-      <Button onClick={onClear}>Show everything</Button>
+    <EmptyNote title={t("No items match the filters")} text={text}>
+      <Button onClick={onClear}>{t("Show all items")}</Button>
     </EmptyNote>
   );
 }
@@ -23,35 +26,35 @@ interface EmptyFolderProps {
   readonly folderName: string;
 }
 
-/** Shown for a folder without entries, with buttons that add some if the user may do so. */
+/** Shown for an empty folder. Users who may add items get buttons for uploading and for creating a folder. */
 export function EmptyFolder({ folderId, folderName }: EmptyFolderProps): ReactNode {
   const isTouch = useMedia("(pointer: coarse)");
   const mayAdd = useMay("add", folderId);
   const target = { parentId: folderId, folderName };
-  if (isLinkPage) return <EmptyNote title="This folder is empty" text="What its owner adds later will be here too." />;
+  if (isLinkPage) return <EmptyNote title={t("This folder is empty")} text={t("Files that are added to it later will appear here.")} />;
   if (!mayAdd)
-    return <EmptyNote title="Nothing here yet" text="You can view this folder. Its editors can add to it." />;
+    return <EmptyNote title={t("Nothing here yet")} text={t("You have view-only access. Only editors can add files to this folder.")} />;
   return (
     <EmptyNote
       isDropPlace
-      title="Nothing here yet"
+      title={t("Nothing here yet")}
       text={
         isTouch
-          ? "Upload photos and files from this device."
-          : "Drop files or folders anywhere in this window, or choose them."
+          ? t("Upload photos and files from this device.")
+          : t("Drop files or folders anywhere in this window to upload them.")
       }
     >
       <Button look="primary" size="large" onClick={() => chooseFiles(target, "files")}>
         <FilePlus2 size={18} strokeWidth={1.75} aria-hidden />
-        Upload files
+        {t("Upload files")}
       </Button>
       <Button size="large" onClick={() => chooseFiles(target, "folder")}>
         <FolderUp size={18} strokeWidth={1.75} aria-hidden />
-        Upload a folder
+        {t("Upload a folder")}
       </Button>
       <Button size="large" onClick={() => openDialog({ kind: "newFolder", parentId: folderId })}>
         <FolderPlus size={18} strokeWidth={1.75} aria-hidden />
-        New folder
+        {t("New folder")}
       </Button>
     </EmptyNote>
   );

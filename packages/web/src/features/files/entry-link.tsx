@@ -2,16 +2,18 @@ import type { ReactNode } from "react";
 import { basePath } from "../../lib/base-path.ts";
 import { stemLength } from "../../lib/format.ts";
 import styles from "./entry-link.module.css";
-import type { DriveEntry } from "./model/entry.ts";
+import { isTrashed, noParentId, type DriveEntry } from "./model/entry.ts";
 
-/** Shorter names fit everywhere. */
+/** Names up to this length always fit, so they are never shortened. */
 const shortNameMax = 16;
 const extensionMax = 8;
 
 /** Returns the URL that shows an entry: a folder's contents, or a file's preview on top of its folder. */
-export function entryAddress({ id, kind, parentId, trashedAtMs }: DriveEntry): string {
+export function entryAddress(entry: DriveEntry): string {
+  const { id, kind, parentId } = entry;
   const folderId = kind === "folder" ? id : parentId;
-  const list = trashedAtMs === 0 ? `f/${folderId}` : folderId === 0 ? "trash" : `trash/${folderId}`;
+  const trashPath = folderId === noParentId ? "trash" : `trash/${folderId}`;
+  const list = isTrashed(entry) ? trashPath : `f/${folderId}`;
   return `${basePath}${list}${kind === "folder" ? "" : `?preview=${id}`}`;
 }
 
@@ -20,7 +22,7 @@ interface EntryLinkProps {
   readonly className: string | undefined;
 }
 
-/** An entry's name as a link; the list handles plain clicks. A name that is too long keeps its extension. */
+/** Shows an entry's name as a link. The list handles plain clicks. A long name is shortened before its extension. */
 export function EntryLink({ entry, className }: EntryLinkProps): ReactNode {
   const { name, kind } = entry;
   const extension = name.slice(stemLength(name));

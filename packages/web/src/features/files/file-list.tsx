@@ -1,6 +1,7 @@
 import { useNavigate } from "@tanstack/react-router";
 import { Info, LayoutGrid, List as ListIcon } from "lucide-react";
 import { lazy, Suspense, useLayoutEffect, type ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { IconButton } from "../../ui/button.tsx";
 import { Switch } from "../../ui/switch.tsx";
 import { ActionRow } from "./action-row.tsx";
@@ -8,6 +9,7 @@ import { useDrive } from "./drive-store.ts";
 import { FileGrid } from "./grid/file-grid.tsx";
 import styles from "./file-list.module.css";
 import { ListFailure, ListSkeleton } from "./list-states.tsx";
+import { isTrashed } from "./model/entry.ts";
 import type { List, RowSource } from "./row-source.ts";
 import { resetSelection, startRename, toggleDetails, useSelection } from "./selection-store.ts";
 import { usePreviewAddress } from "./use-preview-address.ts";
@@ -27,7 +29,7 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
   const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
   const { previewId, openPreview, closePreview } = usePreviewAddress();
   useLayoutEffect(() => resetSelection, []);
-  // Rows that are gone, as when a share has ended, can't stay selected.
+  // If the rows can no longer be loaded, for example because a share was removed, the selection is cleared.
   const hasFailed = source.rows.count === undefined && source.failure !== undefined;
   useLayoutEffect(() => {
     if (hasFailed) resetSelection();
@@ -36,7 +38,7 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
   const open = (id: number) => {
     const entry = useDrive.getState().entries.get(id);
     if (entry?.kind !== "folder") openPreview(id);
-    else if (entry.trashedAtMs > 0) void navigate({ to: "/trash/$folderId", params: { folderId: String(id) } });
+    else if (isTrashed(entry)) void navigate({ to: "/trash/$folderId", params: { folderId: String(id) } });
     else openFolder(id);
   };
   const list: List = { source, open, openFolder, rename: startRename };
@@ -74,17 +76,17 @@ export function ViewButtons({ viewKey, isEmbedded }: Pick<RowSource, "viewKey" |
   return (
     <>
       <Switch
-        label="View"
+        label={t("View")}
         value={layout}
         options={[
-          { value: "list", label: "List", icon: ListIcon },
-          { value: "grid", label: "Grid", icon: LayoutGrid },
+          { value: "list", label: t("List"), icon: ListIcon },
+          { value: "grid", label: t("Grid"), icon: LayoutGrid },
         ]}
         onChange={(chosen) => changeView(viewKey, { layout: chosen })}
       />
       {isEmbedded !== true && (
         <IconButton
-          label={isDetailsOpen ? "Hide details" : "Show details"}
+          label={isDetailsOpen ? t("Hide details") : t("Show details")}
           shortcut="Alt+Enter"
           className={styles["detailsButton"] ?? ""}
           aria-pressed={isDetailsOpen}

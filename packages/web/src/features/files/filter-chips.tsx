@@ -1,16 +1,17 @@
 import { ChevronDown } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { openMenu } from "../../ui/overlay-store.ts";
 import { choiceOf, filters, noFilters, type ChosenFilters, type Filter } from "./model/filters.ts";
 import styles from "./filter-chips.module.css";
 
 interface FilterChipsProps {
   readonly chosen: ChosenFilters;
-  /** Gets only the filters that change. */
+  /** Receives only the filters that have changed. */
   readonly onChange: (change: ChosenFilters) => void;
 }
 
-/** A menu button for each filter. One that is set shows its choice. */
+/** Shows a menu button for each filter. The button of an active filter shows the chosen value. */
 export function FilterChips({ chosen, onChange }: FilterChipsProps): ReactNode {
   const open = (filter: Filter, event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
@@ -24,7 +25,7 @@ export function FilterChips({ chosen, onChange }: FilterChipsProps): ReactNode {
       })),
     });
   return (
-    <div className={styles["chips"]} role="group" aria-label="Filters">
+    <div className={styles["chips"]} role="group" aria-label={t("Filters")}>
       {filters.map((filter) => {
         const choice = choiceOf(filter, chosen);
         return (
@@ -43,7 +44,7 @@ export function FilterChips({ chosen, onChange }: FilterChipsProps): ReactNode {
       })}
       {filters.some((filter) => choiceOf(filter, chosen) !== undefined) && (
         <button type="button" className={styles["clear"]} onClick={() => onChange(noFilters)}>
-          Clear filters
+          {t("Clear filters")}
         </button>
       )}
     </div>

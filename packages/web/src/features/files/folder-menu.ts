@@ -14,12 +14,14 @@ import {
   UserPlus,
 } from "lucide-react";
 import { isLinkPage } from "../../lib/base-path.ts";
+import { t } from "../../lib/i18n.ts";
 import { chooseFiles } from "../../lib/upload-port.ts";
 import { openDialog, openMenu, type MenuItem, type OpenMenu } from "../../ui/overlay-store.ts";
 import { paste, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
 import { folderName } from "./drag.ts";
 import { areStarred, entriesOf } from "./drive-store.ts";
+import { noParentId } from "./model/entry.ts";
 import { clear, selectAll } from "./model/selection.ts";
 import { may } from "./permissions.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
@@ -29,29 +31,31 @@ export function newItems(parentId: number): readonly MenuItem[] {
   const target = { parentId, folderName: folderName(parentId) };
   const newFile = (extension: "txt" | "md") => () => openDialog({ kind: "newFile", parentId, extension });
   return [
-    { label: "New folder", icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
-    { label: "Upload files", icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
-    { label: "Upload folder", icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
-    { label: "New text file", icon: TextAlignStart, startsGroup: true, onSelect: newFile("txt") },
-    { label: "New Markdown file", icon: TextAlignStart, onSelect: newFile("md") },
+    { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
+    { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
+    { label: t("Upload folder"), icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
+    { label: t("New text file"), icon: TextAlignStart, startsGroup: true, onSelect: newFile("txt") },
+    { label: t("New Markdown file"), icon: TextAlignStart, onSelect: newFile("md") },
   ];
 }
 
-/** Opens the menu for the title or for empty space. `folderId` is the open folder, and is undefined in other lists. */
+/**
+ * Opens the menu for the folder's title or for an empty area. `folderId` is undefined in lists that are not a folder.
+ */
 export function openFolderMenu(folderId: number | undefined, place: Omit<OpenMenu, "label" | "items">): void {
-  const all = { label: "Select all", icon: ListChecks, shortcut: "Ctrl+A", onSelect: () => changeSelection(selectAll) };
-  if (folderId === undefined || isLinkPage) return openMenu({ label: "This list", items: [all], ...place });
-  const pasting = { label: "Paste", icon: ClipboardPaste, shortcut: "Ctrl+V", onSelect: () => void paste(folderId) };
+  const all = { label: t("Select all"), icon: ListChecks, shortcut: "Ctrl+A", onSelect: () => changeSelection(selectAll) };
+  if (folderId === undefined || isLinkPage) return openMenu({ label: t("This list"), items: [all], ...place });
+  const pasting = { label: t("Paste"), icon: ClipboardPaste, shortcut: "Ctrl+V", onSelect: () => void paste(folderId) };
   const mayAdd = may("add", folderId);
   const items = [
     ...(mayAdd ? newItems(folderId) : []),
     { ...all, startsGroup: mayAdd },
     ...(useClipboard.getState().ids.size > 0 && mayAdd ? [pasting] : []),
-    { label: "Download", icon: Download, startsGroup: true, onSelect: () => void downloadEntries([folderId]) },
+    { label: t("Download"), icon: Download, startsGroup: true, onSelect: () => void downloadEntries([folderId]) },
     ...changeItems(folderId),
-    { label: "Details", icon: Info, onSelect: showFolderDetails },
+    { label: t("Details"), icon: Info, onSelect: showFolderDetails },
   ];
-  openMenu({ label: "This folder", items, ...place });
+  openMenu({ label: t("This folder"), items, ...place });
 }
 
 /** Clears the selection and opens the details panel, which then shows the open folder. */
@@ -60,25 +64,25 @@ function showFolderDetails(): void {
   if (!useSelection.getState().isDetailsOpen) toggleDetails();
 }
 
-/** Returns the menu items that share, change or star a folder. The root has none. */
+/** Returns the menu items that share, rename, move or star a folder. The root folder has none of them. */
 function changeItems(entryId: number): readonly MenuItem[] {
   const ids = [entryId];
-  const fromId = entriesOf(ids)[0]?.parentId ?? 0;
+  const fromId = entriesOf(ids)[0]?.parentId ?? noParentId;
   const isStarred = areStarred(ids);
-  if (fromId === 0) return [];
+  if (fromId === noParentId) return [];
   const changes = [
-    { label: "Rename", icon: PencilLine, onSelect: () => openDialog({ kind: "rename", entryId }) },
-    { label: "Move to…", icon: FolderInput, onSelect: () => openDialog({ kind: "move", ids, fromId }) },
+    { label: t("Rename"), icon: PencilLine, onSelect: () => openDialog({ kind: "rename", entryId }) },
+    { label: t("Move to…"), icon: FolderInput, onSelect: () => openDialog({ kind: "move", ids, fromId }) },
   ];
   return [
     {
-      label: may("share", entryId) ? "Share…" : "Who has access",
+      label: may("share", entryId) ? t("Share…") : t("Who has access"),
       icon: UserPlus,
       onSelect: () => openDialog({ kind: "share", entryId }),
     },
     ...(may("change", entryId) ? changes : []),
     {
-      label: isStarred ? "Remove star" : "Star",
+      label: isStarred ? t("Remove star") : t("Star"),
       icon: isStarred ? StarOff : Star,
       onSelect: () => void import("./stars.ts").then(({ setStars }) => setStars(ids, !isStarred)),
     },

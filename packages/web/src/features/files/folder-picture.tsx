@@ -43,14 +43,17 @@ function InsideCard({ entry }: { readonly entry: DriveEntry }): ReactNode {
 const cachedMs = 300_000;
 const shownMax = 3;
 /** Subfolders are listed first, so load enough entries to find files after them. */
-const lookAtMax = 24;
+const listedEntriesMax = 24;
 
-/** Loads the first files of a folder; again only if its number of entries has changed. */
+/**
+ * Loads the first files of a folder, and reloads them only when its number of entries changes. The thumbnails are
+ * decorative, so a failed request shows a plain folder.
+ */
 function useShownIds(folder: DriveEntry): readonly number[] {
   const { data = [] } = useQuery({
     queryKey: ["folderPicture", folder.id, folder.childCount],
     queryFn: async () => {
-      const { entries } = await drive.listFolder({ folderId: BigInt(folder.id), limit: lookAtMax });
+      const { entries } = await drive.listFolder({ folderId: BigInt(folder.id), limit: listedEntriesMax });
       const shown = entries
         .map(entryFromWire)
         .filter(({ kind }) => kind === "file")

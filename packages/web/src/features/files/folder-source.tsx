@@ -1,7 +1,7 @@
 import { useNavigate, useSearch } from "@tanstack/react-router";
 import { lazy, useCallback, useEffect, useLayoutEffect, useMemo } from "react";
 import { isLinkPage } from "../../lib/base-path.ts";
-import { formatCount, formatItems } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { nowMs } from "../../lib/time.ts";
 import { useThrottled } from "../../ui/use-throttled.ts";
 import { entryActions } from "./actions.ts";
@@ -12,6 +12,7 @@ import { ensureRows, loadAllRows, loadIds, loadPage } from "./load-folder.ts";
 import { comparisonOf, isServerOrder, type EntryOrder } from "./model/entry-order.ts";
 import { conditionsOf, fits, noFilters, type ChosenFilters, type Conditions } from "./model/filters.ts";
 import { emptyFolderPages, hasAllRows, idsOf, type FolderPages } from "./model/folder-pages.ts";
+import { formatItemCount } from "./model/item-text.ts";
 import { idsInRange, rowsOfIds, rowsOfPages, type Rows } from "./model/rows.ts";
 import type { RowSource } from "./row-source.ts";
 import { changeView, noteContents, useView } from "./view-store.ts";
@@ -25,7 +26,10 @@ const largeEveryMs = 400;
 
 const actions = entryActions.filter(({ isForVisitors }) => isForVisitors === true || !isLinkPage);
 
-/** The source for the contents of a folder, filtered as the address says. The component that calls it needs the folder's id as its `key`. */
+/**
+ * Returns the row source for a folder, with the filters from the URL applied. The calling component must have the
+ * folder's id as its `key`.
+ */
 export function useFolderSource(folderId: number): RowSource {
   const { order } = useView(folderId);
   const pages = useDrive((state) => state.folders.get(folderId)) ?? emptyFolderPages;
@@ -47,8 +51,7 @@ export function useFolderSource(folderId: number): RowSource {
     [folderId, pages, connection],
   );
   const total = pages.totalCount ?? 0;
-  const isReading = conditions !== undefined && !hasAllRows(pages);
-  const part = conditions === undefined ? "" : `${isReading ? "So far " : ""}${formatCount(rows.count ?? 0)} of `;
+  const isFiltering = conditions !== undefined && !hasAllRows(pages);
   return {
     viewKey: folderId,
     folderId,
@@ -62,18 +65,25 @@ export function useFolderSource(folderId: number): RowSource {
     sortBy: (next) => changeView(folderId, { order: next }),
     actions,
     filters: (total > 0 || conditions !== undefined) && <FilterChips chosen={chosen} onChange={choose} />,
-    summary: total === 0 ? "" : part + formatItems(total, "item"),
+    summary: total === 0 ? "" : summaryOf(total, conditions && (rows.count ?? 0), isFiltering),
     empty:
       total === 0 ? (
         <EmptyFolder folderId={folderId} folderName={label} />
       ) : (
-        !isReading && <NothingMatches onClear={() => choose(noFilters)} />
+        !isFiltering && <NothingMatches onClear={() => choose(noFilters)} />
       ),
     failure,
     retry: () => loadPage(folderId, 0),
   };
 }
 
+/** Describes the number of items. `matchCount` is undefined if no filter is active. */
+function summaryOf(total: number, matchCount: number | undefined, isFiltering: boolean): string {
+  if (matchCount === undefined) return formatItemCount(total);
+  return isFiltering
+    ? t("{matchCount, number} of {total, plural, one {# item} other {# items}} so far", { matchCount, total })
+    : t("{matchCount, number} of {total, plural, one {# item} other {# items}}", { matchCount, total });
+}
 /**
  * Sorts and filters a folder in the browser, because the server only sorts by name. Returns undefined if the server's
  * rows can be shown as they are. While the whole folder is loading, a filter shows its matches so far, and a sort order

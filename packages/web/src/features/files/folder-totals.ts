@@ -3,7 +3,7 @@ import type { Change } from "@holdfast/proto/master/v1/watch";
 import { drive } from "../../lib/rpc.ts";
 import { delay } from "../../lib/time.ts";
 import { storeTotals, useDrive } from "./drive-store.ts";
-import { entryFromWire } from "./model/entry.ts";
+import { entryFromWire, noParentId } from "./model/entry.ts";
 
 const everyMs = 1000;
 /** If more folders than this have changed, reloading the visible rows is cheaper than asking for each folder. */
@@ -17,7 +17,7 @@ let isRunning = false;
  * sizes (ADR 43).
  */
 export async function refreshTotals(changes: readonly Change[]): Promise<void> {
-  for (const id of changes.flatMap(foldersOf)) if (id !== 0) changedIds.add(id);
+  for (const id of changes.flatMap(foldersOf)) if (id !== noParentId) changedIds.add(id);
   if (isRunning) return;
   isRunning = true;
   while (changedIds.size > 0) {
@@ -30,7 +30,7 @@ export async function refreshTotals(changes: readonly Change[]): Promise<void> {
   isRunning = false;
 }
 
-/** Returns the ids of the folders whose contents a change affects. An id of 0 stands for no folder. */
+/** Returns the ids of the folders whose contents a change affects. The list can contain `noParentId`. */
 function foldersOf({ change }: Change): number[] {
   if (change.case === "entry") return [change.value.sourceParentId, change.value.entry?.parentId ?? 0n].map(Number);
   return change.case === "entryGone" ? [Number(change.value.parentId)] : [];
@@ -47,8 +47,8 @@ async function loadTotals(folderId: number): Promise<void> {
 }
 
 /**
- * Marks the pages that show folder sizes as stale: those that begin with a folder, since folders are listed first, and
- * the first page, which also carries the totals of the listed folder.
+ * Marks the pages that show folder sizes as stale. These are the pages that begin with a folder (folders are listed
+ * before files), and the first page, which also carries the totals of the listed folder.
  */
 function outdateFolderRows(): void {
   useDrive.setState(({ entries, folders }) => {

@@ -3,24 +3,29 @@ import { useNavigate } from "@tanstack/react-router";
 import { ChevronRight, HardDrive, Users } from "lucide-react";
 import { useEffect, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
+import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import { folderName, useDropTarget } from "./drag.ts";
 import { useDrive } from "./drive-store.ts";
 import styles from "./folder-tree.module.css";
 import { loadPage } from "./load-folder.ts";
+import { noParentId } from "./model/entry.ts";
 import { useMay } from "./permissions.ts";
 
 interface FolderTreeProps {
   readonly rootId: number;
   readonly currentId: number | undefined;
-  /** If this is set, a click calls it instead of opening the folder, and the tree includes shared folders. */
+  /**
+   * Turns the tree into a folder picker: a click calls this function instead of navigating, and shared folders are
+   * included.
+   */
   readonly onChoose?: (id: number) => void;
   /** Folders that cannot be chosen, including their subfolders. */
   readonly disabledIds?: readonly number[];
 }
 
 /** A collapsed folder expands when a drag stays over it for this long. */
-const springMs = 700;
+const expandOnDragMs = 700;
 
 /** The folder tree. Folders load when they are expanded, update live, and are drop targets. */
 export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: FolderTreeProps): ReactNode {
@@ -43,9 +48,9 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
   const shownId = isOutside ? undefined : currentId;
   const context: TreeContext = { rootId, currentId: shownId, expanded, setOpen, onChoose, disabledIds };
   return (
-    <ul role="tree" aria-label="Folders" className={styles["tree"]} onKeyDown={(event) => onTreeKey(event, context)}>
-      <TreeNode id={rootId} parentId={0} level={1} context={context} />
-      {hasShared && <TreeNode id={sharedWithMeId} parentId={0} level={1} context={context} />}
+    <ul role="tree" aria-label={t("Folders")} className={styles["tree"]} onKeyDown={(event) => onTreeKey(event, context)}>
+      <TreeNode id={rootId} parentId={noParentId} level={1} context={context} />
+      {hasShared && <TreeNode id={sharedWithMeId} parentId={noParentId} level={1} context={context} />}
     </ul>
   );
 }
@@ -74,7 +79,7 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
   const childIds = useChildFolders(id, isExpanded);
   const { isOver, attributes } = useDropTarget(id);
   useEffect(
-    () => (isOver && !isExpanded ? after(springMs, () => context.setOpen(id, true)) : undefined),
+    () => (isOver && !isExpanded ? after(expandOnDragMs, () => context.setOpen(id, true)) : undefined),
     [isOver, isExpanded, context, id],
   );
   const isRoot = id === context.rootId;
@@ -87,7 +92,7 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
     if (context.onChoose !== undefined) context.onChoose(id);
     else void (isRoot ? navigate({ to: "/" }) : navigate({ to: "/f/$folderId", params: { folderId: String(id) } }));
   };
-  const hasTwisty = childIds === undefined || childIds.length > 0;
+  const isExpandable = childIds === undefined || childIds.length > 0;
   return (
     <li role="none">
       <div
@@ -95,7 +100,7 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
         aria-level={level}
         aria-selected={isCurrent}
         aria-disabled={isDisabled || !mayAdd}
-        {...(hasTwisty ? { "aria-expanded": isExpanded } : {})}
+        {...(isExpandable ? { "aria-expanded": isExpanded } : {})}
         data-id={id}
         data-parent={parentId}
         tabIndex={isCurrent || (context.currentId === undefined && isRoot) ? 0 : -1}
@@ -113,7 +118,7 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
         {!isTop && (
           <span
             className={`${styles["twisty"]} ${isExpanded ? styles["open"] : ""}`}
-            style={{ visibility: hasTwisty ? "visible" : "hidden" }}
+            style={{ visibility: isExpandable ? "visible" : "hidden" }}
             aria-hidden
             onClick={(event) => {
               event.stopPropagation();
@@ -156,7 +161,8 @@ function useChildFolders(id: number, isExpanded: boolean): readonly number[] | u
   const childIds = useDrive(
     useShallow((state) => page?.ids.filter((childId) => state.entries.get(childId)?.kind === "folder")),
   );
-  // The rows of a collapsed folder are not loaded again, but its totals are.
+  // The rows of a collapsed folder are not reloaded when they become stale, so its totals decide whether it has
+  // subfolders.
   const isKnown = childIds !== undefined && (isExpanded || page?.isStale === false);
   return isKnown ? childIds : hasNone ? [] : undefined;
 }

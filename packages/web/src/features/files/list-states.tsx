@@ -2,22 +2,26 @@ import { CloudAlert } from "lucide-react";
 import { useEffect, useState, useTransition, type ReactNode } from "react";
 import { basePath, isLinkPage } from "../../lib/base-path.ts";
 import type { Failure } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import gridStyles from "./grid/file-grid.module.css";
 import { accessLost } from "./load-folder.ts";
 import styles from "./state-note.module.css";
 
-/** What loads faster than this appears without a placeholder. */
+/** A loading placeholder appears only after this delay, so that fast loads do not flicker. */
 export const loadingDelayMs = 150;
 
-/** The masters do not distinguish deleted entries from those of other users, so one message covers both. */
+/**
+ * The masters answer "not found" both for deleted entries and for other users' entries, so one message covers both
+ * cases.
+ */
 const absent: Failure = {
   kind: "notFound",
-  title: "It does not exist, or you have no access.",
+  title: t("This item doesn’t exist, or you don’t have access to it."),
   advice: isLinkPage
-    ? "It may have been moved or deleted."
-    : "Check the address, and with which account you are signed in.",
+    ? t("It may have been moved or deleted.")
+    : t("Check the URL, and make sure that you are signed in to the right account."),
   requestId: "",
 };
 
@@ -26,7 +30,7 @@ interface ListFailureProps {
   readonly onRetry: () => Promise<unknown>;
 }
 
-/** Explains why a list or a file cannot be shown, with a button to continue. */
+/** Explains why a list or a file cannot be shown, and offers a retry if that could help. */
 export function ListFailure({ failure: given, onRetry }: ListFailureProps): ReactNode {
   const failure = given.kind === "notFound" && given !== accessLost ? absent : given;
   const [isPending, start] = useTransition();
@@ -38,13 +42,13 @@ export function ListFailure({ failure: given, onRetry }: ListFailureProps): Reac
         <p className={styles["text"]}>{failure.advice}</p>
         {failure.kind !== "notFound" && (
           <Button onClick={() => start(async () => void (await onRetry()))} disabled={isPending}>
-            {isPending ? "Trying…" : "Try again"}
+            {isPending ? t("Retrying…") : t("Try again")}
           </Button>
         )}
         {failure.kind === "notFound" && isLinkPage && (
-          <Button onClick={() => location.assign(basePath)}>Show what is shared</Button>
+          <Button onClick={() => location.assign(basePath)}>{t("Back to the shared item")}</Button>
         )}
-        {failure.requestId !== "" && <p className={styles["request"]}>Request {failure.requestId}</p>}
+        {failure.requestId !== "" && <p className={styles["request"]}>{t("Request ID: {id}", { id: failure.requestId })}</p>}
       </div>
     </div>
   );
@@ -56,7 +60,7 @@ export function ListSkeleton(): ReactNode {
   useEffect(() => after(loadingDelayMs, () => setShown(true)), []);
   if (!isShown) return null;
   return (
-    <div className={gridStyles["skeleton"]} role="status" aria-label="Loading the list">
+    <div className={gridStyles["skeleton"]} role="status" aria-label={t("Loading the list")}>
       {Array.from({ length: 12 }, (_, row) => (
         <div key={row} className={gridStyles["skeletonRow"]}>
           <span className={`${gridStyles["mark"]} ${gridStyles["bone"]}`} />

@@ -3,7 +3,7 @@ import { SortKey, type ListOrder } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { useCallback, useMemo, useState, type ReactNode } from "react";
 import { isRetryable } from "../../lib/failure.ts";
-import { formatItems } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { failureOf, useInfiniteQuery, useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { useThrottled } from "../../ui/use-throttled.ts";
@@ -11,7 +11,8 @@ import { entryActions } from "./actions.ts";
 import { storeEntries, useDrive } from "./drive-store.ts";
 import { FileList, ViewButtons } from "./file-list.tsx";
 import { comparisonOf, type EntryOrder } from "./model/entry-order.ts";
-import { entryFromWire } from "./model/entry.ts";
+import { entryFromWire, isTrashed } from "./model/entry.ts";
+import { formatItemCount } from "./model/item-text.ts";
 import { idsInRange, rowsOfIds, type Rows } from "./model/rows.ts";
 import type { RowInfo, RowSource } from "./row-source.ts";
 import { useSelection } from "./selection-store.ts";
@@ -46,12 +47,13 @@ interface ListingOptions<Cursor>
   readonly isTrash?: boolean;
   /** While this is true, reloading after changes is postponed. */
   readonly isPaused?: boolean;
-  /** What the summary counts; default: "item". */
-  readonly noun?: string;
-  /** The name of the server's order, if no column describes it. */
+  /** The noun for the number of rows in the summary. The default is "item". */
+  readonly noun?: Noun;
+  /** The label of the server's default order, if that order has no column. */
   readonly orderTitle?: string;
 }
 
+type Noun = "item" | "file" | "result";
 export interface Listing extends RowSource {
   readonly isIncomplete: boolean;
 }
@@ -126,7 +128,7 @@ export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
       ? {}
       : { ownOrder: { title: given.orderTitle, restore: () => sortBy(undefined) } }),
     infoOf: (id) => infos?.get(id),
-    summary: count === 0 ? "" : `${isUncounted ? "More than " : ""}${formatItems(whole?.count ?? count, noun)}`,
+    summary: count === 0 ? "" : countText(noun, whole?.count ?? count, isUncounted),
     failure,
     retry: query.refetch,
     isOutdated: query.isPlaceholderData,
@@ -134,6 +136,20 @@ export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
   };
 }
 
+function countText(noun: Noun, count: number, isLowerBound: boolean): string {
+  switch (noun) {
+    case "item":
+      return isLowerBound ? t("More than {count, plural, one {# item} other {# items}}", { count }) : formatItemCount(count);
+    case "file":
+      return isLowerBound
+        ? t("More than {count, plural, one {# file} other {# files}}", { count })
+        : t("{count, plural, one {# file} other {# files}}", { count });
+    case "result":
+      return isLowerBound
+        ? t("More than {count, plural, one {# result} other {# results}}", { count })
+        : t("{count, plural, one {# result} other {# results}}", { count });
+  }
+}
 /** Puts the entries of a page into the drive store. */
 function storePage<Cursor>(page: ListingPage<Cursor>) {
   const rows = page.rows.map(({ entry, ...info }) => ({
@@ -154,7 +170,7 @@ function useAllPages<Cursor>(
   key: readonly unknown[],
 ): RowSource["whole"] {
   const isAllSelected = useSelection(({ selection }) => selection.mode === "all");
-  // Any sort order makes the server count the rows.
+  // The server returns a total count for every request that has a sort order.
   const counted = useQuery({
     queryKey: ["count", ...key],
     queryFn: ({ signal }) => load(undefined, signal, { by: SortKey.DATE, isDescending: false }),
@@ -178,9 +194,7 @@ function currentRows(infos: ReadonlyMap<number, RowInfo>, isTrash: boolean, orde
   const { entries } = useDrive.getState();
   const shown = [...infos].flatMap(([id, { atMs, sizeBytes }]) => {
     const entry = entries.get(id);
-    if (entry === undefined) return [];
-    const isInTrash = entry.trashedAtMs > 0;
-    if (isInTrash !== isTrash) return [];
+    if (entry === undefined || isTrashed(entry) !== isTrash) return [];
     return { ...entry, modifiedAtMs: atMs ?? entry.modifiedAtMs, sizeBytes: sizeBytes ?? entry.sizeBytes };
   });
   if (order !== undefined) shown.sort(comparisonOf(order));
@@ -194,7 +208,7 @@ interface ListingSheetProps {
   readonly listKey?: string;
   /** Shown instead of the title. */
   readonly lead?: ReactNode;
-  /** Beside the title. */
+  /** Buttons to show next to the title. */
   readonly buttons?: ReactNode;
 }
 

@@ -27,10 +27,10 @@ const highlightMs = 1200;
 const highlightedMax = 100;
 const starsRetryMs = 2000;
 
-/** A message of the change feed, as tabs pass it on. */
+/** A message of the change feed, in the form in which tabs forward it to each other. */
 export interface FeedMessage {
   readonly index: number;
-  /** The feed has just started, so earlier changes may have been missed. */
+  /** Whether the feed has just started, in which case earlier changes may have been missed. */
   readonly isStart: boolean;
   readonly isReset: boolean;
   readonly changes: readonly Change[];
@@ -49,7 +49,7 @@ export async function followFeed(signal: AbortSignal, onMessage: (message: FeedM
   }
 }
 
-/** Connection errors are ignored, because the feed reconnects; the end of the session is reported. */
+/** Reports an expired session. Other errors are ignored, because the feed reconnects. */
 function onBrokenFeed(thrown: unknown): void {
   if (fromConnect(thrown).kind === "unauthenticated") reportSignedOut();
 }
@@ -101,7 +101,10 @@ export function takeMessage(message: FeedMessage): void {
   }));
 }
 
-/** Marks the loaded pages that may lack a change as stale: all after a reset, or else those read before the feed began. */
+/**
+ * Marks loaded pages as stale if they may have missed a change. After a reset, that applies to all pages. Otherwise it
+ * applies to the pages that were read before the feed started.
+ */
 function outdateFolders({ isReset, index }: FeedMessage): void {
   useDrive.setState((state) => {
     const folders = new Map(state.folders);
@@ -113,7 +116,10 @@ function outdateFolders({ isReset, index }: FeedMessage): void {
 
 const stars = { isLoading: false, isOutdated: false };
 
-/** Loads which entries are starred, one request at a time. An answer that may have missed a change is dropped. */
+/**
+ * Reloads the ids of the starred entries, one request at a time. A response is discarded if the stars changed while it
+ * was in flight.
+ */
 async function reloadStars(): Promise<void> {
   stars.isOutdated = true;
   if (stars.isLoading) return;
@@ -156,7 +162,8 @@ function applyChanges(changes: readonly Change[], atIndex: number): void {
 }
 
 /**
- * When a shared folder disappears, the user also loses access to its contents. Reloading those folders detects that.
+ * When a shared folder disappears, the user also loses access to its subfolders. This marks them as stale, so that
+ * reloading them reveals the lost access.
  */
 function outdateSharedBelow(goneId: number): void {
   const { entries, folders, ancestors } = useDrive.getState();
@@ -165,7 +172,7 @@ function outdateSharedBelow(goneId: number): void {
     if (id === goneId || ancestors.get(id)?.includes(goneId) === true) setFolderPages(id, withAllStale(pages));
 }
 
-/** Aborts when `outer` does or when the browser is online again. */
+/** Returns a signal that aborts when `outer` aborts or the browser comes back online. */
 function onlineSignal(outer: AbortSignal): AbortSignal {
   const combined = new AbortController();
   const abort = () => combined.abort();

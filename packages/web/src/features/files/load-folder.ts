@@ -1,20 +1,21 @@
 import { safeInteger, sharedWithMeId } from "@holdfast/base";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { folderPages, storeEntries, setFolderPages, useDrive } from "./drive-store.ts";
 import { entryFromWire } from "./model/entry.ts";
 import { emptyFolderPages, pageRowsMax, pagesToFetch, withPage } from "./model/folder-pages.ts";
 import { idsInRange, rowsOfPages } from "./model/rows.ts";
 
-/** The failure of a shared folder that could be loaded before. */
+/** The error for a shared folder that was loaded earlier and can no longer be found. */
 export const accessLost: Failure = {
   kind: "notFound",
-  title: "You no longer have access to this folder.",
-  advice: "Its share has ended, or it was moved or deleted. Ask its owner if you still need it.",
+  title: t("You no longer have access to this folder."),
+  advice: t("It is no longer shared with you, or it was moved or deleted. Ask its owner if you still need access."),
   requestId: "",
 };
 
-/** The number of parallel requests for visible rows, and for a range or a whole folder. */
+/** The maximum number of parallel requests: for the visible rows, and for loading a range or a whole folder. */
 const requestsMax = 3;
 const bulkRequestsMax = 4;
 let wanted: { readonly folderId: number; readonly page: number }[] = [];
@@ -31,7 +32,7 @@ export function ensureRows(folderId: number, startRow: number, endRow: number): 
 
 /** Loads a page and waits for it. Errors are put into the store, where the folder shows them. */
 export function loadPage(folderId: number, page: number): Promise<void> {
-  const key = `${folderId}/${page}`;
+  const key = pageKey(folderId, page);
   const running = inFlight.get(key);
   if (running !== undefined) return running;
   const request = fetchPage(folderId, page).finally(() => {
@@ -42,7 +43,7 @@ export function loadPage(folderId: number, page: number): Promise<void> {
   return request;
 }
 
-/** Returns the ids of all rows in a range; loads missing pages. */
+/** Returns the ids of all rows in a range, loading missing pages first. */
 export async function loadIds(folderId: number, firstRow: number, lastRow: number): Promise<number[]> {
   const missing = pagesToFetch(folderPages(folderId), firstRow, lastRow);
   for (let start = 0; start < missing.length; start += bulkRequestsMax) {
@@ -72,11 +73,15 @@ export async function loadAllRows(folderId: number): Promise<void> {
   loadingAll.delete(folderId);
 }
 
-/** The first page that must be loaded and is not being loaded. */
+function pageKey(folderId: number, page: number): string {
+  return `${folderId}/${page}`;
+}
+
+/** Returns the first missing or stale page that is not already being loaded. */
 function nextMissing(folderId: number): number | undefined {
   const folder = folderPages(folderId);
   const missing = pagesToFetch(folder, 0, (folder.totalCount ?? 1) - 1);
-  return missing.find((page) => !inFlight.has(`${folderId}/${page}`));
+  return missing.find((page) => !inFlight.has(pageKey(folderId, page)));
 }
 
 function loadWanted(): void {
@@ -84,7 +89,7 @@ function loadWanted(): void {
     const next = wanted.shift();
     if (next === undefined) return;
     const isNeeded = folderPages(next.folderId).pages.get(next.page)?.isStale !== false;
-    if (isNeeded && !inFlight.has(`${next.folderId}/${next.page}`)) void loadPage(next.folderId, next.page);
+    if (isNeeded && !inFlight.has(pageKey(next.folderId, next.page))) void loadPage(next.folderId, next.page);
   }
 }
 

@@ -1,41 +1,44 @@
 import { HoldfastError, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { explainFailure, failureText } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { closeToast, showToast } from "../../ui/toast-store.ts";
-import { runBulkAction, describeEntries } from "./bulk-action.ts";
+import { runBulkAction } from "./bulk-action.ts";
 import { awaitCopy } from "./copy-entries.ts";
 import { folderName } from "./drag.ts";
 import { applyGone, unconfirmedIndex } from "./apply-change.ts";
 import { entriesOf } from "./drive-store.ts";
-import type { DriveEntry } from "./model/entry.ts";
+import { noParentId, type DriveEntry } from "./model/entry.ts";
+import { subjectOf } from "./model/item-text.ts";
 import { describeMove } from "./model/move-effect.ts";
 import { adopt, move, putBack } from "./operations.ts";
 import { isPrivate } from "./permissions.ts";
 
 /**
- * Moves entries to another folder. If a name exists there, the entry gets a number. A move that changes who has access,
- * or who the owner is, is only made after the user has been told and has agreed.
+ * Moves entries to another folder. If a name is already in use there, a number is added to it. If the move changes the
+ * owner or who has access, the user must confirm it first.
  */
 export async function moveEntries(ids: readonly number[], targetId: number): Promise<void> {
   const moving = entriesOf(ids).filter((entry) => entry.parentId !== targetId);
   const warnings = await warningsOf(moving, targetId);
-  if (warnings.length === 0) return carryOut(moving, targetId);
+  if (warnings.length === 0) return executeMove(moving, targetId);
   openDialog({
     kind: "confirm",
-    title: `Move ${moving.length === 1 ? `“${describeEntries(moving)}”` : describeEntries(moving)} to ${folderName(targetId)}?`,
+    title: t("{count, plural, one {Move “{name}” to {folder}?} other {Move # items to {folder}?}}", { ...subjectOf(moving), folder: folderName(targetId) }),
     text: warnings.join("\n\n"),
-    verb: "Move",
+    verb: t("Move"),
     look: "primary",
-    onConfirm: () => void carryOut(moving, targetId),
+    onConfirm: () => void executeMove(moving, targetId),
   });
 }
 
 async function warningsOf(moving: readonly DriveEntry[], targetId: number): Promise<readonly string[]> {
-  // Entries of one folder without their own shares or links have the same effect, so one of them represents all.
+  // Moving has the same effect on all entries of a folder that have no shares or links of their own, so only one is
+  // checked.
   const groupOf = ({ id, parentId, isShared, hasLink }: DriveEntry) =>
     isShared === true || hasLink === true ? `entry ${id}` : `folder ${parentId}`;
   const samples = new Map(moving.map((entry) => [groupOf(entry), entry]));
@@ -47,24 +50,24 @@ async function warningsOf(moving: readonly DriveEntry[], targetId: number): Prom
     const { effect } = await shares.previewMove(request);
     return describeMove(must(effect, "the answer has the effect"), useChrome.getState().email);
   } catch (thrown) {
-    return [`It is unknown whether this changes who has access. ${failureText(explainFailure(thrown))}`];
+    return [t("Holdfast could not check whether this move changes who has access."), failureText(explainFailure(thrown))];
   }
 }
 
-async function carryOut(moving: readonly DriveEntry[], targetId: number): Promise<void> {
-  const where = folderName(targetId);
+async function executeMove(moving: readonly DriveEntry[], targetId: number): Promise<void> {
+  const folder = folderName(targetId);
   const [target] = entriesOf([targetId]);
   const changesOwner = ({ ownerId }: DriveEntry) => target !== undefined && ownerId !== target.ownerId;
   const moveOne = async (entry: DriveEntry) => {
-    if (entry.id === targetId) throw new HoldfastError("wouldCycle", "A folder cannot go into itself");
+    if (entry.id === targetId) throw new HoldfastError("wouldCycle", t("A folder cannot be moved into itself"));
     await (changesOwner(entry) ? moveToOwner(entry, targetId) : move(entry, { parentId: targetId, name: entry.name }));
   };
   await runBulkAction(moving, {
-    done: (what) => `Moved ${what} to ${where}`,
-    doing: (what) => `Moving ${what} to ${where}`,
-    refused: "could not be moved",
+    done: (subject) => t("{count, plural, one {Moved {name} to {folder}} other {Moved # items to {folder}}}", { ...subject, folder }),
+    doing: (progress) => t("Moving items to {folder}: {doneCount, number} of {count, number} done", { ...progress, folder }),
+    refused: (subject) => t("{count, plural, one {{name} could not be moved} other {# items could not be moved}}", subject),
     act: moveOne,
-    // A move back to the former owner may only make a copy, so it would not undo anything.
+    // Undo is not offered if the owner changes, because moving the entry back might only create a copy.
     ...(moving.some(changesOwner) ? {} : { undo: putBack }),
   });
 }
@@ -81,10 +84,10 @@ async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
     conflict: ConflictPolicy.KEEP_BOTH,
   });
   if (answer.entry?.entryId === BigInt(entry.id)) return void adopt(answer.entry, entry.parentId);
-  const copyId = adopt(answer.entry, 0);
+  const copyId = adopt(answer.entry, noParentId);
   let toastId: number | undefined;
   const showProgress = () => {
-    toastId ??= showToast(`Still filling ${entry.name}`, { isBusy: true });
+    toastId ??= showToast(t("Copying the contents of {name}", { name: entry.name }), { isBusy: true });
   };
   try {
     if (entry.kind === "folder") await awaitCopy(copyId, showProgress);

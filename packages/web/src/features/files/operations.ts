@@ -1,29 +1,34 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { extensionOf, handledElsewhere } from "@holdfast/base";
+import { extensionOf, handledElsewhere, must } from "@holdfast/base";
+import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { applyEntry, applyGone, unconfirmedIndex } from "./apply-change.ts";
 import { entriesOf, folderPages, noteChange, setFolderPages, useDrive } from "./drive-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
+import { subjectOf, type Subject } from "./model/item-text.ts";
 import { expectOwnChange } from "./own-changes.ts";
-import { entryFromWire, type DriveEntry } from "./model/entry.ts";
+import { entryFromWire, noParentId, type DriveEntry } from "./model/entry.ts";
 import { withAllStale } from "./model/folder-pages.ts";
-import { runBulkAction, describeEntries } from "./bulk-action.ts";
+import { runBulkAction } from "./bulk-action.ts";
 import { revealEntry, useSelection } from "./selection-store.ts";
 
 /** Creates a folder and returns its id. Errors: nameTaken, invalidArgument. */
 export async function createFolder(parentId: number, name: string): Promise<number> {
   const answer = await drive.createFolder({ requestId: randomHex(), parentId: BigInt(parentId), name });
-  return adopt(answer.entry, 0);
+  return adopt(answer.entry, noParentId);
 }
 
-/** Renames an entry on screen at once. If the server refuses, the old name is restored and the reason shown. */
+/**
+ * Renames an entry and shows the new name immediately. If the server rejects it, the old name is restored and the
+ * reason is shown.
+ */
 export async function renameEntry(entry: DriveEntry, name: string): Promise<void> {
   if (name === "" || name === entry.name) return;
   const hasNewExtension = entry.kind === "file" && extensionOf(entry.name) !== extensionOf(name);
   await runBulkAction([entry], {
-    done: () => (hasNewExtension ? `Renamed, with another extension: ${name}` : `Renamed to ${name}`),
-    refused: "could not be renamed",
+    done: () => (hasNewExtension ? t("Renamed to {name}. The file extension has changed.", { name }) : t("Renamed to {name}", { name })),
+    refused: (subject) => t("{name} could not be renamed", subject),
     act: () => move(entry, { parentId: entry.parentId, name }),
     undo: putBack,
   });
@@ -32,14 +37,17 @@ export async function renameEntry(entry: DriveEntry, name: string): Promise<void
 /** Moves entries to the trash and offers to undo it. */
 export async function trashEntries(ids: readonly number[]): Promise<void> {
   await runBulkAction(entriesOf(ids), {
-    done: (what) => `Moved ${what} to the trash`,
-    doing: (what) => `Moving ${what} to the trash`,
-    refused: "could not be deleted",
+    done: (subject) => t("{count, plural, one {Moved {name} to the trash} other {Moved # items to the trash}}", subject),
+    doing: (progress) => t("Moving items to the trash: {doneCount, number} of {count, number} done", progress),
+    refused: notDeletedText,
     act: trash,
     undo: (trashed) => restoreEntries(trashed.toReversed(), true),
   });
 }
 
+function notDeletedText(subject: Subject): string {
+  return t("{count, plural, one {{name} could not be deleted} other {# items could not be deleted}}", subject);
+}
 async function trash(entry: DriveEntry): Promise<void> {
   const focusedAt = useSelection.getState().selection.focusId === entry.id ? location.href : undefined;
   applyGone({ id: entry.id, parentId: entry.parentId, atIndex: unconfirmedIndex });
@@ -47,19 +55,22 @@ async function trash(entry: DriveEntry): Promise<void> {
     await drive.trashEntry({ requestId: randomHex(), entryId: BigInt(entry.id) });
   } catch (thrown) {
     refresh(entry.parentId);
-    // Move the focus back from the next row. Otherwise pressing Del again would delete that entry.
+    // The focus has moved to the next row. Move it back, so that pressing Del again does not delete the wrong entry.
     if (focusedAt === location.href && useSelection.getState().selection.ids.size === 0) revealEntry(entry.id, false);
     throw thrown;
   }
 }
 
-/** Restores entries from the trash to their old paths, and reports those that got another location or name. */
+/**
+ * Restores entries from the trash to their original paths, and tells the user if any got another location or name.
+ * `isQuiet` suppresses the success message.
+ */
 export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = false): Promise<void> {
   const relocated: DriveEntry[] = [];
   const renamed: DriveEntry[] = [];
   const restore = async (entry: DriveEntry) => {
     const answer = await drive.restoreEntry({ requestId: randomHex(), entryId: BigInt(entry.id) });
-    const [restored = entry] = entriesOf([adopt(answer.entry, 0)]);
+    const [restored = entry] = entriesOf([adopt(answer.entry, noParentId)]);
     const isInRoot = entriesOf([restored.parentId])[0]?.name === "";
     if (isInRoot && restored.parentId !== (entry.originParentId || entry.parentId)) relocated.push(restored);
     if (restored.name !== entry.name) renamed.push(restored);
@@ -68,12 +79,13 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
   // beginning with the most recently deleted.
   const rank = ({ kind, trashedAtMs }: DriveEntry) => (kind === "folder" ? trashedAtMs : -1);
   let folders: Promise<unknown> = Promise.resolve();
+  const restoredText = (subject: Subject) => t("{count, plural, one {Restored {name}} other {Restored # items}}", subject);
   await runBulkAction(
     entries.toSorted((one, other) => rank(other) - rank(one)),
     {
-      ...(isQuiet ? {} : { done: (what: string) => `Restored ${what}` }),
-      doing: (what) => `Restoring ${what}`,
-      refused: "could not be restored",
+      ...(isQuiet ? {} : { done: restoredText }),
+      doing: (progress) => t("Restoring items: {doneCount, number} of {count, number} done", progress),
+      refused: (subject) => t("{count, plural, one {{name} could not be restored} other {# items could not be restored}}", subject),
       act: (entry) => {
         const done = folders.then(() => restore(entry));
         if (entry.kind === "folder") folders = done.catch(handledElsewhere);
@@ -81,17 +93,19 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
       },
     },
   );
-  if (relocated.length > 0) showToast(`In My files now, because the old folder is gone: ${describeEntries(relocated)}`);
-  if (renamed.length > 0) showToast(`With a number now, because the name was taken: ${describeEntries(renamed)}`);
+  if (relocated.length > 0)
+    showToast(t("{count, plural, one {{name} was restored to My files, because its original folder no longer exists} other {# items were restored to My files, because their original folders no longer exist}}", subjectOf(relocated)));
+  if (renamed.length > 0)
+    showToast(t("{count, plural, one {The item was restored as {name}, because its original name is in use} other {# items were renamed, because their original names are in use}}", subjectOf(renamed)));
   noteChange();
 }
 
 /** Permanently deletes entries that are in the trash, and reports the outcome. */
 export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void> {
   await runBulkAction(entries, {
-    done: (what) => `Deleted ${what} permanently`,
-    doing: (what) => `Deleting ${what} permanently`,
-    refused: "could not be deleted",
+    done: (subject) => t("{count, plural, one {Deleted {name} permanently} other {Deleted # items permanently}}", subject),
+    doing: (progress) => t("Deleting items permanently: {doneCount, number} of {count, number} done", progress),
+    refused: notDeletedText,
     act: (entry) => drive.purgeEntry({ requestId: randomHex(), entryId: BigInt(entry.id), onlyIfTrashed: true }),
   });
   noteChange();
@@ -106,12 +120,12 @@ export async function emptyTrash(teamFolderId?: bigint): Promise<void> {
 /** Undoes a move or a rename. `changed` holds the entries as they were before. */
 export async function putBack(changed: readonly DriveEntry[]): Promise<void> {
   await runBulkAction(changed, {
-    refused: "could not be put back",
+    refused: (subject) => t("{count, plural, one {The change to {name} could not be undone} other {The changes to # items could not be undone}}", subject),
     act: (before) => move(current(before), { parentId: before.parentId, name: before.name }),
   });
 }
 
-/** Moves or renames an entry. A rename is shown at once and undone if the server refuses it. */
+/** Moves or renames an entry. A rename is shown immediately, and is reverted if the server rejects it. */
 export async function move(
   entry: DriveEntry,
   target: { readonly parentId: number; readonly name: string },
@@ -136,11 +150,11 @@ export async function move(
 }
 
 /**
- * Stores the result of a change that this tab has made, without highlighting it. Returns its id, or 0 if there is none.
+ * Stores the entry that the server returned for a change by this tab, without highlighting its row. Returns the entry's
+ * id.
  */
 export function adopt(wire: Parameters<typeof entryFromWire>[0] | undefined, sourceParentId: number): number {
-  if (wire === undefined) return 0;
-  const entry = entryFromWire(wire);
+  const entry = entryFromWire(must(wire, "the response has the entry"));
   expectOwnChange(entry.id);
   applyEntry(entry, { sourceParentId, atIndex: entry.revision });
   return entry.id;

@@ -1,14 +1,15 @@
-const ownIds = new Map<number, number>();
+/** The number of changes by this tab that have not yet arrived on the change feed, by entry id. */
+const pendingCounts = new Map<number, number>();
 
 /** Announces a change by this tab, so that it is not highlighted when it arrives on the change feed. */
 export function expectOwnChange(id: number): void {
-  ownIds.set(id, (ownIds.get(id) ?? 0) + 1);
+  pendingCounts.set(id, (pendingCounts.get(id) ?? 0) + 1);
 }
 
-/** Returns whether the change was announced. Each announcement counts once. */
+/** Returns whether this tab announced a change of the entry, and consumes that announcement. */
 export function takeOwnChange(id: number): boolean {
-  const count = ownIds.get(id) ?? 0;
-  if (count > 1) ownIds.set(id, count - 1);
-  else ownIds.delete(id);
+  const count = pendingCounts.get(id) ?? 0;
+  if (count > 1) pendingCounts.set(id, count - 1);
+  else pendingCounts.delete(id);
   return count > 0;
 }

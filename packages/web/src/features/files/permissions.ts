@@ -1,16 +1,18 @@
 /**
- * Decides which actions the web app offers, by the same rule as the masters. When in doubt it allows, and they decide.
+ * Decides which actions the web app offers, using the same rules as the masters. If information is missing, the action
+ * is offered, and the masters make the final decision.
  */
 import { asAccount, judgeAccess, roles, sharedWithMeId, type Action } from "@holdfast/base";
 import { useDrive } from "./drive-store.ts";
+import { noParentId } from "./model/entry.ts";
 
 /** Whether the user's role allows an action on an entry. */
 export function may(action: Action, entryId: number): boolean {
   const { entries, failures } = useDrive.getState();
   if (failures.get(entryId)?.kind === "notFound") return false;
-  const { role, parentId = 0 } = entries.get(entryId) ?? {};
+  const { role, parentId = noParentId } = entries.get(entryId) ?? {};
   if (role === undefined) return true;
-  // "Shared with me" is a folder that the user can only view, also before it is loaded.
+  // "Shared with me" is always view-only, even before it is loaded.
   const parentRole = parentId === sharedWithMeId ? roles.viewer : (entries.get(parentId)?.role ?? role);
   const shares = [
     { entryId, role },
@@ -22,18 +24,21 @@ export function may(action: Action, entryId: number): boolean {
   return judgeAccess(asAccount(userId), action, target) === "allowed";
 }
 
-/** Like `may`, for a component. It returns false if there is no entry. */
+/** The hook form of `may`. Returns false if `entryId` is undefined. */
 export function useMay(action: Action, entryId: number | undefined): boolean {
   return useDrive(() => entryId !== undefined && may(action, entryId));
 }
 
-/** Whether it is known that an entry is the user's own, and that neither it nor a folder above it has shares or links. */
+/**
+ * Whether the user owns an entry, and neither the entry nor any ancestor has shares or public links. Returns false if
+ * an ancestor is not loaded.
+ */
 export function isPrivate(entryId: number): boolean {
   const { entries } = useDrive.getState();
   // The depth is limited, because folders that were loaded at different times can form a cycle.
   for (let entry = entries.get(entryId), depth = 0; entry !== undefined && depth < entries.size; depth++) {
     if (entry.role !== undefined || entry.isShared === true || entry.hasLink === true) return false;
-    if (entry.parentId === 0) return true;
+    if (entry.parentId === noParentId) return true;
     entry = entries.get(entry.parentId);
   }
   return false;

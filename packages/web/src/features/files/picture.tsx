@@ -9,8 +9,8 @@ import { PlayMark, useThumbnail } from "../../ui/thumbnail.tsx";
 import { TypeTile } from "../../ui/type-tile.tsx";
 
 /**
- * The picture of a file in the size of its container. Photos fill it; documents and covers are shown in front of a
- * background.
+ * Shows a file's thumbnail at the size of its container. Photos fill the container, while documents and album covers
+ * are shown on a background.
  */
 export function Picture({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const url = useThumbnail(entry);

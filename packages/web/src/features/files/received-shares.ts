@@ -1,14 +1,18 @@
-import { sharedWithMeName } from "@holdfast/base";
+import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { shares } from "../../lib/share-client.ts";
 import { runBulkAction } from "./bulk-action.ts";
 import { entriesOf, noteSharingChange } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
+import type { Subject } from "./model/item-text.ts";
 
-/** Hides entries of "Shared with me" for this user, or shows them again; with an undo. */
+/** Hides entries in "Shared with me" for this user, or shows them again, and offers to undo the change. */
 export function setHidden(ids: readonly number[], isHidden: boolean): Promise<void> {
   const setting = (wanted: boolean) => ({
-    refused: `could not be ${wanted ? "hidden" : "shown again"}`,
+    refused: (subject: Subject) =>
+      wanted
+        ? t("{count, plural, one {{name} could not be hidden} other {# items could not be hidden}}", subject)
+        : t("{count, plural, one {{name} could not be unhidden} other {# items could not be unhidden}}", subject),
     async act({ id }: DriveEntry) {
       await shares.setShareHidden({ requestId: randomHex(), entryId: BigInt(id), isHidden: wanted });
       noteSharingChange();
@@ -16,8 +20,10 @@ export function setHidden(ids: readonly number[], isHidden: boolean): Promise<vo
   });
   return runBulkAction(entriesOf(ids), {
     ...setting(isHidden),
-    done: (what) =>
-      isHidden ? `Hid ${what}, only for you. Nothing was deleted.` : `Back in ${sharedWithMeName}: ${what}`,
+    done: (subject) =>
+      isHidden
+        ? t("{count, plural, one {{name} is now hidden for you.} other {# items are now hidden for you.}} Nothing was deleted.", subject)
+        : t("{count, plural, one {{name} is back in Shared with me} other {# items are back in Shared with me}}", subject),
     undo: (entries) => runBulkAction(entries, setting(!isHidden)),
   });
 }

@@ -1,6 +1,7 @@
 import { safeInteger } from "@holdfast/base";
 import type { ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
 import { ListingSheet, useListing, type ListingPage } from "./listing.tsx";
@@ -11,24 +12,28 @@ export function RecentPage(): ReactNode {
   const { previewId } = usePreviewAddress();
   const recent = useListing({
     viewKey: "recent",
-    label: "Recent files",
+    label: t("Recent files"),
     noun: "file",
     load,
-    // Viewing a file puts it first, which would change what "Next" leads to.
+    // Opening a file moves it to the top of the list, which would change the viewer's next and previous files.
     isPaused: previewId !== undefined,
     order: { by: "modified", isDescending: true },
-    dateTitle: "When",
-    empty: <EmptyNote title="No recent files" text="Files that you upload, change or open appear here." />,
+    dateTitle: t("Last used"),
+    empty: <EmptyNote title={t("No recent files")} text={t("Files that you upload, change or open appear here.")} />,
   });
-  return <ListingSheet title="Recent" source={recent} />;
+  return <ListingSheet title={t("Recent")} source={recent} />;
 }
 
+function actionText(reason: string): string {
+  if (reason === "uploaded") return t("Uploaded by you");
+  return reason === "changed" ? t("Changed by you") : t("Opened by you");
+}
 async function load(_cursor: undefined, signal: AbortSignal): Promise<ListingPage<undefined>> {
   const { files } = await drive.listRecent({}, { signal });
   return {
     rows: files.map(({ entry, folderPath, atMs, reason }) => ({
       entry,
-      note: `You ${reason} it · ${formatFolderPath(folderPath)}`,
+      note: `${actionText(reason)} · ${formatFolderPath(folderPath)}`,
       place: formatFolderPath(folderPath),
       atMs: safeInteger(atMs),
     })),

@@ -11,43 +11,47 @@ import type { Rows } from "./model/rows.ts";
  * are ids, and their entries are in the drive store.
  */
 export interface RowSource {
-  /** The choice between list and grid is stored under it. */
+  /** The key under which the user's choice of list or grid view is stored. */
   readonly viewKey: number | string;
-  /** For screen readers. */
+  /** The name of the list for screen readers. */
   readonly label: string;
   readonly rows: Rows;
   /** Whether an entry belongs to the list now. */
   readonly has: (id: number) => boolean;
-  /** Returns the ids of a range of rows, inclusive; loads missing ones. Rows that can't be loaded are left out. */
+  /**
+   * Returns the ids in an inclusive range of rows, loading missing rows first. Rows that cannot be loaded are skipped.
+   */
   readonly loadIds: (firstRow: number, lastRow: number) => Promise<readonly number[]>;
   /** Describes the whole list if some pages are not loaded as rows yet. `count` is undefined while it is unknown. */
   readonly whole?: { readonly count: number | undefined; readonly loadIds: () => Promise<number[]> } | undefined;
-  /** Called with the rows on or near the screen, whenever they or this function change. */
+  /**
+   * Called with the range of rows on or near the screen. It is called again when the range or this function changes.
+   */
   readonly onVisible: (firstRow: number, lastRow: number) => void;
-  /** Undefined if no column describes the order. */
+  /** The current sort order. It is undefined if the order has no column. */
   readonly order: EntryOrder | undefined;
   readonly sortBy: (order: EntryOrder) => void;
   /** The name of the source's default order and a function that returns to it, if no column describes that order. */
   readonly ownOrder?: { readonly title: string; readonly restore: () => void };
   readonly actions: readonly EntryAction[];
-  /** The line above the rows while none is selected. */
+  /** The text above the rows while nothing is selected. */
   readonly summary: ReactNode;
-  /** Controls at the start of that line. */
+  /** Filter controls, shown before the summary. */
   readonly filters?: ReactNode;
   /** Shown if there are no rows. */
   readonly empty: ReactNode;
   /** Shown if the rows could not be loaded. */
   readonly failure: Failure | undefined;
   readonly retry: () => Promise<unknown>;
-  /** The folder whose contents these are. It takes what is dropped or pasted. */
+  /** The folder that is listed. It receives dropped and pasted items. */
   readonly folderId?: number;
-  /** If given, rows have a second line. */
+  /** Returns additional information about a row. If this is set, rows have a second line. */
   readonly infoOf?: (id: number) => RowInfo | undefined;
   /** The title of the date column. The default is "Modified". */
   readonly dateTitle?: string;
   /** Whether the rows still belong to an earlier request. */
   readonly isOutdated?: boolean;
-  /** The list is one part of a page, so the details panel lies over that page. */
+  /** Whether the list is embedded in a larger page. The details panel then floats over that page. */
   readonly isEmbedded?: boolean;
   /** Called for Alt+↑, which goes to the parent folder. */
   readonly onUp?: () => void;
@@ -55,33 +59,41 @@ export interface RowSource {
   readonly onLeave?: () => void;
 }
 
-/** What a source knows about a row besides its entry. */
+/** Returns the number of items in a list, including those on pages that are not loaded yet, if that is known. */
+export function itemCountOf({ whole, rows }: RowSource): number {
+  return whole?.count ?? rows.count ?? 0;
+}
+
+/** Information about a row that is not part of its entry. */
 export interface RowInfo {
   /** The second line, such as the entry's folder. */
   readonly note: string;
-  /** Draws that line, if it is more than text. */
+  /** Renders the second line, if it needs markup. */
   readonly drawNote?: () => ReactNode;
-  /** The entry's folder, if `note` says more than that. */
+  /** The entry's location for the details panel. The default is `note`. */
   readonly place?: string;
-  /** Shown and sorted by instead of the time of modification. */
+  /** Replaces the modification time for display and sorting. */
   readonly atMs?: number;
-  /** Shown and sorted by instead of the entry's own size. */
+  /** Replaces the entry's size for display and sorting. */
   readonly sizeBytes?: number;
   /** The length of a bar below the size, from 0 to 1. */
   readonly share?: number;
 }
 
-/** A list on screen. */
+/** A displayed list, with the functions that its actions can call. */
 export interface List {
   readonly source: RowSource;
-  /** Shows a file over the list, or goes to a folder. */
+  /** Opens a file in the viewer, or navigates to a folder. */
   readonly open: (id: number) => void;
   readonly openFolder: (id: number) => void;
   /** Asks for a new name. */
   readonly rename: (id: number) => void;
 }
 
-/** What can be done with selected entries. The menu, the bar above the list and the keys all come from these. */
+/**
+ * An action for the selected entries. The context menu, the selection toolbar and the keyboard shortcuts are all built
+ * from these actions.
+ */
 export interface EntryAction {
   readonly label: string;
   readonly icon: LucideIcon;
@@ -89,21 +101,21 @@ export interface EntryAction {
   readonly shortcut?: string;
   readonly startsGroup?: boolean;
   readonly isDangerous?: boolean;
-  /** If given, the bar of a selection has a button with this word. */
+  /** The text of the action's button in the selection toolbar. If this is omitted, the action has no button there. */
   readonly barWord?: string;
-  /** Actions with the same value share one button in the bar, so that it keeps the focus when they alternate. */
+  /** Actions with the same value share one toolbar button, so that the button keeps the focus when they alternate. */
   readonly toggle?: string;
-  /** The public page of a link offers it too. */
+  /** Whether visitors of a public link can use the action too. */
   readonly isForVisitors?: boolean;
-  /** The viewer does not offer it. */
+  /** Whether the action is hidden in the file viewer. */
   readonly isListOnly?: boolean;
-  /** If given, each row has a button with this label instead of the one for the menu. */
+  /** Returns the accessible name of a button in each row. If this is set, the button replaces the row's menu button. */
   readonly rowLabel?: (name: string) => string;
-  /** It is offered only if the user's role allows this on all selected entries. */
+  /** The permission that the user needs on all selected entries for the action to be offered. */
   readonly needs?: Action;
   /**
-   * Whether to offer the action; by default it always is. `single` is the entry if exactly one is selected. `ids` can
-   * be empty if all rows are selected.
+   * Whether to offer the action. The default is true. `single` is the entry if exactly one is selected. `ids` can be
+   * empty if all rows are selected.
    */
   readonly appliesTo?: (single: DriveEntry | undefined, source: RowSource, ids: readonly number[]) => boolean;
   /** Runs the action. It may return a promise. */

@@ -1,5 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
-import { explainFailure } from "../../lib/failure.ts";
+import { explainFailure, failureText } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { openMenu, type OpenMenu } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { entriesOf } from "./drive-store.ts";
@@ -31,8 +32,8 @@ export function openSelectionMenu(list: List, place: Omit<OpenMenu, "label" | "i
 }
 
 /**
- * Calls `use` with the selected ids, or else with the focused one, if there is any. After "select all", it loads all
- * rows first, and only shows an error if that fails. Errors of `use` are passed on.
+ * Calls `use` with the selected ids, or with the focused id if nothing is selected. After "Select all", all rows are
+ * loaded first. If that fails, an error is shown and `use` is not called. Errors from `use` are rethrown.
  */
 export async function withSelected(
   source: RowSource,
@@ -42,9 +43,8 @@ export async function withSelected(
   try {
     ids = await selectedIds(source);
   } catch (thrown) {
-    const { title, advice } = explainFailure(thrown);
-    const detail = `${title}. ${advice}`;
-    showToast("Nothing was done: not everything that is selected could be read", { detail, isError: true });
+    const detail = failureText(explainFailure(thrown));
+    showToast(t("Nothing was changed, because some of the selected items could not be loaded"), { detail, isError: true });
     return;
   }
   const [first, ...others] = ids;
@@ -57,6 +57,6 @@ async function selectedIds(source: RowSource): Promise<readonly number[]> {
   if (source.whole !== undefined) return (await source.whole.loadIds()).filter((id) => !ids.has(id));
   const count = source.rows.count ?? 0;
   const all = await source.loadIds(0, count - 1);
-  if (all.length < count) throw new HoldfastError("unavailable", "Some pages of this folder could not be read.");
+  if (all.length < count) throw new HoldfastError("unavailable", t("Part of this folder could not be loaded."));
   return all.filter((id) => !ids.has(id) && source.has(id));
 }

@@ -10,7 +10,7 @@ interface SelectionState {
   readonly revealedId: number | undefined;
   /** Whether the details panel is open. It is stored in the browser, but starts closed in a narrow window. */
   readonly isDetailsOpen: boolean;
-  /** The details are about to scroll to the versions. */
+  /** Whether the details panel should scroll to the version history once it has loaded. */
   readonly areVersionsWanted: boolean;
 }
 
@@ -34,7 +34,7 @@ export function resetSelection(): void {
   useSelection.setState({ selection: emptySelection, renamingId: undefined, revealedId: undefined });
 }
 
-/** Scrolls the list to an entry and gives it the focus. Nothing else stays selected. */
+/** Scrolls the list to an entry, focuses it, and deselects all other entries. */
 export function revealEntry(id: number, isSelected: boolean): void {
   useSelection.setState(({ selection }) => ({
     selection: isSelected ? selectOnly(id) : focusOn(clear(selection), id),
@@ -52,7 +52,7 @@ export function toggleDetails(): void {
   tryStorage(() => localStorage.setItem(key, String(useSelection.getState().isDetailsOpen)));
 }
 
-/** Opens the details at the versions of the selected file. */
+/** Opens the details panel and scrolls to the version history of the selected file. */
 export function showVersions(): void {
   if (!useSelection.getState().isDetailsOpen) toggleDetails();
   useSelection.setState({ areVersionsWanted: true });

@@ -1,19 +1,20 @@
 import type { ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
 import { ListingSheet, useListing, type ListingPage } from "./listing.tsx";
 
-/** `/starred`: starred files and folders, the last starred first. */
+/** The page at `/starred`. It lists starred files and folders, most recently starred first. */
 export function StarredPage(): ReactNode {
   const starred = useListing({
     viewKey: "starred",
-    label: "Starred items",
-    orderTitle: "Last starred",
+    label: t("Starred items"),
+    orderTitle: t("Recently starred"),
     load,
-    empty: <EmptyNote title="Nothing is starred" text="Select a file or folder and choose Star to find it here." />,
+    empty: <EmptyNote title={t("No starred items")} text={t("Select a file or folder and choose Star to add it to this list.")} />,
   });
-  return <ListingSheet title="Starred" source={starred} />;
+  return <ListingSheet title={t("Starred")} source={starred} />;
 }
 
 async function load(_cursor: undefined, signal: AbortSignal): Promise<ListingPage<undefined>> {

@@ -1,21 +1,25 @@
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { runBulkAction, type BulkAction } from "./bulk-action.ts";
 import { entriesOf, useDrive } from "./drive-store.ts";
 
 /** Removing a star offers an undo, because the entry may be hard to find again. */
 const removal = {
-  done: (what) => `Removed ${what} from Starred`,
+  done: (subject) => t("{count, plural, one {Removed {name} from Starred} other {Removed # items from Starred}}", subject),
   undo: (entries) => {
     const ids = entries.map(({ id }) => id);
     return setStars(ids, true);
   },
 } satisfies Partial<BulkAction>;
 
-/** Stars entries, or removes their stars. Each is shown as soon as the server has confirmed it. */
+/** Stars entries or removes their stars. Each row is updated as soon as the server confirms its change. */
 export function setStars(ids: readonly number[], isStarred: boolean): Promise<void> {
   return runBulkAction(entriesOf(ids), {
     ...(isStarred ? {} : removal),
-    refused: isStarred ? "could not be starred" : "could not be unstarred",
+    refused: (subject) =>
+      isStarred
+        ? t("{count, plural, one {{name} could not be starred} other {# items could not be starred}}", subject)
+        : t("{count, plural, one {{name} could not be removed from Starred} other {# items could not be removed from Starred}}", subject),
     async act({ id }) {
       await drive.setStar({ entryId: BigInt(id), isStarred });
       useDrive.setState((state) => {

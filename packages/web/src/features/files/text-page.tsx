@@ -9,7 +9,7 @@ import { readBytes } from "./preview/read-bytes.ts";
 /** Enough text for the thumbnail. */
 const lengthBytes = 1200;
 /** Wait before loading, so that files that are only scrolled past are not read. */
-const stillMs = 250;
+const requestDelayMs = 250;
 const cachedMs = 300_000;
 
 /** Shows the start of a text file as a thumbnail. */
@@ -17,7 +17,7 @@ export function TextPage({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { data: text } = useQuery({
     queryKey: ["textStart", entry.id, entry.versionId],
     queryFn: async ({ signal }) => {
-      await delay(stillMs, signal);
+      await delay(requestDelayMs, signal);
       return (await decodeText(await readBytes(entry, { lengthBytes }, signal))) ?? "";
     },
     staleTime: Infinity,

@@ -8,21 +8,22 @@ interface PreviewAddress {
 }
 
 /**
- * The URL contains the open file. Opening a file adds a history entry, so that Back closes it; moving to the next file
- * does not.
+ * Keeps the id of the file in the viewer in the URL. Opening the viewer adds a history entry, so that Back closes it.
+ * Moving to another file replaces that entry.
  */
 export function usePreviewAddress(): PreviewAddress {
   const { preview: previewId }: { readonly preview?: number } = useSearch({ strict: false });
   const navigate = useNavigate();
   const { history } = useRouter();
-  // The list's place in the history, if the viewer was opened from it. Links in a document add further entries.
+  // The list's history state, if the viewer was opened from the list. Following links in a document adds more history
+  // entries.
   const listState = useRef<{ readonly __TSR_index: number }>(undefined);
   const isClosing = useRef(false);
   const wantedNext = useRef<number | undefined>(undefined);
   const isOpen = previewId !== undefined;
   const openPreview = useCallback(
     (id: number) => {
-      // `history.back` is asynchronous, so open the next file afterwards.
+      // Going back in the history is asynchronous, so the file is opened after the viewer has closed.
       if (isClosing.current) {
         wantedNext.current = id;
         return;

@@ -17,11 +17,14 @@ const key = "holdfast.views";
 const rememberedMax = 300;
 /** The key for the layout that the user last chose in any folder. */
 const anyFolder = "folders";
-/** A folder opens as a grid if it has at least `filesMin` files, and this share of them are images or videos. */
+/**
+ * A folder opens in the grid view if it has at least `filesMin` files, and at least `share` of them are images or
+ * videos.
+ */
 const album = { filesMin: 6, share: 0.8 };
 
 interface Views {
-  /** What the user chose, newest last; stored in the browser. */
+  /** The user's choices, newest last. They are saved in local storage. */
   readonly views: ReadonlyMap<ViewKey, Partial<View>>;
   /** Whether each folder consisted mostly of images and videos when it was first opened. */
   readonly albums: ReadonlyMap<ViewKey, boolean>;
@@ -47,8 +50,8 @@ export function useView(viewKey: ViewKey): View {
 }
 
 /**
- * Reports the first entries of a folder. Only the first call counts, so that the layout does not change during an
- * upload.
+ * Decides from a folder's first entries whether it is an album. Only the first call for a folder has an effect, so that
+ * the layout does not change during an upload.
  */
 export function noteContents(folderId: number, entries: readonly DriveEntry[]): void {
   const { albums } = useViews.getState();

@@ -1,4 +1,5 @@
 import { useRef, type ReactNode } from "react";
+import { t, tRich } from "../../lib/i18n.ts";
 import { nowMs } from "../../lib/time.ts";
 import { contentsOfDrop, offerUpload } from "../../lib/upload-port.ts";
 import { showToast } from "../../ui/toast-store.ts";
@@ -10,14 +11,15 @@ import { may } from "./permissions.ts";
 import styles from "./window-drop.module.css";
 
 interface WindowDropProps {
-  /** Undefined on pages that show no folder. Files then go to the root. */
+  /** The open folder. On pages that show no folder, it is undefined and files are uploaded to the root. */
   readonly folderId: number | undefined;
   readonly rootId: number;
 }
 
 /**
- * Takes what is dropped or pasted anywhere in the window. A drop goes to the folder under the pointer (see
- * `useDropTarget`); files from outside otherwise go to the open folder. While they are dragged, the target is named.
+ * Handles drops and pastes anywhere in the window. A drop goes to the folder under the pointer (see `useDropTarget`).
+ * If there is none, files from outside the browser go to the open folder. A banner names the target folder during the
+ * drag.
  */
 export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
   const openId = folderId ?? rootId;
@@ -48,17 +50,18 @@ export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
   usePaste(folderId, openId);
   if (uploadTargetId === undefined) return null;
   const mayAdd = may("add", uploadTargetId);
+  const folder = <b key="folder">{folderName(uploadTargetId)}</b>;
   return (
     <div className={`${styles["window"]} ${isAimed || !mayAdd ? "" : styles["whole"]}`}>
       <p role="status">
-        {mayAdd ? "Drop to upload to" : "You can’t add to"} <b>{folderName(uploadTargetId)}</b>
+        {mayAdd ? tRich("Drop to upload to {folder}", { folder }) : tRich("You can’t add items to {folder}", { folder })}
       </p>
     </div>
   );
 }
 
 function showRefusal(folderId: number): void {
-  showToast(`You can’t add to ${folderName(folderId)}`, { detail: "Only its editors can." });
+  showToast(t("You can’t add items to {folder}", { folder: folderName(folderId) }), { detail: t("Ask the folder’s owner for permission to edit it.") });
 }
 
 function targetOf({ target, dataTransfer }: DragEvent, openId: number): typeof noDrag {
@@ -71,7 +74,7 @@ function targetOf({ target, dataTransfer }: DragEvent, openId: number): typeof n
   return { ids, isAimed: isAimed && may("add", aimedId), targetId: isAimed ? aimedId : isFiles ? openId : undefined };
 }
 
-/** Uploads pasted files and pictures. Without any, pastes the entries that were copied or cut. */
+/** Uploads pasted files and images. If the system clipboard has none, pastes the entries that were copied or cut. */
 function usePaste(folderId: number | undefined, parentId: number): void {
   // Accidental pastes are ignored: on Linux a middle click pastes, and a held key pastes repeatedly.
   const isAccident = useRef(false);

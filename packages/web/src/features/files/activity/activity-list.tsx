@@ -3,6 +3,7 @@ import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { useRef, type ReactNode } from "react";
 import { activityClient } from "../../../lib/activity-client.ts";
 import { formatMoment } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { problemOf, useInfiniteQuery, useRefetchOnChange } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useNow } from "../../../ui/use-now.ts";
@@ -14,7 +15,7 @@ import styles from "./activity-list.module.css";
 const pageLines = 20;
 const refreshMs = 1000;
 
-/** Who did what to an entry and below it, newest first. It is loaded again when files change. */
+/** Lists the activity of an entry and its descendants, newest first. The list reloads when files change. */
 export function ActivityList({ entryId }: { readonly entryId: number }): ReactNode {
   const query = useInfiniteQuery({
     queryKey: ["activity", entryId],
@@ -32,10 +33,10 @@ export function ActivityList({ entryId }: { readonly entryId: number }): ReactNo
     if (!hasNextPage) section.current?.focus({ preventScroll: true });
   };
   return (
-    <section ref={section} className={styles["activity"]} tabIndex={-1} aria-label="Activity">
-      <h3>Activity</h3>
+    <section ref={section} className={styles["activity"]} tabIndex={-1} aria-label={t("Activity")}>
+      <h3>{t("Activity")}</h3>
       {query.error !== null && <p role="alert">{problemOf(query.error)}</p>}
-      {lines?.length === 0 && <p>No activity yet.</p>}
+      {lines?.length === 0 && <p>{t("No activity yet.")}</p>}
       <ol>
         {lines?.map((line, position) => (
           <Line key={position} line={line} />
@@ -43,7 +44,7 @@ export function ActivityList({ entryId }: { readonly entryId: number }): ReactNo
       </ol>
       {query.hasNextPage && (
         <Button className={styles["more"] ?? ""} onClick={() => void showMore()}>
-          Show older activity
+          {t("Show older activity")}
         </Button>
       )}
     </section>

@@ -1,36 +1,38 @@
-import { formatBytes, sharedWithMeId, sumOf } from "@holdfast/base";
+import { sharedWithMeId, sumOf } from "@holdfast/base";
 import { Check, ChevronDown, Copy, Download, X } from "lucide-react";
 import { useState, type MouseEvent, type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
 import { copyText } from "../../../lib/copy-text.ts";
 import { kindName } from "../../../lib/file-kind.ts";
-import { formatCount, formatItems, formatMoment } from "../../../lib/format.ts";
+import { formatMoment, formatSize as formatBytes } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { useNow } from "../../../ui/use-now.ts";
 import { AccessSummary } from "../../sharing/access-summary.tsx";
 import { ActivityList } from "../activity/activity-list.tsx";
+import { formatItemCount } from "../model/item-text.ts";
 import styles from "./details-panel.module.css";
 import { downloadEntries } from "../download.ts";
 import { folderName } from "../drag.ts";
 import { useDrive } from "../drive-store.ts";
 import { FolderPicture } from "../folder-picture.tsx";
 import { LockNote } from "../locks/lock-note.tsx";
-import { formatSize, type DriveEntry } from "../model/entry.ts";
+import { formatSize, isTrashed, noParentId, type DriveEntry } from "../model/entry.ts";
 import { selectedCount } from "../model/selection.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
 import { Picture } from "../picture.tsx";
 import { useTags, type Tags } from "../preview/use-tags.ts";
 import { ReplicaStatus } from "./replica-status.tsx";
-import type { RowSource } from "../row-source.ts";
+import { itemCountOf, type RowSource } from "../row-source.ts";
 import { toggleDetails, useSelection } from "../selection-store.ts";
 import { VersionTimeline } from "../versions/version-timeline.tsx";
 
 interface DetailsPanelProps {
   readonly source: RowSource;
   /**
-   * Whether the panel floats over the page instead of beside the list. It then appears only while something is
-   * selected.
+   * Whether the panel floats over the page instead of being placed next to the list. A floating panel is hidden while
+   * nothing is selected.
    */
   readonly isFloating?: boolean;
 }
@@ -39,15 +41,16 @@ interface DetailsPanelProps {
 export function DetailsPanel({ source, isFloating = false }: DetailsPanelProps): ReactNode {
   const { folderId } = source;
   const selection = useSelection((state) => state.selection);
-  const count = selectedCount(selection, source.whole?.count ?? source.rows.count ?? 0);
-  const shownId = count === 0 ? folderId : count === 1 && selection.mode === "some" ? [...selection.ids][0] : undefined;
+  const count = selectedCount(selection, itemCountOf(source));
+  const onlySelectedId = count === 1 && selection.mode === "some" ? [...selection.ids][0] : undefined;
+  const shownId = count === 0 ? folderId : onlySelectedId;
   const entry = useDrive((state) => (shownId === undefined ? undefined : state.entries.get(shownId)));
   const info = entry && source.infoOf?.(entry.id);
   if (isFloating && count === 0) return null;
   return (
-    <aside className={`${styles["panel"]} ${isFloating ? styles["floating"] : ""}`} aria-label="Details">
+    <aside className={`${styles["panel"]} ${isFloating ? styles["floating"] : ""}`} aria-label={t("Details")}>
       <IconButton
-        label="Close the details"
+        label={t("Close details")}
         shortcut="Alt+Enter"
         className={styles["close"] ?? ""}
         onClick={toggleDetails}
@@ -68,10 +71,10 @@ function ManySelected({ count }: { readonly count: number }): ReactNode {
   const sizeBytes = useDrive(({ entries }) =>
     selection.mode === "all" ? undefined : sumOf(selection.ids, (id) => entries.get(id)?.sizeBytes ?? 0),
   );
-  if (count === 0) return <p className={`${styles["body"]} ${styles["muted"]}`}>Select an item to see its details.</p>;
+  if (count === 0) return <p className={`${styles["body"]} ${styles["muted"]}`}>{t("Select an item to see its details.")}</p>;
   return (
     <div className={styles["body"]}>
-      <h2 className={styles["name"]}>{formatItems(count, "item")}</h2>
+      <h2 className={styles["name"]}>{formatItemCount(count)}</h2>
       {sizeBytes !== undefined && <p className={styles["muted"]}>{formatBytes(sizeBytes)}</p>}
     </div>
   );
@@ -86,48 +89,50 @@ interface EntryDetailsProps {
 function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
   const tags = useTags(entry);
   const isFile = entry.kind === "file";
-  const isInTrash = entry.trashedAtMs > 0;
+  const isInTrash = isTrashed(entry);
+  const isRoot = entry.parentId === noParentId;
+  const hasAccountDetails = !isInTrash && !isLinkPage;
   return (
     <div className={styles["body"]}>
       <div className={`${styles["picture"]} ${isFile ? "" : styles["folder"]}`}>
         {isFile ? <Picture entry={entry} /> : <FolderPicture entry={entry} />}
       </div>
-      <h2 className={styles["name"]}>{entry.name === "" ? "My files" : entry.name}</h2>
-      <p className={styles["muted"]}>{(isFile ? fileWords(entry, tags) : folderWords(entry)).join(" · ")}</p>
+      <h2 className={styles["name"]}>{entry.name === "" ? t("My files") : entry.name}</h2>
+      <p className={styles["muted"]}>{(isFile ? fileSummary(entry, tags) : folderSummary(entry)).join(" · ")}</p>
       {isFile && !isLinkPage && <ReplicaStatus entry={entry} />}
-      {!isInTrash && !isLinkPage && <LockNote entryId={entry.id} />}
-      {entry.parentId !== 0 && !isInTrash && (
+      {hasAccountDetails && <LockNote entryId={entry.id} />}
+      {!isRoot && !isInTrash && (
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
           <Download size={18} strokeWidth={1.75} />
-          Download
+          {t("Download")}
         </Button>
       )}
-      {entry.parentId !== 0 && !isInTrash && !isLinkPage && <AccessSummary entry={entry} />}
+      {!isRoot && hasAccountDetails && <AccessSummary entry={entry} />}
       <Facts entry={entry} place={place} tags={tags} />
       {isFile && <Checksum entry={entry} />}
-      {isFile && !isInTrash && !isLinkPage && <VersionTimeline entry={entry} />}
-      {!isInTrash && !isLinkPage && entry.id !== sharedWithMeId && <ActivityList entryId={entry.id} />}
+      {isFile && hasAccountDetails && <VersionTimeline entry={entry} />}
+      {hasAccountDetails && entry.id !== sharedWithMeId && <ActivityList entryId={entry.id} />}
     </div>
   );
 }
 
-function fileWords(entry: DriveEntry, { widthPx, heightPx, durationMs, pageCount }: Tags): string[] {
+function fileSummary(entry: DriveEntry, { widthPx, heightPx, durationMs, pageCount }: Tags): string[] {
   return [
     formatSize(entry),
     widthPx === undefined || heightPx === undefined ? "" : `${widthPx}\u00a0×\u00a0${heightPx}`,
     durationMs === undefined ? "" : formatPlayingTime(durationMs),
-    pageCount === undefined ? "" : formatItems(pageCount, "page"),
+    pageCount === undefined ? "" : t("{count, plural, one {# page} other {# pages}}", { count: pageCount }),
     kindName(entry),
   ].filter(Boolean);
 }
 
-function folderWords(folder: DriveEntry): string[] {
-  if (folder.below === undefined) return [formatItems(folder.childCount, "item"), "size unknown"];
+function folderSummary(folder: DriveEntry): string[] {
+  if (folder.below === undefined) return [formatItemCount(folder.childCount), t("size unknown")];
   const { fileCount, folderCount } = folder.below;
   return [
     formatSize(folder),
-    fileCount === 0 ? "" : formatItems(fileCount, "file"),
-    folderCount === 0 ? "" : formatItems(folderCount, "folder"),
+    fileCount === 0 ? "" : t("{count, plural, one {# file} other {# files}}", { count: fileCount }),
+    folderCount === 0 ? "" : t("{count, plural, one {# folder} other {# folders}}", { count: folderCount }),
   ].filter(Boolean);
 }
 
@@ -135,14 +140,14 @@ function Facts({ entry, place, tags }: EntryDetailsProps & { readonly tags: Tags
   const nowMs = useNow();
   const when = (atMs: number) => <span title={formatMoment(atMs)}>{formatDayAndTime(atMs, nowMs)}</span>;
   const facts: readonly (readonly [term: string, detail: ReactNode])[] = [
-    ["Where", place ?? (entry.parentId !== 0 && folderName(entry.parentId))],
-    ["Deleted", entry.trashedAtMs > 0 && when(entry.trashedAtMs)],
-    ["Taken", tags.takenAtMs !== undefined && when(tags.takenAtMs)],
-    ["Camera", tags.camera ?? false],
-    ["Artist", tags.artist ?? false],
-    ["Album", tags.album ?? false],
-    ["Modified", when(entry.modifiedAtMs)],
-    ["Added", when(entry.createdAtMs)],
+    [t("Location"), place ?? (entry.parentId !== noParentId && folderName(entry.parentId))],
+    [t("Deleted"), isTrashed(entry) && when(entry.trashedAtMs)],
+    [t("Taken"), tags.takenAtMs !== undefined && when(tags.takenAtMs)],
+    [t("Camera"), tags.camera ?? false],
+    [t("Artist"), tags.artist ?? false],
+    [t("Album"), tags.album ?? false],
+    [t("Modified"), when(entry.modifiedAtMs)],
+    [t("Added"), when(entry.createdAtMs)],
   ];
   return (
     <dl className={styles["facts"]}>
@@ -165,16 +170,16 @@ function Checksum({ entry: { sha256, sizeBytes } }: { readonly entry: DriveEntry
   return (
     <details className={styles["checksum"]}>
       <summary className={styles["summary"]}>
-        Checksum and exact size
+        {t("Checksum and exact size")}
         <ChevronDown size={14} aria-hidden />
       </summary>
-      <p>{formatCount(sizeBytes)} bytes</p>
+      <p>{t("{count, plural, one {# byte} other {# bytes}}", { count: sizeBytes })}</p>
       {sha256 === "" ? (
-        <p>It was uploaded in parts. Each has a SHA-256; that of the whole file is not known.</p>
+        <p>{t("No SHA-256 checksum is available for the whole file, because it was uploaded in parts. Each part has its own checksum.")}</p>
       ) : (
         <p className={styles["hash"]}>
           <code>SHA-256 {sha256}</code>
-          <IconButton label={copied === sha256 ? "Copied" : "Copy the checksum"} onClick={copy}>
+          <IconButton label={copied === sha256 ? t("Copied") : t("Copy checksum")} onClick={copy}>
             {copied === sha256 ? <Check size={16} /> : <Copy size={16} />}
           </IconButton>
         </p>

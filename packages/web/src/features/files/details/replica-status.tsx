@@ -1,8 +1,8 @@
-import { describeCheck, describeReplicas, must, type ReplicaState } from "@holdfast/base";
+import { dayMs, describeReplicas, hourMs, minuteMs, must, type ReplicaState } from "@holdfast/base";
 import type { FileReplicas } from "@holdfast/proto/model/v1/model";
 import { ChevronDown, ShieldAlert, ShieldCheck, ShieldQuestionMark, ShieldX, type LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { formatCount, formatItems } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { delay } from "../../../lib/time.ts";
@@ -19,36 +19,40 @@ const icons: Readonly<Record<ReplicaState, LucideIcon>> = {
   lost: ShieldX,
 };
 
-/** The request waits this long, so that none is sent for files that the arrow keys only pass. */
-const stillMs = 100;
+/** Delays the request, so that none is sent for files that the user only passes with the arrow keys. */
+const requestDelayMs = 100;
+const refreshMs = 4000;
+/** The masters read one row for each chunk, so the status of a large file is refreshed less often. */
+const refreshMsPerChunk = 5;
 
-/** One line that says how safe a file is. Unfolded, it names the nodes that hold its chunks. */
+/**
+ * Shows the replication status of a file in one line. When expanded, it lists the nodes that store the file's chunks.
+ */
 export function ReplicaStatus({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const nowMs = useNow();
   const { data, isError } = useQuery({
     queryKey: ["replicas", entry.id, entry.versionId],
     queryFn: async ({ signal }) => {
-      await delay(stillMs, signal);
+      await delay(requestDelayMs, signal);
       const { replicas } = await drive.getFileReplicas({ entryId: BigInt(entry.id) }, { signal });
       return must(replicas, "the answer has the replicas");
     },
-    // The masters read a row for each chunk, so huge files are asked about less often.
-    refetchInterval: ({ state }) => 4000 + 5 * (state.data?.chunkCount ?? 0),
+    refetchInterval: ({ state }) => refreshMs + refreshMsPerChunk * (state.data?.chunkCount ?? 0),
   });
   if (data === undefined || isError)
     return (
       <p className={`${styles["replicas"]} ${styles["summary"]}`}>
         <ShieldQuestionMark size={16} aria-hidden />
-        {isError ? "Copies unknown: no answer" : "Counting copies…"}
+        {isError ? t("The replica status could not be loaded") : t("Checking replicas…")}
       </p>
     );
-  const { state, text } = describeReplicas(data, nowMs, ["copy", "copies"]);
+  const { state } = describeReplicas(data, nowMs);
   const Icon = icons[state];
   return (
     <details className={styles["replicas"]} open={state === "away" || state === "lost"}>
       <summary className={`${styles["summary"]} ${styles[state]}`}>
         <Icon size={16} aria-hidden />
-        {text}
+        {summaryOf(data, state, nowMs)}
         <ChevronDown size={14} aria-hidden />
       </summary>
       <div className={styles["holders"]}>
@@ -59,38 +63,67 @@ export function ReplicaStatus({ entry }: { readonly entry: DriveEntry }): ReactN
   );
 }
 
+function summaryOf(replicas: FileReplicas, state: ReplicaState, nowMs: number): string {
+  const { replicaCount: count, wantedReplicaCount: wanted } = replicas;
+  const checked = lastCheckText(Number(replicas.verifiedAtMs), nowMs);
+  switch (state) {
+    case "lost":
+      return t("Lost: part of this file has no replica");
+    case "away":
+      return t("Unavailable: the nodes that store this file are offline");
+    case "inline":
+      return t("Stored on the masters");
+    case "short":
+      return `${t("Only {count} of {wanted} replicas", { count, wanted })}, ${checked}`;
+    case "healthy":
+      return `${t("{count, plural, one {# replica} other {# replicas}}", { count })}, ${checked}`;
+  }
+}
+
+/** Says when replicas were last verified. The server sends 0 if that is unknown. */
+function lastCheckText(verifiedAtMs: number, nowMs: number): string {
+  if (verifiedAtMs === 0) return t("last check unknown");
+  const ageMs = nowMs - verifiedAtMs;
+  const age = (unitMs: number) => ({ count: Math.floor(ageMs / unitMs) });
+  if (ageMs < minuteMs) return t("checked just now");
+  if (ageMs < hourMs) return t("checked {count, plural, one {# minute} other {# minutes}} ago", age(minuteMs));
+  if (ageMs < dayMs) return t("checked {count, plural, one {# hour} other {# hours}} ago", age(hourMs));
+  return t("checked {count, plural, one {# day} other {# days}} ago", age(dayMs));
+}
 function explanationOf(replicas: FileReplicas, state: ReplicaState): string {
-  if (state === "inline") return "A file this small has no chunks. Every master keeps it, together with its name.";
+  if (state === "inline") return t("This file is so small that every master stores it together with the file’s metadata.");
   if (state === "away" || state === "lost") return unreadableTexts[state].advice;
   const { chunkCount, shortChunkCount, isPacked, nodeCount } = replicas;
-  const nodes = formatItems(nodeCount, "node");
   const layout = isPacked
-    ? `It shares one chunk with other small files, on ${nodes}.`
-    : `${formatItems(chunkCount, "chunk")} on ${nodes}.`;
+    ? t("This file is packed with other small files and stored on {nodeCount, plural, one {# node} other {# nodes}}.", { nodeCount })
+    : t("This file is stored as {chunkCount, plural, one {# chunk} other {# chunks}} on {nodeCount, plural, one {# node} other {# nodes}}.", { chunkCount, nodeCount });
   if (state === "healthy") return layout;
-  const short = formatItems(shortChunkCount, "chunk is", "chunks are");
-  return `${layout} ${short} short of copies. The file can be read, and repair adds them when it finds nodes with room.`;
+  const shortage = t(
+    "{count, plural, one {# chunk has} other {# chunks have}} too few replicas. You can still open the file, and Holdfast adds the missing replicas automatically when a node has free space.",
+    { count: shortChunkCount },
+  );
+  return `${layout} ${shortage}`;
 }
 
 function Nodes({ replicas, nowMs }: { readonly replicas: FileReplicas; readonly nowMs: number }): ReactNode {
   const { nodes, nodeCount, chunkCount: total } = replicas;
   return (
-    <ul aria-label="Nodes with copies">
+    <ul aria-label={t("Nodes with replicas")}>
       {nodes.map(({ name, chunkCount, isAway, verifiedAtMs }) => (
         <li key={name} className={isAway ? styles["away"] : undefined}>
           <b>{name}</b>
-          <span>{isAway ? "not running" : describeCheck(Number(verifiedAtMs), nowMs)}</span>
+          <span>{isAway ? t("offline") : lastCheckText(Number(verifiedAtMs), nowMs)}</span>
           {total > 1 && (
             <small>
               <i aria-hidden>
                 <i style={{ width: `${(100 * chunkCount) / total}%` }} />
               </i>
-              {formatCount(chunkCount)} of {formatItems(total, "chunk")}
+              {t("{count, number} of {total, plural, one {# chunk} other {# chunks}}", { count: chunkCount, total })}
             </small>
           )}
         </li>
       ))}
-      {nodeCount > nodes.length && <li>and {formatItems(nodeCount - nodes.length, "more node")}</li>}
+      {nodeCount > nodes.length && <li>{t("{count, plural, one {and # more node} other {and # more nodes}}", { count: nodeCount - nodes.length })}</li>}
     </ul>
   );
 }

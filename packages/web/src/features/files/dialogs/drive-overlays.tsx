@@ -3,6 +3,7 @@ import { isLinkPage } from "../../../lib/base-path.ts";
 import { explainFailure } from "../../../lib/failure.ts";
 import { submitHandler } from "../../../lib/form-text.ts";
 import { stemLength } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
@@ -11,7 +12,7 @@ import { closeDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
 import styles from "./drive-overlays.module.css";
 import { folderName } from "../drag.ts";
 import { entriesOf } from "../drive-store.ts";
-import { nameProblem } from "../model/entry-name.ts";
+import { nameProblem, normalizeName } from "../model/entry-name.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { createFolder, renameEntry } from "../operations.ts";
 import { revealEntry } from "../selection-store.ts";
@@ -20,10 +21,10 @@ import { revealEntry } from "../selection-store.ts";
 export function NewFolderDialog({ parentId }: { readonly parentId: number }): ReactNode {
   return (
     <NameDialog
-      title="New folder"
-      text={`In ${folderName(parentId)}`}
-      verb="Create folder"
-      entry={{ name: "Untitled folder", kind: "folder" }}
+      title={t("New folder")}
+      text={t("In {folder}", { folder: folderName(parentId) })}
+      verb={t("Create folder")}
+      entry={{ name: t("Untitled folder"), kind: "folder" }}
       save={async (name) => {
         const id = await createFolder(parentId, name);
         closeDialog();
@@ -41,22 +42,22 @@ export function RenameDialog({ entryId }: { readonly entryId: number }): ReactNo
     closeDialog();
     return renameEntry(entry, name);
   };
-  return <NameDialog title="Rename" text={entry.name} verb="Rename" entry={entry} save={save} />;
+  return <NameDialog title={t("Rename")} text={entry.name} verb={t("Rename")} entry={entry} save={save} />;
 }
 
 interface NameDialogProps {
   readonly title: string;
   readonly text: string;
   readonly verb: string;
-  /** Its name is offered, and selected up to the extension. */
+  /** The entry's name is the initial value of the field, and is selected without its extension. */
   readonly entry: Pick<DriveEntry, "name" | "kind">;
-  /** Saves the name. An error is shown below the field. */
+  /** Saves the name. If this rejects, the error is shown below the field. */
   readonly save: (name: string) => Promise<void>;
 }
 
 /** Asks for the name of a file or folder. */
 export function NameDialog({ title, text, verb, entry, save }: NameDialogProps): ReactNode {
-  const [problem, setProblem] = useState("");
+  const [problem, setProblem] = useState<string>();
   const input = useRef<HTMLInputElement>(null);
   const { mutate, isPending } = useMutation({
     mutationFn: save,
@@ -66,9 +67,10 @@ export function NameDialog({ title, text, verb, entry, save }: NameDialogProps):
     },
   });
   const submit = submitHandler(() => {
-    const name = (input.current?.value ?? "").trim().normalize("NFC");
-    setProblem(nameProblem(name));
-    if (nameProblem(name) === "") mutate(name);
+    const name = normalizeName(input.current?.value ?? "");
+    const found = nameProblem(name);
+    setProblem(found);
+    if (found === undefined) mutate(name);
   });
   return (
     <Modal
@@ -83,8 +85,8 @@ export function NameDialog({ title, text, verb, entry, save }: NameDialogProps):
           ref={input}
           className={styles["input"]}
           defaultValue={entry.name}
-          aria-label={`Name of the ${entry.kind}`}
-          aria-invalid={problem !== ""}
+          aria-label={entry.kind === "folder" ? t("Folder name") : t("File name")}
+          aria-invalid={problem !== undefined}
           aria-describedby="name-problem"
           spellCheck={false}
           onFocus={({ target }) =>
@@ -99,7 +101,7 @@ export function NameDialog({ title, text, verb, entry, save }: NameDialogProps):
   );
 }
 
-/** Confirmation of an action that cannot be undone. */
+/** Asks the user to confirm an action that cannot be undone. */
 export function ConfirmDialog({ dialog }: { readonly dialog: Extract<OpenDialog, { kind: "confirm" }> }): ReactNode {
   const confirm = () => {
     closeDialog();
@@ -112,7 +114,7 @@ export function ConfirmDialog({ dialog }: { readonly dialog: Extract<OpenDialog,
       onClose={closeDialog}
       footer={
         <>
-          <Button onClick={closeDialog}>Cancel</Button>
+          <Button onClick={closeDialog}>{t("Cancel")}</Button>
           <Button look={dialog.look ?? "danger"} onClick={confirm}>
             {dialog.verb}
           </Button>
@@ -122,15 +124,15 @@ export function ConfirmDialog({ dialog }: { readonly dialog: Extract<OpenDialog,
   );
 }
 
-/** Lists the failed items of an action, with reasons. */
+/** Lists the items for which an action failed, with the reason for each. */
 export function RefusalsDialog({ dialog }: { readonly dialog: Extract<OpenDialog, { kind: "refusals" }> }): ReactNode {
   return (
     <Modal
       isWide
       title={dialog.title}
-      text="Everything else was done."
+      text={t("The action succeeded for any items that are not listed here.")}
       onClose={closeDialog}
-      footer={<Button onClick={closeDialog}>Close</Button>}
+      footer={<Button onClick={closeDialog}>{t("Close")}</Button>}
     >
       <ul className={styles["refusals"]} tabIndex={0} aria-label={dialog.title}>
         {dialog.refusals.map((refusal, position) => (
@@ -145,41 +147,42 @@ export function RefusalsDialog({ dialog }: { readonly dialog: Extract<OpenDialog
 }
 
 const shortcuts: readonly (readonly [keys: string, meaning: string, needs?: "account"])[] = [
-  ["↑ ↓ Home End PgUp PgDn", "Go through the list"],
-  ["Any letter", "Jump to a name"],
-  ["/", "Search your files", "account"],
-  ["Enter", "Open"],
-  ["Space", "Select or unselect"],
-  ["Shift + arrows", "Select a range"],
-  ["Ctrl + A", "Select everything"],
-  ["Esc", "Clear the selection"],
-  ["F2", "Rename", "account"],
-  ["Ctrl + X, C, V", "Cut, copy, paste; also pictures and files", "account"],
-  ["Ctrl + D", "Duplicate", "account"],
-  ["Del", "Move to the trash; hide what is shared with you", "account"],
-  ["Ctrl + Z", "Undo", "account"],
-  ["Ctrl + S", "Share", "account"],
-  ["Alt + ↑", "To the folder above"],
-  ["Alt + Enter", "Details"],
-  ["Shift + F10", "Menu of the selected items, or of the folder"],
-  ["?", "This list of keys"],
-  ["← →", "In the viewer: previous and next file"],
-  ["E", "In the viewer: edit a text; Ctrl + S then saves it", "account"],
-  ["Space, F", "In the viewer: play or pause, full screen"],
+  [t("↑ ↓ Home End PgUp PgDn"), t("Move through the list")],
+  [t("Any letter"), t("Jump to a name")],
+  ["/", t("Search your files"), "account"],
+  [t("Enter"), t("Open")],
+  [t("Space bar"), t("Select or deselect")],
+  [t("Shift + arrow keys"), t("Select a range")],
+  [t("Ctrl + A"), t("Select all")],
+  ["Esc", t("Clear the selection")],
+  ["F2", t("Rename"), "account"],
+  [t("Ctrl + X, C, V"), t("Cut, copy and paste items, or paste images and files from other apps"), "account"],
+  [t("Ctrl + D"), t("Duplicate"), "account"],
+  [t("Del"), t("Move to trash, or hide an item that was shared with you"), "account"],
+  [t("Ctrl + Z"), t("Undo"), "account"],
+  [t("Ctrl + S"), t("Share"), "account"],
+  ["Alt + ↑", t("Go to the parent folder")],
+  [t("Alt + Enter"), t("Show or hide details")],
+  [t("Shift + F10"), t("Open the menu for the selected items or the folder")],
+  ["?", t("Show keyboard shortcuts")],
+  ["← →", t("In the viewer: go to the previous or next file")],
+  ["E", t("In the viewer: edit a text file (Ctrl + S saves it)"), "account"],
+  [t("Space bar"), t("In the viewer: play or pause")],
+  ["F", t("In the viewer: show an image in full screen")],
 ];
 
-/** Lists the keyboard shortcuts. A link's public page omits those that need an account. */
+/** Lists the keyboard shortcuts. Visitors of a public link do not see the shortcuts that require an account. */
 export function ShortcutsDialog(): ReactNode {
   const version = useChrome((chrome) => chrome.version);
   const shown = shortcuts.filter(([, , needs]) => needs === undefined || !isLinkPage);
   return (
     <Modal
-      title="Keyboard shortcuts"
-      text={`They work in every list of files.${isLinkPage ? "" : ` This is Holdfast ${version}.`}`}
+      title={t("Keyboard shortcuts")}
+      text={isLinkPage ? t("These shortcuts work in every file list.") : t("These shortcuts work in every file list. You are using Holdfast {version}.", { version })}
       onClose={closeDialog}
-      footer={<Button onClick={closeDialog}>Close</Button>}
+      footer={<Button onClick={closeDialog}>{t("Close")}</Button>}
     >
-      {/* With the focus in it, the arrow keys scroll it. */}
+      {/* The list is focusable, so that the arrow keys can scroll it. */}
       <dl className={styles["keys"]} tabIndex={0}>
         {shown.map(([keys, meaning]) => (
           <div key={keys}>

@@ -1,7 +1,8 @@
 import { FolderPlus } from "lucide-react";
 import { useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { submitHandler } from "../../../lib/form-text.ts";
-import { formatFolderPath, formatItems } from "../../../lib/format.ts";
+import { formatFolderPath } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -11,12 +12,13 @@ import { useThrottled } from "../../../ui/use-throttled.ts";
 import { isComposing } from "../../../ui/use-window-event.ts";
 import { copyEntries } from "../copy-entries.ts";
 import { folderName } from "../drag.ts";
+import { subjectOf } from "../model/item-text.ts";
 import styles from "./drive-overlays.module.css";
 import { entriesOf, storeEntries } from "../drive-store.ts";
 import { FolderTree } from "../folder-tree.tsx";
 import { loadPage } from "../load-folder.ts";
-import { nameProblem } from "../model/entry-name.ts";
-import { entryFromWire } from "../model/entry.ts";
+import { nameProblem, normalizeName } from "../model/entry-name.ts";
+import { entryFromWire, noParentId } from "../model/entry.ts";
 import { moveEntries } from "../move-entries.ts";
 import { createFolder } from "../operations.ts";
 import { may } from "../permissions.ts";
@@ -26,24 +28,29 @@ const typingMs = 100;
 interface MoveDialogProps {
   readonly ids: readonly number[];
   /**
-   * The folder that the entries are moved from, or 0 if they are in several. If it is absent, they are copied instead.
+   * The folder that the entries are moved from, or `noParentId` if they are in several folders. If this is omitted, the
+   * entries are copied instead of moved.
    */
   readonly fromId?: number;
   readonly rootId: number;
 }
 
-/** Moves or copies entries without dragging. The target is chosen in the tree, found by its name, or made on the spot. */
+/** Asks where to move or copy entries. The user can choose a folder in the tree, search for one, or create one. */
 export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode {
-  const [targetId, setTargetId] = useState(fromId ?? rootId);
-  const verb = fromId === undefined ? "Copy" : "Move";
+  const isCopy = fromId === undefined;
+  const [targetId, setTargetId] = useState(fromId === noParentId ? undefined : (fromId ?? rootId));
+  const hasTarget = targetId !== undefined && targetId !== fromId;
   const [typed, setTyped] = useState("");
   const field = useRef<HTMLInputElement>(null);
   const folders = useRef<HTMLDivElement>(null);
   const moveButton = useRef<HTMLButtonElement>(null);
-  const what = ids.length === 1 ? `“${entriesOf(ids)[0]?.name ?? ""}”` : formatItems(ids.length, "item");
+  const subject = { ...subjectOf(entriesOf(ids)), count: ids.length };
+  const title = isCopy
+    ? t("{count, plural, one {Copy “{name}”} other {Copy # items}}", subject)
+    : t("{count, plural, one {Move “{name}”} other {Move # items}}", subject);
   const move = () => {
     closeDialog();
-    void (fromId === undefined ? copyEntries : moveEntries)(ids, targetId);
+    if (hasTarget) void (isCopy ? copyEntries : moveEntries)(ids, targetId);
   };
   /** Chooses a folder, and focuses the main button so that Enter confirms. */
   const settleOn = (id: number) => {
@@ -60,15 +67,15 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
   };
   return (
     <Modal
-      title={`${verb} ${what}`}
+      title={title}
       onClose={closeDialog}
-      // A phone's keyboard would cover the tree.
+      // On a touch screen, focusing the search field would open a keyboard that covers the tree.
       initialFocus={matchMedia("(hover: none)").matches ? folders : field}
       footer={
         <>
-          <Button onClick={closeDialog}>Cancel</Button>
-          <Button ref={moveButton} look="primary" disabled={targetId === fromId} onClick={move}>
-            {targetId === fromId ? "Choose a folder" : `${verb} to ${folderName(targetId)}`}
+          <Button onClick={closeDialog}>{t("Cancel")}</Button>
+          <Button ref={moveButton} look="primary" disabled={!hasTarget} onClick={move}>
+            {hasTarget ? confirmLabel(isCopy, folderName(targetId)) : t("Choose a folder")}
           </Button>
         </>
       }
@@ -77,8 +84,8 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
         ref={field}
         type="search"
         className={styles["input"]}
-        aria-label="Search folders"
-        placeholder="Search folders"
+        aria-label={t("Search folders")}
+        placeholder={t("Search folders")}
         maxLength={255}
         spellCheck={false}
         value={typed}
@@ -87,14 +94,14 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
       />
       <div ref={folders} className={styles["folders"]} tabIndex={-1}>
         {typed.trim() === "" ? (
-          <FolderTree rootId={rootId} currentId={targetId || undefined} onChoose={setTargetId} disabledIds={ids} />
+          <FolderTree rootId={rootId} currentId={targetId} onChoose={setTargetId} disabledIds={ids} />
         ) : (
           <FoundFolders typed={typed.trim()} targetId={targetId} movedIds={ids} onChoose={settleOn} />
         )}
       </div>
       <AddFolder
-        parentId={targetId || rootId}
-        onMade={(id) => {
+        parentId={targetId ?? rootId}
+        onCreated={(id) => {
           setTyped("");
           settleOn(id);
         }}
@@ -103,9 +110,12 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
   );
 }
 
+function confirmLabel(isCopy: boolean, folder: string): string {
+  return isCopy ? t("Copy to {folder}", { folder }) : t("Move to {folder}", { folder });
+}
 interface FoundFoldersProps {
   readonly typed: string;
-  readonly targetId: number;
+  readonly targetId: number | undefined;
   readonly movedIds: readonly number[];
   readonly onChoose: (id: number) => void;
 }
@@ -126,8 +136,8 @@ function FoundFolders({ typed, targetId, movedIds, onChoose }: FoundFoldersProps
   });
   const note =
     data?.hasMore === true
-      ? "There are more. Type more of the name."
-      : data?.hits.length === 0 && "No folder has such a name.";
+      ? t("More folders match. Type more of the name to narrow the search.")
+      : data?.hits.length === 0 && t("No folders match this name.");
   return (
     <>
       {data?.hits.map(({ id, name, folderPath }) => (
@@ -149,18 +159,18 @@ function FoundFolders({ typed, targetId, movedIds, onChoose }: FoundFoldersProps
 
 interface AddFolderProps {
   readonly parentId: number;
-  readonly onMade: (id: number) => void;
+  readonly onCreated: (id: number) => void;
 }
 
 /** A button that turns into the field for a new folder's name. */
-function AddFolder({ parentId, onMade }: AddFolderProps): ReactNode {
+function AddFolder({ parentId, onCreated }: AddFolderProps): ReactNode {
   const [name, setName] = useState<string>();
-  const [problem, setProblem] = useState("");
+  const [problem, setProblem] = useState<string>();
   const { mutate, isPending } = useMutation({
     mutationFn: (chosen: string) => createFolder(parentId, chosen),
     onSuccess: (id) => {
       setName(undefined);
-      onMade(id);
+      onCreated(id);
     },
     onError: (thrown) => setProblem(problemOf(thrown)),
   });
@@ -169,15 +179,16 @@ function AddFolder({ parentId, onMade }: AddFolderProps): ReactNode {
       <div className={styles["adding"]}>
         <Button look="quiet" onClick={() => setName("")}>
           <FolderPlus size={18} strokeWidth={1.75} aria-hidden />
-          New folder
+          {t("New folder")}
         </Button>
       </div>
     );
   const submit = submitHandler(() => {
-    setProblem(nameProblem(name));
-    if (nameProblem(name) === "") mutate(name.trim().normalize("NFC"));
+    const found = nameProblem(name);
+    setProblem(found);
+    if (found === undefined) mutate(normalizeName(name));
   });
-  const label = `New folder in ${folderName(parentId)}`;
+  const label = t("New folder in {folder}", { folder: folderName(parentId) });
   return (
     <form onSubmit={submit}>
       <div className={styles["adding"]}>
@@ -185,17 +196,17 @@ function AddFolder({ parentId, onMade }: AddFolderProps): ReactNode {
           autoFocus
           className={styles["input"]}
           aria-label={label}
-          aria-invalid={problem !== ""}
+          aria-invalid={problem !== undefined}
           placeholder={label}
           spellCheck={false}
           value={name}
           onChange={(event) => setName(event.target.value)}
         />
         <Button type="submit" disabled={isPending}>
-          Create
+          {t("Create")}
         </Button>
       </div>
-      {problem !== "" && (
+      {problem !== undefined && (
         <p role="alert" className={styles["problem"]}>
           {problem}
         </p>

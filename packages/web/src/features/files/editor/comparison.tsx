@@ -1,6 +1,7 @@
 import { decodeText } from "@holdfast/text";
 import { structuredPatch } from "diff";
 import type { ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import { problemOf, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
@@ -11,7 +12,7 @@ import styles from "./editor.module.css";
 import { editedBytesMax } from "./text-file.ts";
 import { parseText } from "./text-format.ts";
 
-/** More differing lines would block the page, and nobody would read them. */
+/** Comparing more differing lines than this would freeze the tab. */
 const differencesMax = 2000;
 
 interface ComparisonProps {
@@ -22,7 +23,7 @@ interface ComparisonProps {
   readonly children: ReactNode;
 }
 
-/** Shows the lines in which a draft and somebody else's version differ. */
+/** Shows the differences between the draft and the version that somebody else has saved. */
 export function Comparison({ draft, theirs, onClose, children }: ComparisonProps): ReactNode {
   const { data: hunks, error } = useQuery({
     queryKey: ["comparison", theirs.id, theirs.versionId],
@@ -30,20 +31,20 @@ export function Comparison({ draft, theirs, onClose, children }: ComparisonProps
   });
   const footer = (
     <>
-      <Button onClick={onClose}>Keep editing</Button>
+      <Button onClick={onClose}>{t("Keep editing")}</Button>
       {children}
     </>
   );
-  const text = "Lines with − are only in their version, lines with + only in yours.";
+  const text = t("Lines marked − are only in the other version. Lines marked + are only in yours.");
   return (
-    <Modal isWide title="Their version and yours" text={text} onClose={onClose} footer={footer}>
-      <div className={styles["differences"]} tabIndex={0} role="region" aria-label="Differences">
+    <Modal isWide title={t("Compare versions")} text={text} onClose={onClose} footer={footer}>
+      <div className={styles["differences"]} tabIndex={0} role="region" aria-label={t("Differences")}>
         {problemOf(error)}
-        {hunks === null && "They are too different to compare here."}
-        {hunks?.length === 0 && "The texts are the same."}
+        {hunks === null && t("The two versions are too large or too different to compare here.")}
+        {hunks?.length === 0 && t("The two versions are identical.")}
         {hunks?.map(({ newStart, lines }) => (
           <div key={newStart}>
-            <b>Line {newStart}</b>
+            <b>{t("Line {number}", { number: newStart })}</b>
             {lines.map((line, position) => (
               <Line key={position} line={line} />
             ))}
@@ -54,14 +55,14 @@ export function Comparison({ draft, theirs, onClose, children }: ComparisonProps
   );
 }
 
-/** A line of a unified diff. Its sign is drawn by the style, so that lines can be copied without it. */
+/** A line of a unified diff. CSS adds the + or − sign, so that it is not included when the line is copied. */
 function Line({ line }: { readonly line: string }): ReactNode {
   if (line.startsWith("-")) return <del>{line.slice(1)}</del>;
   if (line.startsWith("+")) return <ins>{line.slice(1)}</ins>;
   return line.startsWith(" ") && <span>{line.slice(1)}</span>;
 }
 
-/** Returns the hunks of the diff, or null if their version is too large, is not text, or differs too much. */
+/** Returns the hunks of the diff, or null if the other version is too large, is not text, or differs too much. */
 async function compare(draft: Draft, theirs: DriveEntry) {
   const lengthBytes = theirs.sizeBytes;
   if (lengthBytes > editedBytesMax) return null;

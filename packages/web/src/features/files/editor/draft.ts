@@ -1,6 +1,6 @@
 /**
- * The text in the editor while it is not saved. It is kept in the tab's session storage, so it outlasts a reload and a new
- * sign-in, and no other tab has it. The editor only closes by saving or discarding it.
+ * Stores the editor's unsaved text. The draft is kept in session storage, so it survives a reload and a new sign-in,
+ * and is private to this tab. The editor stays open until the draft is saved or discarded.
  */
 import { parseObject } from "@holdfast/base";
 import { tryStorage } from "../../../lib/browser-storage.ts";
@@ -12,7 +12,7 @@ export interface Draft {
   readonly entryId: number;
   readonly parentId: number;
   readonly name: string;
-  /** The version that the text was made from. */
+  /** The version on which the draft is based. */
   readonly versionId: number;
   readonly format: TextFormat;
   readonly text: string;
@@ -20,14 +20,14 @@ export interface Draft {
   readonly sentSha256?: string | undefined;
 }
 
-interface Kept {
+interface StoredDraft {
   readonly account: string;
   readonly draft: Draft;
 }
 
 const storageKey = "holdfast.draft";
 
-/** Writing a longer draft at every key would slow the typing. */
+/** A longer draft is stored only after a pause, because storing it on every keystroke would slow down typing. */
 const immediateCharactersMax = 100_000;
 const pauseMs = 1000;
 
@@ -41,7 +41,7 @@ addEventListener("beforeunload", (event) => {
   event.preventDefault();
 });
 
-/** Replaces the tab's draft; undefined erases it. */
+/** Replaces this tab's draft. Pass undefined to delete it. */
 export function keepDraft(account: string, draft: Draft | undefined): void {
   kept = draft && { account, draft };
   cancelWrite?.();
@@ -49,7 +49,10 @@ export function keepDraft(account: string, draft: Draft | undefined): void {
   else writeStorage();
 }
 
-/** If the storage is full or forbidden, the draft stays in memory, and the browser asks before a reload. */
+/**
+ * If storage is full or blocked, the draft stays in memory only. The browser still asks for confirmation before a
+ * reload.
+ */
 function writeStorage(): void {
   tryStorage(() => {
     if (kept === undefined) sessionStorage.removeItem(storageKey);
@@ -63,6 +66,6 @@ export function draftOf(account: string): Draft | undefined {
   return kept?.draft;
 }
 
-function readStorage(): Kept | undefined {
-  return parseObject(tryStorage(() => sessionStorage.getItem(storageKey)) ?? "") as Kept | undefined;
+function readStorage(): StoredDraft | undefined {
+  return parseObject(tryStorage(() => sessionStorage.getItem(storageKey)) ?? "") as StoredDraft | undefined;
 }

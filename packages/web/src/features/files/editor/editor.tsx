@@ -4,6 +4,7 @@ import { useRouter } from "@tanstack/react-router";
 import { ArrowLeft } from "lucide-react";
 import { lazy, memo, Suspense, useDeferredValue, useEffect, useEffectEvent, useRef, useState } from "react";
 import type { ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
@@ -21,7 +22,7 @@ import styles from "./editor.module.css";
 import { openDraft } from "./text-file.ts";
 import { lineEndNames } from "./text-format.ts";
 import { TroubleNote } from "./trouble-note.tsx";
-import { useEditing, type Editing } from "./use-editing.ts";
+import { textFieldSelector, useEditing, type Editing } from "./use-editing.ts";
 
 const Markdown = lazy(() => import("../preview/markdown.tsx").then((module) => ({ default: module.Markdown })));
 const LongField = lazy(() => import("./long-field.tsx").then((module) => ({ default: module.LongField })));
@@ -33,8 +34,8 @@ interface EditorProps {
 }
 
 /**
- * Edits a text file on top of the page, even if the list or the file disappears. A saved draft takes precedence over
- * the file's content.
+ * A full-window editor for a text file. It stays open even if the file is deleted. If this tab has an unsaved draft,
+ * the editor opens the draft instead of the file's content.
  */
 export function Editor({ account, entryId, encoding }: EditorProps): ReactNode {
   const [resumed] = useState(() => draftOf(account));
@@ -47,18 +48,18 @@ export function Editor({ account, entryId, encoding }: EditorProps): ReactNode {
   if (opened !== undefined) return <OpenEditor account={account} opened={opened} isResumed={resumed !== undefined} />;
   const failure = failureOf(error);
   if (failure === undefined) return <div className={frameStyles["preview"]} aria-busy />;
-  const footer = <Button onClick={closeDialog}>Close</Button>;
-  return <Modal title="This file can’t be edited here" text={failure.title} onClose={closeDialog} footer={footer} />;
+  const footer = <Button onClick={closeDialog}>{t("Close")}</Button>;
+  return <Modal title={t("This file can’t be edited here")} text={failure.title} onClose={closeDialog} footer={footer} />;
 }
 
 type Layout = "write" | "both" | "preview";
 const layouts = [
-  { value: "write", label: "Write" },
-  { value: "both", label: "Both" },
-  { value: "preview", label: "Preview" },
+  { value: "write", label: t("Edit") },
+  { value: "both", label: t("Side by side") },
+  { value: "preview", label: t("Preview") },
 ] as const;
 
-/** A longer text is edited in `LongField`, and has no preview unless the user asks for it. */
+/** A longer text is edited in `LongField`, and its Markdown preview is hidden by default. */
 const shortCharactersMax = 100_000;
 
 function OpenEditor(props: { readonly account: string; readonly opened: Draft; readonly isResumed: boolean }) {
@@ -87,31 +88,30 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
         <Dialog.Popup
           ref={popup}
           className={`${frameStyles["preview"]} ${styles["editor"]}`}
-          initialFocus={() => popup.current?.querySelector<HTMLElement>("[aria-label=Text]") ?? true}
+          initialFocus={() => popup.current?.querySelector<HTMLElement>(textFieldSelector) ?? true}
           finalFocus={() => focusTarget() ?? true}
         >
           <header className={`${frameStyles["head"]} ${styles["head"]}`}>
-            <IconButton label="Close the editor" shortcut="Esc" onClick={leaving.ask}>
+            <IconButton label={t("Close the editor")} shortcut="Esc" onClick={leaving.ask}>
               <ArrowLeft size={20} />
             </IconButton>
             <div className={frameStyles["words"]}>
               <Dialog.Title className={frameStyles["title"] ?? ""}>{draft.name}</Dialog.Title>
               <p className={frameStyles["info"]}>
-                <span role="status">{isSaving ? "Saving…" : isChanged ? "Not saved" : "Saved"}</span>
-                {` · ${encodingNames[draft.format.encoding]}${draft.format.hasBom ? " with BOM" : ""}`}
-                {` · ${lineEndNames[draft.format.lineEnd]}`}
+                <span role="status">{saveStatusOf(editing)}</span>
+                {` · ${describeFormat(draft.format)}`}
               </p>
             </div>
             {isMarkdown && (
               <Switch
-                label="View"
+                label={t("View")}
                 value={layout}
                 options={layouts.filter(({ value }) => isWide || value !== "both")}
                 onChange={setLayout}
               />
             )}
             <Button look="primary" aria-keyshortcuts="Control+S" aria-disabled={!isChanged || isSaving} onClick={save}>
-              Save
+              {t("Save")}
             </Button>
           </header>
           <TroubleNote editing={editing} isResumed={isResumed && draft.versionId === opened.versionId} />
@@ -126,6 +126,15 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
   );
 }
 
+function saveStatusOf({ isSaving, isChanged }: Editing): string {
+  if (isSaving) return t("Saving…");
+  return isChanged ? t("Not saved") : t("Saved");
+}
+
+function describeFormat({ encoding, hasBom, lineEnd }: Draft["format"]): string {
+  const name = encodingNames[encoding];
+  return `${hasBom ? t("{encoding} with BOM", { encoding: name }) : name} · ${lineEndNames[lineEnd]}`;
+}
 interface FieldProps {
   /** The initial text. The field is uncontrolled, so that the browser's undo works. */
   readonly text: string;
@@ -143,7 +152,7 @@ const Field = memo(function Field({ text, isProse, onChange }: FieldProps): Reac
   return (
     <textarea
       className={styles["field"]}
-      aria-label="Text"
+      aria-label={t("Text")}
       dir="auto"
       defaultValue={text}
       spellCheck={isProse}
@@ -158,7 +167,7 @@ const Field = memo(function Field({ text, isProse, onChange }: FieldProps): Reac
 function Rendered({ draft }: { readonly draft: Draft }): ReactNode {
   const source = useDeferredValue(draft.text);
   return (
-    <div className={styles["rendered"]} tabIndex={0} role="region" aria-label="Preview">
+    <div className={styles["rendered"]} tabIndex={0} role="region" aria-label={t("Preview")}>
       <div className={articleStyles["article"]}>
         <Suspense>
           <Markdown source={source} fileId={draft.entryId} />
@@ -189,16 +198,16 @@ function LeaveDialog({ editing, onClose }: { readonly editing: Editing; readonly
   };
   return (
     <Modal
-      title="Save your changes?"
-      text={`${editing.draft.name} has changes that are not saved.`}
+      title={t("Save your changes?")}
+      text={t("{name} has unsaved changes.", { name: editing.draft.name })}
       onClose={onClose}
       initialFocus={saveButton}
       footer={
         <>
-          <Button onClick={editing.discard}>Discard</Button>
-          <Button onClick={onClose}>Keep editing</Button>
+          <Button onClick={editing.discard}>{t("Discard")}</Button>
+          <Button onClick={onClose}>{t("Keep editing")}</Button>
           <Button ref={saveButton} look="primary" onClick={save}>
-            Save and close
+            {t("Save and close")}
           </Button>
         </>
       }

@@ -2,6 +2,7 @@ import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { search, searchKeymap } from "@codemirror/search";
 import { EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { useEffect, useRef, type ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import styles from "./editor.module.css";
 
 const theme = EditorView.theme({
@@ -14,14 +15,28 @@ const theme = EditorView.theme({
   ".cm-textfield, .cm-button": { background: "var(--surface)", color: "var(--text)", fontSize: "13px" },
 });
 
+/** The texts of CodeMirror's search panel, keyed by the library's English originals. */
+const phrases = EditorState.phrases.of({
+  Find: t("Find"),
+  Replace: t("Replace with"),
+  next: t("Next match"),
+  previous: t("Previous match"),
+  all: t("Select all matches"),
+  "match case": t("Match case"),
+  regexp: t("Regular expression"),
+  "by word": t("Whole words"),
+  replace: t("Replace"),
+  "replace all": t("Replace all"),
+  close: t("Close"),
+});
 interface LongFieldProps {
   readonly text: string;
   readonly onChange: (text: string) => void;
 }
 
 /**
- * The field for a long text. A `<textarea>` lays out all its lines, which takes seconds, whereas CodeMirror lays out
- * only the visible ones. The browser cannot search those, so the field has its own search.
+ * An editor field for long texts. A `<textarea>` lays out all lines, which takes seconds, whereas CodeMirror renders
+ * only the visible lines. The browser's search cannot find the other lines, so the field has its own search panel.
  */
 export function LongField({ text, onChange }: LongFieldProps): ReactNode {
   const place = useRef<HTMLDivElement>(null);
@@ -42,7 +57,7 @@ export function LongField({ text, onChange }: LongFieldProps): ReactNode {
           ...defaultKeymap,
         ]),
         EditorView.lineWrapping,
-        EditorView.contentAttributes.of({ "aria-label": "Text", tabindex: "0" }),
+        EditorView.contentAttributes.of({ "aria-label": t("Text"), tabindex: "0" }),
         EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
       ],
     });

@@ -1,11 +1,13 @@
 import { errorFromHttp, HoldfastError } from "@holdfast/base";
 import { gatewayUrl, pageMark } from "../../../lib/base-path.ts";
+import { t } from "../../../lib/i18n.ts";
 import { reportSignedOut } from "../../../lib/rpc.ts";
 
 const timeoutMs = 120_000;
 
+/** The `parentId` that the gateway interprets as the user's root folder. */
+export const ownRootId = 0;
 interface Destination {
-  /** 0 for the user's top folder. */
   readonly parentId: number;
   readonly name: string;
   /** What to do if the name is taken: fail, choose another name, or replace the file if it still has this version. */
@@ -20,8 +22,8 @@ interface StoredFile {
 }
 
 /**
- * Stores a small file in one request. Errors: nameTaken, precondition (it has another version), unavailable (it may have
- * been stored), and the other refusals of the gateway.
+ * Uploads a small file in one request. Errors: nameTaken, precondition (the file has a different version), unavailable
+ * (the file may or may not have been stored), and the gateway's other errors.
  */
 export async function putFile({ parentId, name, ifTaken }: Destination, body: Blob): Promise<StoredFile> {
   const isReplacing = typeof ifTaken === "object";
@@ -31,7 +33,7 @@ export async function putFile({ parentId, name, ifTaken }: Destination, body: Bl
   const request = { method: "PUT", headers, body, signal: AbortSignal.timeout(timeoutMs) };
   const { ok, status, text } = await fetch(gatewayUrl(`api/v1/files?${query}`), request)
     .then(async (answer) => ({ ok: answer.ok, status: answer.status, text: await answer.text() }))
-    .catch(() => Promise.reject(new HoldfastError("unavailable", "The connection broke.")));
+    .catch(() => Promise.reject(new HoldfastError("unavailable", t("The connection was interrupted."))));
   if (status === 401) reportSignedOut();
   if (!ok) throw errorFromHttp(status, text);
   const stored = JSON.parse(text) as Readonly<Record<keyof StoredFile, string>>;

@@ -1,12 +1,14 @@
-/** Reads a file into a draft, and saves a draft without ever replacing a version that its writer has not seen. */
-import { formatBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
+/** Reads a file into a draft, and saves a draft without overwriting a version that the user has not seen. */
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { encodingNames, type Encoding } from "@holdfast/text";
+import { formatSize } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { sha256Of } from "../../../lib/sha256.ts";
 import { entryFromWire, type DriveEntry } from "../model/entry.ts";
 import { readBytes } from "../preview/read-bytes.ts";
 import type { Draft } from "./draft.ts";
-import { putFile } from "./put-file.ts";
+import { ownRootId, putFile } from "./put-file.ts";
 import { formatText, parseText } from "./text-format.ts";
 
 /**
@@ -15,7 +17,7 @@ import { formatText, parseText } from "./text-format.ts";
  */
 export const editedBytesMax = 2_000_000;
 
-/** Why a draft was not saved, apart from errors. */
+/** An expected reason why a draft could not be saved. The user can choose how to resolve it. */
 export type Obstacle =
   | { readonly kind: "conflict"; readonly theirs: DriveEntry }
   | { readonly kind: "gone" }
@@ -26,24 +28,25 @@ export type SaveOutcome = { readonly kind: "saved"; readonly draft: Draft } | Ob
 /** Reads the whole current version. Errors: notFound, tooLarge, invalidArgument (not valid in the encoding), unavailable. */
 export async function openDraft(entryId: number, encoding: Encoding): Promise<Draft> {
   const entry = await currentEntry(entryId);
-  if (entry === undefined) throw new HoldfastError("notFound", "It was deleted, or you no longer have access.");
+  if (entry === undefined) throw new HoldfastError("notFound", t("The file was deleted, or you no longer have access to it."));
   const { parentId, name, versionId, sizeBytes } = entry;
   if (sizeBytes > editedBytesMax)
-    throw new HoldfastError("tooLarge", `It is larger than ${formatBytes(editedBytesMax)}. Download it to edit it.`);
+    throw new HoldfastError("tooLarge", t("The file is larger than {size}. Download it and edit it in another app.", { size: formatSize(editedBytesMax) }));
   const bytes = sizeBytes === 0 ? new Uint8Array() : await readBytes(entry, { lengthBytes: sizeBytes });
-  if (bytes.length !== sizeBytes) throw new HoldfastError("unavailable", "Only a part of the file arrived.");
+  if (bytes.length !== sizeBytes) throw new HoldfastError("unavailable", t("The file did not load completely. Try again."));
   const parsed = parseText(bytes, encoding);
   if (parsed === undefined)
     throw new HoldfastError(
       "invalidArgument",
-      `Parts of it are not valid ${encodingNames[encoding]}, and a save would damage them. Choose another encoding in the viewer.`,
+      t("Parts of the file are not valid {encoding}, so saving it would damage them. Choose another encoding in the viewer.", { encoding: encodingNames[encoding] }),
     );
   return { entryId, parentId, name, versionId, ...parsed };
 }
 
 /**
- * Saves a draft as a new version, wherever its file is now, if that still has the draft's version. `onSending` gets the
- * draft as it must be kept in case the answer is lost. Errors: those of `putFile`.
+ * Saves a draft as a new version of its file, even if the file was moved or renamed. Reports a conflict if the file's
+ * content has changed since the draft was opened. Before the upload, `onSending` receives the draft to keep in case the
+ * response is lost. Throws the errors of `putFile`.
  */
 export async function saveDraft(draft: Draft, onSending: (draft: Draft) => void): Promise<SaveOutcome> {
   const bytes = formatText(draft.text, draft.format);
@@ -65,7 +68,7 @@ export async function saveDraft(draft: Draft, onSending: (draft: Draft) => void)
 }
 
 /**
- * Saves a draft as a new file in its folder, or in the user's root if that folder refuses it. Errors: those of
+ * Saves a draft as a new file in the same folder, or in the user's root folder if that fails. Throws the errors of
  * `putFile`.
  */
 export async function saveCopy(draft: Draft): Promise<SaveOutcome> {
@@ -73,7 +76,7 @@ export async function saveCopy(draft: Draft): Promise<SaveOutcome> {
   if (bytes === undefined) return { kind: "encoding" };
   const putInto = (parentId: number) => putFile({ parentId, name: draft.name, ifTaken: "keepBoth" }, new Blob([bytes]));
   const stored = await putInto(draft.parentId).catch((thrown: unknown) => {
-    if (isHoldfastError(thrown, "notFound", "denied", "locked", "quotaExceeded", "invalidArgument")) return putInto(0);
+    if (isHoldfastError(thrown, "notFound", "denied", "locked", "quotaExceeded", "invalidArgument")) return putInto(ownRootId);
     throw thrown;
   });
   return saved(draft, stored);

@@ -19,7 +19,7 @@ test.for<[Encoding, string]>([
   expect(formatText(text, format)).toEqual(bytes);
 });
 
-test("mixed line ends are noticed, and the most frequent wins", () => {
+test("mixed line endings are detected, and the most frequent one is used", () => {
   const { format } = parseText(bytesOf("a\nb\r\nc\r\n", "utf-8"), "utf-8") ?? {};
   expect(format).toMatchObject({ lineEnd: "\r\n", hasMixedLineEnds: true });
 });

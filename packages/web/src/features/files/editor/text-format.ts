@@ -10,7 +10,7 @@ export interface TextFormat {
   readonly hasBom: boolean;
   /** The most frequent line ending in the file. */
   readonly lineEnd: LineEnd;
-  /** The file has other line ends too, which a save would change. */
+  /** Whether the file also has other line endings, which saving would convert. */
   readonly hasMixedLineEnds: boolean;
 }
 
@@ -22,7 +22,7 @@ export function parseText(
   encoding: Encoding,
 ): { readonly text: string; readonly format: TextFormat } | undefined {
   const decoded = createDecoder(encoding, { ignoreBOM: true }).decode(bytes);
-  // U+FFFD stands for invalid bytes, unless the file itself has it.
+  // The decoder replaces invalid bytes with U+FFFD. A file may also contain that character, so a round trip decides.
   if (decoded.includes("\ufffd") && !equalBytes(encodeText(decoded, encoding) ?? new Uint8Array(), bytes))
     return undefined;
   const hasBom = decoded.startsWith("\ufeff");

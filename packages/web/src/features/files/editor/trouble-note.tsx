@@ -1,11 +1,12 @@
 import { encodingNames } from "@holdfast/text";
 import { TriangleAlert } from "lucide-react";
 import { lazy, Suspense, useState, type ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import type { Draft } from "./draft.ts";
 import styles from "./editor.module.css";
 import { formatText, lineEndNames } from "./text-format.ts";
-import type { Editing, Trouble } from "./use-editing.ts";
+import { textFieldSelector, type Editing, type Trouble } from "./use-editing.ts";
 
 const Comparison = lazy(() => import("./comparison.tsx").then((module) => ({ default: module.Comparison })));
 
@@ -16,8 +17,8 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
   if (trouble === undefined) {
     const { hasMixedLineEnds, lineEnd } = draft.format;
     const notes = [
-      props.isResumed && isChanged ? "This is the text that you had not saved." : "",
-      hasMixedLineEnds ? `The file has mixed line ends. Saving makes them all ${lineEndNames[lineEnd]}.` : "",
+      props.isResumed && isChanged ? t("Your unsaved changes were restored.") : "",
+      hasMixedLineEnds ? t("This file has mixed line endings. Saving converts them all to {lineEnd}.", { lineEnd: lineEndNames[lineEnd] }) : "",
     ];
     return <p className={styles["note"]}>{notes.join(" ").trim()}</p>;
   }
@@ -25,27 +26,27 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
     setComparing(false);
     save(options);
     // The clicked button disappears with this note, so the focus returns to the text.
-    document.querySelector<HTMLElement>("[role=dialog] [aria-label=Text]")?.focus();
+    document.querySelector<HTMLElement>(`[role=dialog] :is(${textFieldSelector})`)?.focus();
   };
-  const copy = <Button onClick={choose({ isCopy: true })}>Save as a copy</Button>;
-  const over = trouble.kind === "conflict" && (
-    <Button onClick={choose({ overVersionId: trouble.theirs.versionId })}>Save over it</Button>
+  const copy = <Button onClick={choose({ isCopy: true })}>{t("Save as a copy")}</Button>;
+  const overwrite = trouble.kind === "conflict" && (
+    <Button onClick={choose({ overVersionId: trouble.theirs.versionId })}>{t("Overwrite")}</Button>
   );
   return (
     <div className={styles["trouble"]}>
       <TriangleAlert size={20} aria-hidden />
-      <p role="alert">{wordsOf(trouble, draft)}</p>
+      <p role="alert">{explanationOf(trouble, draft)}</p>
       <div>
-        {trouble.kind === "conflict" && <Button onClick={() => setComparing(true)}>Compare</Button>}
-        {trouble.kind === "failure" && <Button onClick={choose({})}>Try again</Button>}
-        {trouble.kind === "encoding" ? <Button onClick={choose({ isUtf8: true })}>Save as UTF-8</Button> : copy}
-        {over || <Button onClick={() => download(draft)}>Download</Button>}
+        {trouble.kind === "conflict" && <Button onClick={() => setComparing(true)}>{t("Compare")}</Button>}
+        {trouble.kind === "failure" && <Button onClick={choose({})}>{t("Try again")}</Button>}
+        {trouble.kind === "encoding" ? <Button onClick={choose({ isUtf8: true })}>{t("Save as UTF-8")}</Button> : copy}
+        {overwrite || <Button onClick={() => download(draft)}>{t("Download")}</Button>}
       </div>
       {isComparing && trouble.kind === "conflict" && (
         <Suspense>
           <Comparison draft={draft} theirs={trouble.theirs} onClose={() => setComparing(false)}>
             {copy}
-            {over}
+            {overwrite}
           </Comparison>
         </Suspense>
       )}
@@ -53,16 +54,16 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
   );
 }
 
-function wordsOf(trouble: Trouble, { format }: Draft): string {
+function explanationOf(trouble: Trouble, { format }: Draft): string {
   switch (trouble.kind) {
     case "conflict":
-      return "Not saved: somebody else has saved this file meanwhile. If you save over it, their text stays as an older version.";
+      return t("Your changes were not saved, because someone else has saved this file since you opened it. If you overwrite it, their version stays in the version history.");
     case "gone":
-      return "Not saved: the file was deleted, or you no longer have access. Your text is still here.";
+      return t("Your changes were not saved, because the file was deleted or you no longer have access to it. You can save your text as a copy or download it.");
     case "encoding":
-      return `Not saved: the text has characters that can’t be written in ${encodingNames[format.encoding]}.`;
+      return t("Your changes were not saved, because the text contains characters that {encoding} doesn’t support.", { encoding: encodingNames[format.encoding] });
     case "failure":
-      return `Not saved. ${trouble.failure.title.replace(/\.$/, "")}. Your text is still here.`;
+      return t("Your changes were not saved, but they are still in the editor. {reason}.", { reason: trouble.failure.title.replace(/\.$/, "") });
   }
 }
 

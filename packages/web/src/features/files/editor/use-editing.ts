@@ -1,27 +1,30 @@
 import { useCallback, useLayoutEffect, useRef, useState } from "react";
 import { explainFailure, type Failure } from "../../../lib/failure.ts";
+import { t } from "../../../lib/i18n.ts";
 import { closeDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import { keepDraft, type Draft } from "./draft.ts";
 import { saveCopy, saveDraft, type Obstacle } from "./text-file.ts";
 
+/** Matches the editor's text field, which is either a `<textarea>` or a CodeMirror view. */
+export const textFieldSelector = "textarea, .cm-content";
 export type Trouble = Obstacle | { readonly kind: "failure"; readonly failure: Failure };
 
 interface SaveOptions {
   readonly isCopy?: boolean;
-  /** The user has chosen to save over this version. */
+  /** The version that the user has chosen to overwrite. */
   readonly overVersionId?: number;
-  /** The user has chosen to change the encoding. */
+  /** Whether to convert the file to UTF-8. */
   readonly isUtf8?: boolean;
   readonly closes?: boolean;
 }
 
-/** A text that is being edited. */
+/** The state and the commands of the editor. */
 export interface Editing {
   readonly draft: Draft;
   readonly isChanged: boolean;
   readonly isSaving: boolean;
-  /** Why the last save did not happen. */
+  /** Why the last save failed. */
   readonly trouble: Trouble | undefined;
   readonly setText: (text: string) => void;
   /** Saves the text, unless a save is already running. The user can keep typing meanwhile. */
@@ -38,7 +41,7 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
   const [savedText, setSavedText] = useState(isResumed ? undefined : opened.text);
   const [isSaving, setSaving] = useState(false);
   const [trouble, setTrouble] = useState<Trouble>();
-  // After a save without an answer, the file may have either text.
+  // If the response to a save was lost, the file's content is unknown, so the draft counts as changed.
   const isChanged = draft.text !== savedText || draft.sentSha256 !== undefined;
   useLayoutEffect(() => keepDraft(account, isChanged ? draft : undefined), [account, draft, isChanged]);
   const typed = useRef(opened.text);
@@ -58,7 +61,7 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
     const outcome = await (isCopy ? saveCopy(wanted) : saveDraft(wanted, adopt));
     if (outcome.kind !== "saved") return setTrouble(outcome);
     const { name, parentId, text } = outcome.draft;
-    if (isCopy) showToast(`Saved as ${name}${parentId === draft.parentId ? "" : " in My files"}`);
+    if (isCopy) showToast(parentId === draft.parentId ? t("Saved as {name}", { name }) : t("Saved as {name} in My files", { name }));
     if (closes && typed.current === text) return discard();
     adopt(outcome.draft);
     setSavedText(text);

@@ -1,5 +1,6 @@
 import { ArrowDown, ArrowUp } from "lucide-react";
 import type { ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import styles from "./file-grid.module.css";
 import { orderAfterClick, type EntryOrder } from "../model/entry-order.ts";
 import type { RowSource } from "../row-source.ts";
@@ -7,11 +8,11 @@ import type { RowSource } from "../row-source.ts";
 const columns = ["name", "modified", "size"] as const;
 
 /** Returns the title of a sort order and of its column. */
-export function orderWord({ dateTitle = "Modified" }: RowSource, by: EntryOrder["by"]): string {
-  return { name: "Name", modified: dateTitle, size: "Size", kind: "Kind" }[by];
+export function orderTitle({ dateTitle = t("Modified") }: RowSource, by: EntryOrder["by"]): string {
+  return { name: t("Name"), modified: dateTitle, size: t("Size"), kind: t("Type") }[by];
 }
 
-/** Column names; a click sorts by that column. */
+/** The column headers. Clicking a header sorts by that column. */
 export function ColumnHeaders({ source }: { readonly source: RowSource }): ReactNode {
   const { order, sortBy } = source;
   const Arrow = order?.isDescending === true ? ArrowDown : ArrowUp;
@@ -26,7 +27,7 @@ export function ColumnHeaders({ source }: { readonly source: RowSource }): React
             {...(order?.by === by ? { "aria-sort": order.isDescending ? "descending" : "ascending" } : {})}
           >
             <button type="button" onClick={() => sortBy(orderAfterClick(order, by))}>
-              {orderWord(source, by)}
+              {orderTitle(source, by)}
               {order?.by === by && <Arrow size={14} aria-hidden />}
             </button>
           </div>

@@ -1,27 +1,28 @@
 import { Link2, Lock, Star, Users } from "lucide-react";
 import type { ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import { useDrive } from "../drive-store.ts";
 import styles from "./entry-marks.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 
-/** The symbols beside the name of an entry that is starred, is shared, has a link, or is locked. */
+/** The icons next to an entry's name that show whether it is starred, shared, locked or has a public link. */
 export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const isStarred = useDrive((state) => state.starredIds.has(entry.id));
-  const locked = entry.locks?.[0] && `Locked by ${entry.locks[0].holderName}`;
+  const locked = entry.locks?.[0] && t("Locked by {name}", { name: entry.locks[0].holderName });
   return (
     <>
       {isStarred && (
-        <span className={styles["star"]} role="img" aria-label="Starred">
+        <span className={styles["star"]} role="img" aria-label={t("Starred")}>
           <Star size={14} fill="currentColor" aria-hidden />
         </span>
       )}
       {entry.isShared === true && (
-        <span className={styles["shared"]} role="img" aria-label="Shared" data-tip="Shared">
+        <span className={styles["shared"]} role="img" aria-label={t("Shared")} data-tip={t("Shared")}>
           <Users size={14} aria-hidden />
         </span>
       )}
       {entry.hasLink === true && (
-        <span className={styles["shared"]} role="img" aria-label="Has a link" data-tip="Has a link">
+        <span className={styles["shared"]} role="img" aria-label={t("Has a public link")} data-tip={t("Has a public link")}>
           <Link2 size={14} aria-hidden />
         </span>
       )}

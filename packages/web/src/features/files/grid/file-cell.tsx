@@ -1,9 +1,10 @@
 import { Check } from "lucide-react";
 import { memo, useState, type ReactNode } from "react";
-import { formatItems, formatWhen } from "../../../lib/format.ts";
+import { formatWhen } from "../../../lib/format.ts";
 import { useMedia } from "../../../ui/use-media.ts";
 import { useNow } from "../../../ui/use-now.ts";
 import { EntryLink } from "../entry-link.tsx";
+import { formatItemCount } from "../model/item-text.ts";
 import styles from "./file-cell.module.css";
 import { MoreButton, sizeText, useItemState, type GridItem } from "./file-row.tsx";
 import { FolderPicture } from "../folder-picture.tsx";
@@ -79,7 +80,7 @@ function Summary({ entry, info }: Pick<GridItem, "info"> & { readonly entry: Dri
       <UnreadableBadge reason={entry.unreadable} />
       {sizeText(entry, info)}
       {entry.kind === "file" && ` · ${formatWhen(info?.atMs ?? entry.modifiedAtMs, nowMs)}`}
-      {entry.childCount > 0 && ` · ${formatItems(entry.childCount, "item")}`}
+      {entry.childCount > 0 && ` · ${formatItemCount(entry.childCount)}`}
     </div>
   );
 }

@@ -25,8 +25,8 @@ const searchedRowsMax = 2000;
 const nearRows = 20;
 
 /**
- * The rows of a list, as lines or as pictures. It is a virtual ARIA grid that only draws and asks for the visible rows, so
- * it can show very large folders.
+ * Shows entries as a list or as a grid of thumbnails. This ARIA grid is virtualised: it renders and loads only the
+ * visible rows, so it can show very large folders.
  */
 export function FileGrid({ list, isViewing }: { readonly list: List; readonly isViewing: boolean }): ReactNode {
   const { source } = list;
@@ -44,8 +44,8 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
       : cellLayout(width, isNarrow ? "phone" : isLinkPage ? "large" : "wide");
   const count = rows.count ?? 0;
   const lines = Math.ceil(count / columns);
-  const focusRow = selection.focusId === undefined ? -1 : (rows.rowOf(selection.focusId) ?? -1);
-  const tabRow = Math.max(0, focusRow);
+  const focusRow = selection.focusId === undefined ? undefined : rows.rowOf(selection.focusId);
+  const tabRow = focusRow ?? 0;
   const tabLine = Math.floor(tabRow / columns);
   const { first, last, drawn, showLine } = useVisibleLines(scroller, {
     count: lines,
@@ -151,9 +151,9 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
 }
 
 /** Removes entries that have left the list from the selection, and moves the focus to the entry that took their place. */
-function useVanishedRows(source: RowSource, focusRow: number): void {
+function useVanishedRows(source: RowSource, focusRow: number | undefined): void {
   const lastRow = useRef(0);
-  if (focusRow >= 0) lastRow.current = focusRow;
+  if (focusRow !== undefined) lastRow.current = focusRow;
   const tick = useDrive((state) => state.tick);
   const selectedIds = useSelection((state) => state.selection.ids);
   useEffect(() => {
@@ -163,7 +163,7 @@ function useVanishedRows(source: RowSource, focusRow: number): void {
   }, [tick, source.rows, selectedIds]);
 }
 
-/** Returns the entry at a row, or the nearest existing one before it. */
+/** Returns the id in a row or, if that entry has left the list, the id of the nearest remaining entry above it. */
 function nextKnownId({ rows, has }: RowSource, row: number): number | undefined {
   for (let candidate = Math.min(row, (rows.count ?? 1) - 1); candidate >= 0; candidate--) {
     const id = rows.idAt(candidate);
@@ -172,14 +172,14 @@ function nextKnownId({ rows, has }: RowSource, row: number): number | undefined 
   return undefined;
 }
 
-/** Goes to the entry of `revealEntry` as soon as its row is known. */
+/** Scrolls to and focuses the entry that was passed to `revealEntry`, as soon as its row is loaded. */
 function useRevealedRow(source: RowSource, goToRow: (row: number) => void): void {
   const id = useSelection((state) => state.revealedId);
   const row = id === undefined ? undefined : source.rows.rowOf(id);
   useEffect(() => {
     if (id === undefined) return;
     if (row === undefined) return void source.loadIds(0, Math.min(source.rows.count ?? 0, searchedRowsMax) - 1);
-    // The focus has moved to another row while this one was not loaded.
+    // The focus may have moved to another row while this row was loading.
     changeSelection((known) => focusOn(known, id));
     goToRow(row);
     useSelection.setState({ revealedId: undefined });

@@ -1,7 +1,8 @@
-import { formatBytes, kindOf } from "@holdfast/base";
+import { kindOf } from "@holdfast/base";
 import { Check, Ellipsis } from "lucide-react";
 import { memo, type ReactNode } from "react";
-import { formatMoment, formatWhen } from "../../../lib/format.ts";
+import { formatMoment, formatSize as formatBytes, formatWhen } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { kindColour } from "../../../ui/type-tile.tsx";
 import { useNow } from "../../../ui/use-now.ts";
 import { useIsCut } from "../clipboard.ts";
@@ -9,7 +10,7 @@ import { useDropTarget } from "../drag.ts";
 import { useDrive } from "../drive-store.ts";
 import { EntryLink } from "../entry-link.tsx";
 import styles from "./file-grid.module.css";
-import { formatSize, type DriveEntry } from "../model/entry.ts";
+import { formatSize, isTrashed, type DriveEntry } from "../model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
 import type { EntryAction, RowInfo } from "../row-source.ts";
 import { useSelection } from "../selection-store.ts";
@@ -18,7 +19,10 @@ import { may, useMay } from "../permissions.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 
-/** An entry in the list or the grid view. The grid handles its events by means of `data-row` and `data-part`. */
+/**
+ * An entry in the list or grid view. It has no event handlers, because the grid handles events for all entries and
+ * identifies the target by `data-row` and `data-part`.
+ */
 export interface GridItem {
   /** Undefined while its page is loading. */
   readonly id: number | undefined;
@@ -35,8 +39,9 @@ export function useItemState(id: number | undefined) {
   const isCut = useIsCut(id);
   const mayMove = useMay("change", id);
   const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
-  const drop = useDropTarget(entry?.kind === "folder" && entry.trashedAtMs === 0 ? id : undefined);
-  const isDraggable = !isRenaming && entry?.trashedAtMs === 0 && mayMove;
+  const isOutsideTrash = entry !== undefined && !isTrashed(entry);
+  const drop = useDropTarget(isOutsideTrash && entry.kind === "folder" ? id : undefined);
+  const isDraggable = isOutsideTrash && !isRenaming && mayMove;
   return { entry, isFresh, isCut, isRenaming, isDraggable, drop };
 }
 
@@ -102,7 +107,7 @@ export const FileRow = memo(function FileRow({ id, row, info, top, actions, isSe
   );
 });
 
-/** The entry's size, unless the source has another figure for it. */
+/** Formats the size that the row source provides, or otherwise the entry's own size. */
 export function sizeText(entry: DriveEntry, info: RowInfo | undefined): string {
   return info?.sizeBytes === undefined ? formatSize(entry) : formatBytes(info.sizeBytes);
 }
@@ -137,7 +142,7 @@ export function MoreButton({ name }: { readonly name: string }): ReactNode {
       tabIndex={-1}
       className={styles["more"]}
       data-part="more"
-      aria-label={`Actions for ${name}`}
+      aria-label={t("Actions for {name}", { name })}
       aria-haspopup="menu"
     >
       <Ellipsis size={18} />

@@ -1,14 +1,15 @@
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { stemLength } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { isComposing } from "../../../ui/use-window-event.ts";
-import { nameProblem } from "../model/entry-name.ts";
+import { nameProblem, normalizeName } from "../model/entry-name.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import styles from "./rename-field.module.css";
 import { startRename } from "../selection-store.ts";
 
-/** Edits an entry's name in place. Enter or leaving the field saves it, Esc cancels. */
+/** Edits an entry's name in place. Pressing Enter or leaving the field saves the name, and Esc cancels. */
 export function RenameField({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const [problem, setProblem] = useState("");
+  const [problem, setProblem] = useState<string>();
   const input = useRef<HTMLInputElement>(null);
   const isClosed = useRef(false);
   useEffect(() => {
@@ -16,15 +17,15 @@ export function RenameField({ entry }: { readonly entry: DriveEntry }): ReactNod
     input.current?.setSelectionRange(0, entry.kind === "folder" ? entry.name.length : stemLength(entry.name));
   }, [entry.id, entry.kind, entry.name]);
 
-  const close = (isKept: boolean) => {
+  const close = (shouldSave: boolean) => {
     if (isClosed.current) return;
-    const name = (input.current?.value ?? "").trim().normalize("NFC");
-    const found = isKept ? nameProblem(name) : "";
+    const name = normalizeName(input.current?.value ?? "");
+    const found = shouldSave ? nameProblem(name) : undefined;
     setProblem(found);
-    if (found !== "") return;
+    if (found !== undefined) return;
     isClosed.current = true;
     const row = input.current?.closest<HTMLElement>("[data-row]");
-    if (isKept) void import("../operations.ts").then(({ renameEntry }) => renameEntry(entry, name));
+    if (shouldSave) void import("../operations.ts").then(({ renameEntry }) => renameEntry(entry, name));
     startRename(undefined);
     row?.focus({ preventScroll: true });
   };
@@ -39,13 +40,13 @@ export function RenameField({ entry }: { readonly entry: DriveEntry }): ReactNod
       <input
         ref={input}
         defaultValue={entry.name}
-        aria-label={`New name for ${entry.name}`}
-        aria-invalid={problem !== ""}
+        aria-label={t("New name for {name}", { name: entry.name })}
+        aria-invalid={problem !== undefined}
         spellCheck={false}
         onKeyDown={onKeyDown}
-        onBlur={() => close(nameProblem(input.current?.value ?? "") === "")}
+        onBlur={() => close(nameProblem(input.current?.value ?? "") === undefined)}
       />
-      {problem !== "" && (
+      {problem !== undefined && (
         <span role="alert" className={styles["problem"]}>
           {problem}
         </span>

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useState, type RefObject } from "react";
 
-/** The inner width of an element without its scroll bar; 0 until it is rendered. */
+/** Returns the inner width of an element without its scroll bar. The width is 0 until the element is rendered. */
 export function useElementWidth(element: RefObject<HTMLElement | null>): number {
   const [widthPx, setWidthPx] = useState(0);
   useLayoutEffect(() => {

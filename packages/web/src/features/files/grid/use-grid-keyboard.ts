@@ -15,20 +15,20 @@ import { focusTarget, isListCovered } from "./use-list-focus.ts";
 interface GridKeyboard {
   readonly list: List;
   readonly count: number;
-  /** -1 if no row has the focus. */
-  readonly focusRow: number;
-  /** Entries per line; 1 in a list. */
+  /** Undefined if no row has the focus. */
+  readonly focusRow: number | undefined;
+  /** The number of entries per line, which is 1 in the list view. */
   readonly columns: number;
-  /** Rows that fit on the screen. */
+  /** The number of rows that fit on the screen. */
   readonly pageRows: number;
   readonly goToRow: (row: number) => void;
-  /** The viewer is open, or about to appear. */
+  /** Whether the file viewer is open or about to open. */
   readonly isViewing: boolean;
 }
 
 /**
- * Gives the list the keys of the whole window, except those that the focused element needs. Letters only work while the
- * list or nothing has the focus, as WCAG 2.1.4 requires.
+ * Handles the list's keyboard shortcuts anywhere in the window, except for keys that the focused element needs. As WCAG
+ * 2.1.4 requires, single letters are ignored while another control has the focus.
  */
 export function useGridKeyboard(grid: GridKeyboard): void {
   const typed = useRef(emptyTypeAhead);
@@ -36,12 +36,12 @@ export function useGridKeyboard(grid: GridKeyboard): void {
     const isButtonKey = !event.altKey && ["Enter", " "].includes(event.key) && isWithin(event, "button, a, summary");
     if (event.defaultPrevented || isButtonKey || isWithin(event, `${fields}, ${popups}`)) return;
     if (grid.isViewing || isListCovered()) return;
-    // The first row has the browser's focus before any entry is chosen.
+    // Until the user chooses an entry, the browser's focus is on the first row, so these keys apply to that row.
     const firstId = grid.list.source.rows.idAt(0);
     const isEntryKey = ["Enter", " ", "F2"].includes(event.key) && isWithin(event, "[data-row]");
-    if (grid.focusRow < 0 && firstId !== undefined && isEntryKey)
+    if (grid.focusRow === undefined && firstId !== undefined && isEntryKey)
       changeSelection((selection) => focusOn(selection, selection.focusId ?? firstId));
-    // Panels scroll with the arrow keys, and Del in one does not mean the selected entries.
+    // Inside a panel, the arrow keys scroll the panel, and Del must not delete the selected entries.
     const isInPanel = isWithin(event, "aside, section:not(main section)");
     const isHandled =
       handleListKey(grid, event) ||
@@ -51,12 +51,14 @@ export function useGridKeyboard(grid: GridKeyboard): void {
   });
 }
 
-/** Moves the focus for arrow and paging keys. Like the other handlers, it returns whether it has used the key. */
+/**
+ * Moves the focus for the arrow and paging keys. Like the other key handlers, it returns whether it handled the key.
+ */
 function handleMoveKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
   if (event.altKey || grid.count === 0) return false;
   const last = grid.count - 1;
-  const from = Math.max(0, grid.focusRow);
-  const step = grid.focusRow < 0 ? 0 : grid.columns;
+  const from = grid.focusRow ?? 0;
+  const step = grid.focusRow === undefined ? 0 : grid.columns;
   const isInLastLine = Math.floor(from / grid.columns) === Math.floor(last / grid.columns);
   const targets: Readonly<Record<string, number>> = {
     ArrowDown: isInLastLine ? from : Math.min(last, from + step),
@@ -71,12 +73,19 @@ function handleMoveKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
   if (row === undefined) return false;
   const { onLeave } = grid.list.source;
   if (onLeave !== undefined && event.key === "ArrowUp" && from < grid.columns && !event.shiftKey) onLeave();
-  else void arriveAt(grid, row, event.shiftKey ? "extend" : event.ctrlKey || event.metaKey ? "focus" : "select");
+  else void moveToRow(grid, row, moveModeOf(event));
   return true;
 }
 
-/** Moves to a row; loads its page first if necessary. */
-async function arriveAt(grid: GridKeyboard, row: number, how: "select" | "extend" | "focus"): Promise<void> {
+type MoveMode = "select" | "extend" | "focus";
+
+function moveModeOf({ shiftKey, ctrlKey, metaKey }: KeyboardEvent): MoveMode {
+  if (shiftKey) return "extend";
+  return ctrlKey || metaKey ? "focus" : "select";
+}
+
+/** Moves the focus to a row, loading the row first if necessary. */
+async function moveToRow(grid: GridKeyboard, row: number, how: MoveMode): Promise<void> {
   grid.goToRow(row);
   const { source } = grid.list;
   const id = source.rows.idAt(row) ?? (await source.loadIds(row, row))[0];
@@ -86,7 +95,7 @@ async function arriveAt(grid: GridKeyboard, row: number, how: "select" | "extend
   grid.goToRow(row);
 }
 
-/** Selects all rows from the anchor to this one. */
+/** Selects all rows from the selection's anchor to `row`. */
 export async function extendTo(source: RowSource, row: number, id: number): Promise<void> {
   const { anchorId } = useSelection.getState().selection;
   const anchorRow = anchorId === undefined ? row : (source.rows.rowOf(anchorId) ?? row);
@@ -114,32 +123,34 @@ function handleListKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
   return true;
 }
 
-/** Runs the action that has this key as its shortcut. Of several entries, F2 renames the focused one. */
+/** Runs the action whose shortcut was pressed. If several entries are selected, F2 renames the focused entry. */
 function handleActionKey({ list, count }: GridKeyboard, event: KeyboardEvent): boolean {
   const { source } = list;
   const pressed = shortcutOf(event);
   const hasKey = ({ shortcut }: EntryAction) => shortcut === pressed;
   // Outside the list, the focused entry is not highlighted, and Ctrl+C may be meant for selected text.
-  const isMeant =
+  const isForList =
     isWithin(event, "[role=grid]") ||
     (selectedCount(useSelection.getState().selection, count) > 0 && getSelection()?.type !== "Range");
-  if (!source.actions.some(hasKey) || !isMeant) return false;
+  if (!source.actions.some(hasKey) || !isForList) return false;
   if (event.repeat) return true;
-  const { focusId = 0 } = useSelection.getState().selection;
+  const { focusId } = useSelection.getState().selection;
   void withSelected(source, (selected) => {
-    const ids = pressed === "F2" && selected.length > 1 && source.has(focusId) ? ([focusId] as const) : selected;
+    const renamesFocused = pressed === "F2" && selected.length > 1 && focusId !== undefined && source.has(focusId);
+    const ids = renamesFocused ? ([focusId] as const) : selected;
     actionsFor(source, ids).find(hasKey)?.run(ids, list, "key");
   });
   return true;
 }
 
 /**
- * Names a key as `EntryAction.shortcut` does, such as "Del" or "Ctrl+X". It is empty for modifiers that no action uses.
+ * Returns the pressed key in the notation of `EntryAction.shortcut`, such as "Del" or "Ctrl+X". Returns an empty string
+ * for modifier combinations that no action uses.
  */
 export function shortcutOf(event: KeyboardEvent): string {
   const isCommand = event.ctrlKey || event.metaKey;
   if (event.altKey || (isCommand && event.shiftKey)) return "";
-  // A Mac's keyboard has no Del key.
+  // Mac keyboards have no Del key, so Cmd+Backspace is accepted too.
   if (event.key === "Delete" || (event.metaKey && event.key === "Backspace")) return "Del";
   return isCommand ? `Ctrl+${latinKeyOf(event)}` : event.key;
 }
@@ -171,8 +182,11 @@ function handleLetterKey(grid: GridKeyboard, event: KeyboardEvent, typed: { curr
   typed.current = withLetter(typed.current, event.key, nowMs());
   const { rows } = grid.list.source;
   const { entries } = useDrive.getState();
-  const nameAt = (row: number) => entries.get(rows.idAt(row) ?? 0)?.name;
-  const row = findTyped(typed.current, grid.focusRow, { count: grid.count, nameAt });
-  if (row !== undefined) void arriveAt(grid, row, "select");
+  const nameAt = (row: number) => {
+    const id = rows.idAt(row);
+    return id === undefined ? undefined : entries.get(id)?.name;
+  };
+  const row = findTyped(typed.current, grid.focusRow ?? -1, { count: grid.count, nameAt });
+  if (row !== undefined) void moveToRow(grid, row, "select");
   return true;
 }

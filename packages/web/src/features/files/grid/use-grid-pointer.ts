@@ -21,24 +21,30 @@ import { extendTo } from "./use-grid-keyboard.ts";
 import { focusTarget } from "./use-list-focus.ts";
 import { useSelectionBand } from "./use-selection-band.ts";
 
+const mouseButtons = { left: 0, middle: 1 } as const;
+
+/** The row that a pointer event refers to. */
 interface Hit {
   readonly row: number;
   readonly id: number;
   readonly element: HTMLElement;
   /**
-   * The `data-part` under the pointer: "name", "picture", "check", "more", "input", an action's label, or empty for
-   * none.
+   * The `data-part` under the pointer: "name", "picture", "check", "more", "input" or an action's label. It is
+   * undefined for the background of the row.
    */
-  readonly part: string;
+  readonly part: string | undefined;
 }
 
 type PointerAt = Pick<MouseEvent, "clientX" | "clientY"> & { readonly target: EventTarget | null };
 
-/** Handles mouse and touch for all rows, and the context menu for the whole sheet. Returns the scroller's handlers. */
+/**
+ * Handles mouse and touch input for all rows, and the context menu for the main area. Returns the event handlers for
+ * the scrolling element.
+ */
 export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<HTMLElement> {
   const startBand = useSelectionBand({ source: list.source, layout });
   useWindowEvent("contextmenu", (event) => {
-    // The menu key sends this event when our menu is open already.
+    // The keyboard's menu key fires this event after the keydown handler has already opened the menu.
     if (isWithin(event, "[role=menu]")) return event.preventDefault();
     const hit = hitOf(list, event);
     const needsBrowserMenu =
@@ -52,22 +58,23 @@ export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<H
   return {
     onMouseDown: (event) => {
       const hit = hitOf(list, event);
-      // Otherwise the middle button would start to scroll.
-      if (event.button === 1 && hit !== undefined && hit.part !== "input") event.preventDefault();
-      // An entry is dragged by its name or picture, and a selected one by any part.
-      const isEntry = hit !== undefined && (hit.part !== "" || isSelected(useSelection.getState().selection, hit.id));
+      // By default, the middle button would start the browser's autoscroll.
+      if (event.button === mouseButtons.middle && hit !== undefined && hit.part !== "input") event.preventDefault();
+      // An entry can be dragged by its name or thumbnail. A selected entry can be dragged by any part of its row.
+      const isEntry = hit !== undefined && (hit.part !== undefined || isSelected(useSelection.getState().selection, hit.id));
       const area = event.currentTarget;
       const isScrollBar = event.clientX >= area.getBoundingClientRect().left + area.clientWidth;
-      if (event.button === 0 && !isEntry && !isScrollBar && list.source.rows.count !== 0) startBand(event);
+      if (event.button === mouseButtons.left && !isEntry && !isScrollBar && list.source.rows.count !== 0) startBand(event);
     },
     onClick: (event) => click(list, event),
     onAuxClick: (event) => {
-      const [entry] = entriesOf([hitOf(list, event)?.id ?? 0]);
-      if (event.button === 1 && entry !== undefined && !isWithin(event, "a, input")) window.open(entryAddress(entry));
+      const hit = hitOf(list, event);
+      if (hit === undefined || event.button !== mouseButtons.middle || isWithin(event, "a, input")) return;
+      for (const entry of entriesOf([hit.id])) window.open(entryAddress(entry));
     },
     onDoubleClick: (event) => {
       const hit = hitOf(list, event);
-      if (hit !== undefined && ["", "name", "picture"].includes(hit.part)) list.open(hit.id);
+      if (hit !== undefined && [undefined, "name", "picture"].includes(hit.part)) list.open(hit.id);
     },
     onDragStart: (event: DragEvent) => {
       const hit = hitOf(list, event);
@@ -82,13 +89,14 @@ export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<H
 function hitOf(list: List, event: PointerAt): Hit | undefined {
   if (!(event.target instanceof Element)) return undefined;
   const element = event.target.closest<HTMLElement>("[data-row]");
-  const row = Number(element?.dataset["row"] ?? "-1");
+  if (element === null) return undefined;
+  const row = Number(element.dataset["row"]);
   const id = list.source.rows.idAt(row);
-  if (element === null || id === undefined) return undefined;
+  if (id === undefined) return undefined;
   const part =
     event.target instanceof HTMLInputElement
       ? "input"
-      : (event.target.closest<HTMLElement>("[data-part]")?.dataset["part"] ?? "");
+      : event.target.closest<HTMLElement>("[data-part]")?.dataset["part"];
   return { row, id, element, part };
 }
 
@@ -96,7 +104,7 @@ function click(list: List, event: MouseEvent): void {
   const hit = hitOf(list, event);
   if (hit === undefined) return changeSelection(() => emptySelection);
   if (hit.part === "input") return;
-  // The name is a link, but a click on it selects, also with Ctrl or Shift.
+  // The name is a link, but clicking it selects the entry instead of navigating, even with Ctrl or Shift.
   event.preventDefault();
   const isTouch = "pointerType" in event.nativeEvent && event.nativeEvent.pointerType === "touch";
   const doTapsOpen = isTouch && selectedCount(useSelection.getState().selection, list.source.rows.count ?? 0) === 0;
@@ -112,7 +120,8 @@ function click(list: List, event: MouseEvent): void {
 }
 
 /**
- * Clears the selection after a menu closes, because taps would otherwise select instead of open. Open details keep it.
+ * Clears the selection after a menu closes, because the next tap would otherwise select an entry instead of opening it.
+ * The selection is kept while the details panel is open.
  */
 function endMenuSelection(): void {
   if (!useSelection.getState().isDetailsOpen) changeSelection(clear);

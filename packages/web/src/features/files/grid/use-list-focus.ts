@@ -5,13 +5,13 @@ import { fields, useWindowEvent } from "../../../ui/use-window-event.ts";
 let hasPressedKey = false;
 addEventListener("keydown", () => (hasPressedKey = true), { capture: true, once: true });
 
-/** The row that stands for the list, or the list itself if it has none. */
+/** Returns the element that receives the focus for the list: the current row, or the list itself if it is empty. */
 export function focusTarget(): HTMLElement | undefined {
   const list = document.querySelector<HTMLElement>("main [role=grid]");
   return list?.querySelector<HTMLElement>("[data-row][tabindex='0']") ?? list ?? undefined;
 }
 
-/** Whether a menu, a dialog or the viewer lies over the list. */
+/** Whether a menu, a dialog or the file viewer covers the list. */
 export function isListCovered(): boolean {
   const { menu, dialog } = useOverlays.getState();
   return menu !== undefined || dialog !== undefined || document.querySelector("[role=dialog]") !== null;
@@ -33,7 +33,7 @@ export function useListFocus(grid: RefObject<HTMLElement | null>): () => void {
     if (!isOurs && !isWanted.current) return;
     isWanted.current = false;
     const target = focusTarget();
-    // A page that has just been loaded shows no ring before the first key.
+    // After a page load, the focus ring stays hidden until the user presses a key.
     const ring = hasPressedKey ? {} : { focusVisible: false };
     if (target !== active) target?.focus({ preventScroll: true, ...ring });
   };

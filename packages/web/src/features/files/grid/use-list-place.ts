@@ -12,16 +12,16 @@ interface Place extends Pick<RowSource, "viewKey" | "order"> {
 }
 
 const placesMax = 100;
-/** The places by the key of their entry in the browser's history, oldest first. */
+/** The saved list states by the key of their browser history entry, oldest first. */
 const places = new Map<string | undefined, Place>();
 let cameFromId: number | undefined;
 
 /** Makes the next folder that opens scroll to this entry, or to the subfolder that contains it. */
-export function comeFrom(entryId: number | undefined): void {
+export function revealInNextFolder(entryId: number | undefined): void {
   cameFromId = entryId;
 }
 
-/** The element that scrolls the rows: their own, or the page around an embedded list. */
+/** Returns the element that scrolls the rows. For an embedded list, this is an ancestor of `scroller`. */
 export function scrollingArea(scroller: HTMLElement): HTMLElement {
   for (let area: HTMLElement | null = scroller; area !== null; area = area.parentElement)
     if (area.scrollHeight > area.clientHeight && getComputedStyle(area).overflowY === "auto") return area;
@@ -48,18 +48,18 @@ export function useListPlace(
   useLayoutEffect(() => void (isOutdated && scroller.current?.scrollTo(0, 0)), [isOutdated]);
   useLayoutEffect(() => {
     if (arrival === undefined || isOutdated || heightPx === undefined || scroller.current === null) return;
-    const { place, fromId = 0 } = arrival;
+    const { place, fromId } = arrival;
     if (place === undefined) {
-      const path = entriesOf([...(useDrive.getState().ancestors.get(fromId) ?? []), fromId]);
+      const path = fromId === undefined ? [] : entriesOf([...(useDrive.getState().ancestors.get(fromId) ?? []), fromId]);
       const left = path.find(({ parentId }) => parentId === folderId);
       if (left !== undefined) revealEntry(left.id, left.kind === "file");
     } else {
-      // Folders remember their own order. For other lists, it is restored here first.
+      // Folders remember their sort order. Other lists do not, so their order is restored before the scroll position.
       if (folderId === undefined && place.order !== undefined && JSON.stringify(place.order) !== JSON.stringify(order))
         return source.sortBy(place.order);
       const area = scrollingArea(scroller.current);
       area.scrollTop = place.scrollTopPx;
-      // A listing loads its next page now, and this runs again.
+      // The saved position is beyond the loaded rows. Scrolling loads the next page, which runs this effect again.
       if (area.scrollTop < place.scrollTopPx - 1 && hasMore) return;
       changeSelection(() => place.selection);
     }
@@ -73,7 +73,7 @@ export function useListPlace(
     if (places.size > placesMax) places.delete(places.keys().next().value);
   });
   useEffect(() => {
-    comeFrom(folderId);
+    revealInNextFolder(folderId);
     let key = history.location.state.__TSR_key;
     return history.subscribe(({ location }) => {
       remember(key);

@@ -8,7 +8,7 @@ import { scrollingArea } from "./use-list-place.ts";
 
 /** A shorter movement counts as a click. */
 const startPx = 5;
-/** The list scrolls while the pointer is this near its upper or lower edge, or beyond it. */
+/** The list scrolls while the pointer is within this distance of its top or bottom edge, or outside it. */
 const edgePx = 24;
 
 interface Grid {
@@ -49,15 +49,15 @@ function dragBand(press: MouseEvent<HTMLElement>, grid: { readonly current: Grid
   const shape = document.createElement("div");
   shape.className = styles["band"] ?? "";
   let rows: readonly number[] = [];
-  let shown = "";
-  // Rows are found by position, since most of them are not in the document.
+  let selectedRange: string | undefined;
+  // Rows are found by their position, because most of them are not in the DOM.
   const select = (box: Box) => {
     const { source, layout } = grid.current;
     rows = rowsInBox(layout, { widthPx: canvas.clientWidth, count: source.rows.count ?? 0 }, box);
     const ids = rows.flatMap((row) => source.rows.idAt(row) ?? []);
     const covered = `${ids[0]} ${ids.at(-1)} ${ids.length}`;
-    if (covered !== shown) changeSelection(() => selectMore(before, ids));
-    shown = covered;
+    if (covered !== selectedRange) changeSelection(() => selectMore(before, ids));
+    selectedRange = covered;
   };
   const draw = () => {
     if (band.signal.aborted) return;
@@ -94,7 +94,10 @@ function dragBand(press: MouseEvent<HTMLElement>, grid: { readonly current: Grid
   addEventListener("dragstart", (event) => event.preventDefault(), { signal, capture: true });
 }
 
-/** Swallows the click after a drag, which would replace the selection. If none follows, the next input cancels this. */
+/**
+ * Suppresses the click that follows a drag, because it would replace the selection. If no click follows, the next
+ * pointer or key press removes the listener.
+ */
 function ignoreClick(): void {
   const ignoring = new AbortController();
   const options = { signal: ignoring.signal, capture: true };

@@ -1,39 +1,38 @@
-import { listWords, sharedWithMeId } from "@holdfast/base";
+import { sharedWithMeId } from "@holdfast/base";
 import type { Lock } from "@holdfast/proto/model/v1/model";
+import { formatList } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import { entriesOf, useDrive } from "../drive-store.ts";
+import { noParentId } from "../model/entry.ts";
 import { adopt } from "../operations.ts";
 import { may } from "../permissions.ts";
 import { lockClient } from "./lock-client.ts";
 
-/** The locks that protect an entry: its own, then the deep ones of the known folders above it. */
+/** Returns the locks that protect an entry: its own locks, followed by the deep locks of its loaded ancestors. */
 export function locksOf(entryId: number): readonly Lock[] {
   const { entries } = useDrive.getState();
   const locks: Lock[] = [];
   // The depth is limited, because folders that were loaded at different times can form a cycle.
-  for (let id = entryId, depth = 0; id !== 0 && id !== sharedWithMeId && depth < entries.size; depth++) {
+  for (let id = entryId, depth = 0; id !== noParentId && id !== sharedWithMeId && depth < entries.size; depth++) {
     const entry = entries.get(id);
     locks.push(...(entry?.locks ?? []).filter(({ isDeep }) => isDeep || depth === 0));
-    id = entry?.parentId ?? 0;
+    id = entry?.parentId ?? noParentId;
   }
   return locks;
 }
 
-/** "you", or the name of a lock's holder. */
-export function holderOf(lock: Lock): string {
-  return isOwn(lock) ? "you" : lock.holderName;
-}
-
-/** Whether the page offers to break a lock. */
+/** Whether the user may break a lock. */
 export function mayBreak(lock: Lock): boolean {
   return isOwn(lock) || may("share", Number(lock.entryId));
 }
 
-function isOwn({ holderEmail }: Lock): boolean {
+/** Whether the signed-in user holds the lock. */
+export function isOwn({ holderEmail }: Lock): boolean {
   return holderEmail === useChrome.getState().email;
 }
 
@@ -42,17 +41,21 @@ export function askToBreakLocks(entryId: number): void {
   const locks = locksOf(entryId);
   const [entry] = entriesOf([entryId]);
   if (entry === undefined || locks.length === 0) return;
-  const holders = listWords([...new Set(locks.map(holderOf))]);
+  const name = entry.name || t("My files");
+  const otherHolders = [...new Set(locks.filter((lock) => !isOwn(lock)).map(({ holderName }) => holderName))];
   const breakNow = async () => {
     const answer = await lockClient.breakLocks({ requestId: randomHex(), entryId: BigInt(entryId) });
     adopt(answer.entry, entry.parentId);
-    showToast(`${entry.name || "My files"} is no longer locked`);
+    showToast(t("{name} is no longer locked", { name }));
   };
   openDialog({
     kind: "confirm",
-    title: `Break the lock on ${entry.name || "My files"}?`,
-    text: `It may still be open in a program, and what ${holders} changed there may then have to be saved under another name.`,
-    verb: "Break the lock",
+    title: t("Break the lock on {name}?", { name }),
+    text:
+      otherHolders.length === 0
+        ? t("You may still have this item open in an app. If you break the lock, you may have to save your changes under another name.")
+        : t("{people} may still have this item open in an app. If you break the lock, they may have to save their changes under another name.", { people: formatList(otherHolders) }),
+    verb: t("Break the lock"),
     onConfirm: () => void breakNow().catch(showFailure),
   });
 }

@@ -3,12 +3,13 @@ import type { Lock } from "@holdfast/proto/model/v1/model";
 import { Lock as LockIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
+import { t, tRich } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useNow } from "../../../ui/use-now.ts";
 import { folderName } from "../drag.ts";
 import { useDrive } from "../drive-store.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
-import { askToBreakLocks, holderOf, locksOf, mayBreak } from "./break-locks.ts";
+import { askToBreakLocks, isOwn, locksOf, mayBreak } from "./break-locks.ts";
 import styles from "./lock-note.module.css";
 
 /** The section of the details panel that says who has locked an entry. It is hidden if there is no lock. */
@@ -16,14 +17,14 @@ export function LockNote({ entryId }: { readonly entryId: number }): ReactNode {
   const locks = useDrive(useShallow(() => locksOf(entryId)));
   if (locks.length === 0) return null;
   return (
-    <section className={styles["note"]} aria-label="Lock">
+    <section className={styles["note"]} aria-label={t("Lock")}>
       {locks.map((lock) => (
         <OneLock key={lock.token} lock={lock} isInherited={Number(lock.entryId) !== entryId} />
       ))}
       {locks.every(mayBreak) ? (
-        <Button onClick={() => askToBreakLocks(entryId)}>Break the lock…</Button>
+        <Button onClick={() => askToBreakLocks(entryId)}>{t("Break the lock…")}</Button>
       ) : (
-        <p>You can read and copy it. Its owner and its managers can break the lock.</p>
+        <p>{t("You can still open and copy this item. Only its owner or a manager can break the lock.")}</p>
       )}
     </section>
   );
@@ -33,17 +34,17 @@ function OneLock({ lock, isInherited }: { readonly lock: Lock; readonly isInheri
   const nowMs = useNow();
   const when = (atMs: bigint) => formatDayAndTime(safeInteger(atMs), nowMs);
   const facts = [
-    ["Device", lock.deviceName],
-    ["Folder", isInherited ? folderName(Number(lock.entryId)) : ""],
-    ["Since", when(lock.createdAtMs)],
-    ["Until", `${when(lock.expiresAtMs)}, unless it is renewed`],
+    [t("Device"), lock.deviceName],
+    [t("Folder"), isInherited ? folderName(Number(lock.entryId)) : ""],
+    [t("Since"), when(lock.createdAtMs)],
+    [t("Until"), t("{time}, unless the lock is renewed", { time: when(lock.expiresAtMs) })],
   ].filter(([, detail]) => detail !== "");
   return (
     <>
       <h3>
         <LockIcon size={16} aria-hidden />
         <span title={lock.holderEmail}>
-          Locked by <bdi>{holderOf(lock)}</bdi>
+          {isOwn(lock) ? t("Locked by you") : tRich("Locked by {name}", { name: <bdi key="name">{lock.holderName}</bdi> })}
         </span>
       </h3>
       <dl>

@@ -15,7 +15,7 @@ test("folders come first in both directions, and equal entries are sorted by nam
   expect(names("kind", false)).toEqual(["Folder", "a.jpg", "c.jpg", "b.txt"]);
 });
 
-test("a column's first click shows large and new things first, the second reverses it", () => {
+test("the first click on a column sorts the largest or newest items first, and the second click reverses the order", () => {
   const first = orderAfterClick(serverOrder, "size");
   expect([first, orderAfterClick(first, "size")]).toEqual([
     { by: "size", isDescending: true },

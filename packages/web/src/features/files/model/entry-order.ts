@@ -7,7 +7,7 @@ export interface EntryOrder {
   readonly isDescending: boolean;
 }
 
-/** The server's own order. All others require loading the whole folder. */
+/** The order in which the server lists a folder. Any other order requires loading the whole folder. */
 export const serverOrder: EntryOrder = { by: "name", isDescending: false };
 
 export function isServerOrder(order: EntryOrder): boolean {
@@ -15,14 +15,14 @@ export function isServerOrder(order: EntryOrder): boolean {
 }
 
 /**
- * The order after a click on a column header. The first click shows the newest or largest entries first, the second one
- * reverses the order.
+ * Returns the sort order after a click on a column header. The first click sorts dates and sizes in descending order
+ * and names in ascending order. Another click reverses the order.
  */
 export function orderAfterClick(order: EntryOrder | undefined, by: EntryOrder["by"]): EntryOrder {
   return { by, isDescending: order?.by === by ? !order.isDescending : by === "modified" || by === "size" };
 }
 
-/** Comparator for `sort`. Equal entries are sorted by name. */
+/** Returns a comparator for `sort`. Ties are sorted by name. */
 export function comparisonOf({ by, isDescending }: EntryOrder): (left: DriveEntry, right: DriveEntry) => number {
   const sign = isDescending ? -1 : 1;
   const difference = (left: DriveEntry, right: DriveEntry): number => {

@@ -7,17 +7,17 @@ import { entryFromWire, formatSize, withNewerTotals } from "./entry.ts";
 const folder = (fields: Omit<MessageInitShape<typeof EntrySchema>, "$typeName">) =>
   entryFromWire(create(EntrySchema, { kind: EntryKind.FOLDER, treeFolderCount: 0n, ...fields }));
 
-test("a folder has the size of all below it, and sorts by that", () => {
+test("a folder's size is the total of its contents, and is used for sorting", () => {
   const [small, large] = [folder({ name: "a", treeBytes: 5n }), folder({ name: "b", treeBytes: 2000n })];
   expect([small, large].sort(comparisonOf({ by: "size", isDescending: true }))).toEqual([large, small]);
 });
 
-test("empty, without bytes and unknown are told apart", () => {
+test("an empty folder, a folder of empty files and an unknown size are formatted differently", () => {
   const folders = [folder({}), folder({ treeFolderCount: 1n }), folder({ treeFolderCount: undefined })];
   expect(folders.map(formatSize)).toEqual(["Empty", "0 B", "–"]);
 });
 
-test("an answer that comes late does not bring an old size back", () => {
+test("a late response does not replace a newer folder size", () => {
   const known = folder({ name: "old", treeBytes: 9n, treeRevision: 7n });
   const late = folder({ name: "new", treeBytes: 1n, treeRevision: 6n });
   expect(withNewerTotals(late, known)).toMatchObject({ name: "new", sizeBytes: 9 });

@@ -1,10 +1,15 @@
-import { formatBytes, safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
+import { safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import { EntryKind, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
+import { formatSize as formatBytes } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 
-/** A file or folder. Immutable; a change creates a new object. */
+/** The `parentId` that the server sends for an entry without a parent. No entry has this id. */
+export const noParentId = 0;
+
+/** A file or folder. Entries are immutable, so a change creates a new object. */
 export interface DriveEntry {
   readonly id: number;
-  /** 0 for the root. */
+  /** `noParentId` for the root folder. */
   readonly parentId: number;
   /** Empty for the root. */
   readonly name: string;
@@ -13,41 +18,42 @@ export interface DriveEntry {
   readonly sizeBytes: number;
   /** The totals of a folder. If the server omits them, the folder's size is unknown. */
   readonly below?: FolderTotals | undefined;
+  /** When the entry was added to Holdfast. */
   readonly createdAtMs: number;
-  /** Modification time on the owner's disk. */
+  /** The modification time that the uploading client reported. */
   readonly modifiedAtMs: number;
   /** When the current content was uploaded. */
   readonly arrivedAtMs: number;
-  /** Log index of the last change; higher is newer. */
+  /** The log index of the entry's last change. */
   readonly revision: number;
   readonly childCount: number;
-  /** 0 if it is not in the trash. */
+  /** When the entry was moved to the trash, or 0 if it is not in the trash. See `isTrashed`. */
   readonly trashedAtMs: number;
-  /** Former folder of an entry in the trash. */
+  /** The folder that contained the entry before it was moved to the trash. */
   readonly originParentId: number;
-  /** 0 for a folder. */
+  /** The id of a file's current version, or 0 for a folder. */
   readonly versionId: number;
   /** The SHA-256 of the content in hex, or empty if it is unknown. */
   readonly sha256: string;
   /** Set if the content can't be read. */
   readonly unreadable?: UnreadableReason | undefined;
-  /** The id of the person or team folder that owns it. */
+  /** The id of the user or team folder that owns the entry. */
   readonly ownerId?: number;
-  /** One of `roles`; undefined for the user's own entries. */
+  /** The user's role, which is one of `roles`. It is undefined for the user's own entries. */
   readonly role?: number | undefined;
-  /** It has shares of its own. */
+  /** Whether the entry is shared directly, rather than through a parent folder. */
   readonly isShared?: boolean | undefined;
-  /** It has links of its own. */
+  /** Whether the entry itself has a public link. */
   readonly hasLink?: boolean | undefined;
-  /** Its own locks, without lapsed ones. */
+  /** The entry's own locks that have not expired. */
   readonly locks?: readonly Lock[];
 }
 
-/** What is in a folder, at any depth. */
+/** The totals of a folder's contents, including all subfolders. */
 interface FolderTotals {
   readonly fileCount: number;
   readonly folderCount: number;
-  /** Log index of the last change there; higher is newer. */
+  /** The log index of the last change inside the folder. */
   readonly revision: number;
 }
 
@@ -85,16 +91,19 @@ export function entryFromWire(wire: Entry): DriveEntry {
   };
 }
 
+export function isTrashed({ trashedAtMs }: DriveEntry): boolean {
+  return trashedAtMs > 0;
+}
 /** Returns `entry` with the totals of `other`, another copy of the same entry, if those are newer. */
 export function withNewerTotals(entry: DriveEntry, other: DriveEntry | undefined): DriveEntry {
   const isNewer = other?.below !== undefined && other.below.revision > (entry.below?.revision ?? -1);
   return isNewer ? { ...entry, sizeBytes: other.sizeBytes, below: other.below } : entry;
 }
 
-/** "6.2 GB"; for a folder also "Empty", or "–" if its size is unknown. */
+/** Formats an entry's size, such as "6.2 GB". An empty folder is shown as "Empty", and an unknown size as "–". */
 export function formatSize({ kind, sizeBytes, below }: DriveEntry): string {
   if (kind === "folder" && below === undefined) return "–";
-  return below?.fileCount === 0 && below.folderCount === 0 ? "Empty" : formatBytes(sizeBytes);
+  return below?.fileCount === 0 && below.folderCount === 0 ? t("Empty") : formatBytes(sizeBytes);
 }
 
 let collator: Intl.Collator | undefined;

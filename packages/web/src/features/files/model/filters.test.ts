@@ -4,7 +4,7 @@ import { conditionsOf, fits, type ChosenFilters } from "./filters.ts";
 const nowMs = new Date(2026, 2, 3, 15).getTime();
 const midnight = (year: number, month: number, day: number) => BigInt(new Date(year, month - 1, day).getTime());
 
-test("the filters of an address are combined, and unknown words are ignored", () => {
+test("the filters in a URL are combined, and unknown values are ignored", () => {
   expect(conditionsOf({ type: "pdf", modified: "week", size: "10mb" }, nowMs)).toEqual({
     kinds: ["pdf"],
     modifiedFromMs: midnight(2026, 2, 25),
@@ -18,7 +18,7 @@ test("the filters of an address are combined, and unknown words are ignored", ()
   expect(conditionsOf({ size: "huge" }, nowMs)).toBeUndefined();
 });
 
-test("a folder's entries fit the same conditions; only files have a size", () => {
+test("the conditions also filter a folder's entries, and size filters match only files", () => {
   const file = { kind: "file", name: "plan.pdf", modifiedAtMs: nowMs, sizeBytes: 1_000_000 } as const;
   const passes = (chosen: ChosenFilters) => fits(file, conditionsOf(chosen, nowMs));
   expect([{}, { type: "pdf", modified: "today", size: "1mb" }].map(passes)).toEqual([true, true]);

@@ -1,11 +1,12 @@
 import { kindOf, type FileKind } from "@holdfast/base";
 import type { SearchFilter } from "@holdfast/proto/master/v1/search";
+import { t } from "../../../lib/i18n.ts";
 import type { DriveEntry } from "./entry.ts";
 
 export type Conditions = Partial<Omit<SearchFilter, "$typeName" | "$unknown">>;
 
 interface Choice {
-  /** Its value in the URL. */
+  /** The value of the URL parameter. */
   readonly value: string;
   readonly label: string;
   readonly conditions: (now: Date) => Conditions;
@@ -27,7 +28,7 @@ function type(value: FileKind, label: string): Choice {
   return { value, label, conditions: () => ({ kinds: [value] }) };
 }
 
-/** Days and years begin in the browser's time zone. */
+/** Returns the choice for the last `days` days, including today. Days begin at midnight in the browser's time zone. */
 function lastDays(value: string, label: string, days: number): Choice {
   const conditions = (now: Date) => ({
     modifiedFromMs: dayStartMs(now, days - 1),
@@ -53,55 +54,55 @@ function size(value: string, label: string, conditions: Conditions): Choice {
 export const filters: readonly Filter[] = [
   {
     key: "type",
-    label: "Type",
-    anyLabel: "Any type",
+    label: t("Type"),
+    anyLabel: t("Any type"),
     choices: [
-      type("folder", "Folders"),
-      type("picture", "Pictures"),
-      type("video", "Videos"),
-      type("music", "Audio"),
-      type("pdf", "PDFs"),
-      type("document", "Documents"),
-      type("sheet", "Spreadsheets"),
-      type("slides", "Presentations"),
-      type("archive", "Archives"),
-      type("text", "Text"),
-      type("code", "Code"),
-      type("font", "Fonts"),
-      type("other", "Other files"),
+      type("folder", t("Folders")),
+      type("picture", t("Images")),
+      type("video", t("Videos")),
+      type("music", t("Audio")),
+      type("pdf", t("PDFs")),
+      type("document", t("Documents")),
+      type("sheet", t("Spreadsheets")),
+      type("slides", t("Presentations")),
+      type("archive", t("Archives")),
+      type("text", t("Text files")),
+      type("code", t("Code")),
+      type("font", t("Fonts")),
+      type("other", t("Other files")),
     ],
   },
   {
     key: "modified",
-    label: "Modified",
-    anyLabel: "Any time",
+    label: t("Modified"),
+    anyLabel: t("Any time"),
     choices: [
-      lastDays("today", "Today", 1),
-      lastDays("week", "Last 7 days", 7),
-      lastDays("month", "Last 30 days", 30),
+      lastDays("today", t("Today"), 1),
+      lastDays("week", t("Last 7 days"), 7),
+      lastDays("month", t("Last 30 days"), 30),
       {
         value: "this-year",
-        label: "This year",
+        label: t("This year"),
         conditions: (now) => ({ modifiedFromMs: yearStartMs(now, 0), modifiedBeforeMs: yearStartMs(now, -1) }),
       },
       {
         value: "last-year",
-        label: "Last year",
+        label: t("Last year"),
         conditions: (now) => ({ modifiedFromMs: yearStartMs(now, 1), modifiedBeforeMs: yearStartMs(now, 0) }),
       },
-      { value: "older", label: "Before last year", conditions: (now) => ({ modifiedBeforeMs: yearStartMs(now, 1) }) },
+      { value: "older", label: t("Before last year"), conditions: (now) => ({ modifiedBeforeMs: yearStartMs(now, 1) }) },
     ],
   },
   {
     key: "size",
-    label: "Size",
-    anyLabel: "Any size",
+    label: t("Size"),
+    anyLabel: t("Any size"),
     choices: [
-      size("under-1mb", "Under 1 MB", { sizeBelowBytes: megabyte }),
-      size("1mb", "1 MB or more", { sizeFromBytes: megabyte }),
-      size("10mb", "10 MB or more", { sizeFromBytes: 10n * megabyte }),
-      size("100mb", "100 MB or more", { sizeFromBytes: 100n * megabyte }),
-      size("1gb", "1 GB or more", { sizeFromBytes: 1000n * megabyte }),
+      size("under-1mb", t("Under 1 MB"), { sizeBelowBytes: megabyte }),
+      size("1mb", t("1 MB or more"), { sizeFromBytes: megabyte }),
+      size("10mb", t("10 MB or more"), { sizeFromBytes: 10n * megabyte }),
+      size("100mb", t("100 MB or more"), { sizeFromBytes: 100n * megabyte }),
+      size("1gb", t("1 GB or more"), { sizeFromBytes: 1000n * megabyte }),
     ],
   },
 ];
@@ -118,19 +119,21 @@ export function conditionsOf(chosen: ChosenFilters, nowMs: number): Conditions |
   return all.length === 0 ? undefined : (Object.assign({}, ...all) as Conditions);
 }
 
-/** Whether an entry meets conditions, as the server's search decides it. */
+/** Whether an entry meets the conditions. The rules are the same as in the server's search. */
 export function fits(
   entry: Pick<DriveEntry, "kind" | "name" | "modifiedAtMs" | "sizeBytes">,
   conditions: Conditions = {},
 ): boolean {
-  const { kinds, modifiedFromMs = 0, modifiedBeforeMs = Infinity, sizeFromBytes, sizeBelowBytes } = conditions;
-  // Folders match no size condition, because every comparison with NaN is false.
-  const sizeBytes = entry.kind === "file" ? entry.sizeBytes : NaN;
+  const { kinds, modifiedFromMs, modifiedBeforeMs, sizeFromBytes, sizeBelowBytes } = conditions;
+  const hasSizeCondition = sizeFromBytes !== undefined || sizeBelowBytes !== undefined;
+  if (hasSizeCondition && entry.kind === "folder") return false;
   return (
     (kinds === undefined || kinds.includes(kindOf(entry))) &&
-    entry.modifiedAtMs >= modifiedFromMs &&
-    entry.modifiedAtMs < modifiedBeforeMs &&
-    (sizeFromBytes === undefined || sizeBytes >= sizeFromBytes) &&
-    (sizeBelowBytes === undefined || sizeBytes < sizeBelowBytes)
+    isInRange(entry.modifiedAtMs, modifiedFromMs, modifiedBeforeMs) &&
+    isInRange(entry.sizeBytes, sizeFromBytes, sizeBelowBytes)
   );
+}
+
+function isInRange(value: number, from: bigint | undefined, below: bigint | undefined): boolean {
+  return (from === undefined || value >= from) && (below === undefined || value < below);
 }

@@ -66,33 +66,33 @@ describe("folder pages", () => {
     expect(pagesToFetch(folder, 0, 10)).toEqual([0]);
   });
 
-  test("an answer older than a live change is shown but loaded again", () => {
+  test("a response that is older than a live change is shown but marked as stale", () => {
     const folder = withPage(withChangeAt(folderOf(10, [0]), 7), 0, { ids: ids(0, 10), totalCount: 10, readAtIndex: 6 });
     expect(pagesToFetch(folder, 0, 9)).toEqual([0]);
     const fresh = withPage(folder, 0, { ids: ids(0, 10), totalCount: 10, readAtIndex: 7 });
     expect(pagesToFetch(fresh, 0, 9)).toEqual([]);
   });
 
-  test("another total makes the other pages stale and drops those behind the end", () => {
+  test("a changed total marks the other pages as stale and drops the pages past the end", () => {
     const folder = withPage(folderOf(600, [0, 1, 2]), 0, { ids: ids(0, 200), totalCount: 390, readAtIndex: 2 });
     expect(new Set(folder.pages.keys())).toEqual(new Set([0, 1]));
     expect(folder.pages.get(1)?.isStale).toBe(true);
   });
 
-  test("the same row twice, or into an unread folder, changes nothing", () => {
+  test("inserting a row twice, or into a folder that is not loaded, changes nothing", () => {
     const folder = folderOf(10, [0]);
     expect(withInsertedId(folder, 50, before(50))).toBe(folder);
     expect(withInsertedId(emptyFolderPages, 50, before(50))).toBe(emptyFolderPages);
     expect(withoutId(emptyFolderPages, 50)).toBe(emptyFolderPages);
   });
 
-  test("the last row can go", () => {
+  test("the last row can be removed", () => {
     const folder = withoutId(folderOf(1, [0]), 0);
     expect(folder.totalCount).toBe(0);
     expect(idAtRow(folder, 0)).toBeUndefined();
   });
 
-  test("any run of insertions and removals on a whole folder equals a sorted list", () => {
+  test("any sequence of insertions and removals in a fully loaded folder matches a sorted list", () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 0, max: 700 })), { maxLength: 60 }), (steps) => {
         let folder = folderOf(450, [0, 1, 2]);

@@ -1,17 +1,17 @@
 /** The number of rows in a page, which is also the server's default. */
 export const pageRowsMax = 200;
 
-/** A loaded page. A stale one is still shown, but loaded again when it becomes visible. */
+/** A loaded page of rows. A stale page is still shown, but is reloaded when it becomes visible. */
 export interface FolderPage {
   readonly ids: readonly number[];
   readonly isStale: boolean;
-  /** Log index of the server's answer; later changes were applied to it. */
+  /** The log index at which the server read the page. Later changes from the change feed are applied on top. */
   readonly readAtIndex: number;
 }
 
 /**
- * The loaded rows of a folder. Large folders are never loaded completely. Immutable: every function returns a new
- * value.
+ * The pages of a folder that have been loaded so far. The value is immutable, so the functions in this file return a
+ * new one.
  */
 export interface FolderPages {
   /** Undefined until the first page is loaded. */
@@ -68,7 +68,7 @@ export function withPage(
   return { ...folder, totalCount: answer.totalCount, pages };
 }
 
-/** Marks all pages as stale; they remain visible. */
+/** Marks all pages as stale. Their rows remain visible until they are reloaded. */
 export function withAllStale(folder: FolderPages): FolderPages {
   const pages = new Map<number, FolderPage>();
   for (const [number, page] of folder.pages) pages.set(number, { ...page, isStale: true });
@@ -88,7 +88,10 @@ export function withChangeAt(folder: FolderPages, index: number): FolderPages {
   return index <= folder.changedAtIndex ? folder : { ...folder, changedAtIndex: index };
 }
 
-/** Removes an entry. The following rows move up; pages that would need a row from a missing page become stale. */
+/**
+ * Removes an entry and moves the following rows up. A page becomes stale if it would need a row from a page that is not
+ * loaded.
+ */
 export function withoutId(folder: FolderPages, id: number): FolderPages {
   const row = rowOfId(folder, id);
   if (folder.totalCount === undefined) return folder;
@@ -98,8 +101,8 @@ export function withoutId(folder: FolderPages, id: number): FolderPages {
 }
 
 /**
- * Inserts an entry before the first known one for which `isBefore` is true. If its position is in a missing page, the
- * following pages become stale.
+ * Inserts an entry before the first loaded entry for which `isBefore` is true. If its position may be in a page that is
+ * not loaded, all pages become stale.
  */
 export function withInsertedId(folder: FolderPages, id: number, isBefore: (knownId: number) => boolean): FolderPages {
   if (folder.totalCount === undefined || rowOfId(folder, id) !== undefined) return folder;

@@ -10,7 +10,7 @@ test.each([
   expect(cellLayout(widthPx, size).columns).toBe(columns);
 });
 
-test("lines are whole pixels high, so that a hundred thousand of them do not drift", () => {
+test("line heights are whole pixels, so that rounding errors do not add up in long lists", () => {
   for (let widthPx = 300; widthPx < 2000; widthPx += 7)
     expect(Number.isInteger(cellLayout(widthPx, "wide").lineHeightPx)).toBe(true);
   expect(listLayout(true)).toEqual({ columns: 1, lineHeightPx: 60 });

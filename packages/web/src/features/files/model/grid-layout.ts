@@ -5,14 +5,14 @@ export interface GridLayout {
 }
 
 const gapPx = 4;
-/** The least width of a cell, and the spacing around and below its picture. */
+/** The minimum width of a cell, and the spacing around and below its thumbnail. */
 const sizes = {
   large: { cellWidthMinPx: 250, paddingPx: 16, belowPx: 68, edgePx: 24 },
   wide: { cellWidthMinPx: 178, paddingPx: 16, belowPx: 68, edgePx: 24 },
   phone: { cellWidthMinPx: 178, paddingPx: 12, belowPx: 62, edgePx: 16 },
 } as const;
 
-/** Returns the layout with one entry per line. `hasNotes` adds room for a second line of text below each name. */
+/** Returns the layout with one entry per line. `hasNotes` adds space for a second line of text below each name. */
 export function listLayout(isNarrow: boolean, hasNotes = false): GridLayout {
   return { columns: 1, lineHeightPx: isNarrow ? 60 : hasNotes ? 52 : 40 };
 }

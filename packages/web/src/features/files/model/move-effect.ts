@@ -1,39 +1,59 @@
-import { listWords } from "@holdfast/base";
 import type { MoveEffect } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
-import { formatCount } from "../../../lib/format.ts";
-import { nameFor } from "../../../lib/profile-words.ts";
+import { t } from "../../../lib/i18n.ts";
+import { nameFor, nameOf } from "../../../lib/profile-words.ts";
+import { formatShortList } from "./item-text.ts";
 
 const namedMax = 8;
 
 /**
- * Describes how a move changes ownership and access, for the user with `ownEmail`. The list is empty if nothing
- * changes.
+ * Describes how a move changes ownership and access, in paragraphs addressed to the user with `ownEmail`. The list is
+ * empty if nothing changes.
  */
 export function describeMove(effect: MoveEffect, ownEmail: string): string[] {
-  const name = (profile: Profile | undefined) =>
-    profile?.kind === ProfileKind.GROUP ? `the group ${profile.name}` : nameFor(profile, ownEmail);
-  const people = (profiles: readonly Profile[], count: number, hasLink: boolean) => {
-    const named = profiles.slice(0, namedMax).map(name);
-    const more = count > named.length ? [`${formatCount(count - named.length)} more`] : [];
-    return listWords([...named, ...more, ...(hasLink ? ["visitors of a link"] : [])]);
-  };
-  const { newOwner, formerOwner } = effect;
-  const gaining = people(effect.gaining, effect.gainingCount, effect.isGainingLink);
-  const losing = people(effect.losing, effect.losingCount, effect.isLosingLink);
-  const trash = formerOwner?.email === ownEmail ? "your trash" : `the trash of ${name(formerOwner)}`;
   const isTransfer = effect.isTransfer === true;
-  const owner = newOwner?.kind === ProfileKind.TEAM ? `the team folder ${newOwner.name}` : name(newOwner);
-  const isMixed = effect.isPartlyCopied === true;
+  const isCopy = effect.newOwner !== undefined && (!isTransfer || effect.isPartlyCopied === true);
+  const gaining = peopleText(effect.gaining, effect.gainingCount, ownEmail);
+  const losing = peopleText(effect.losing, effect.losingCount, ownEmail);
   return [
-    isTransfer &&
-      `What ${isMixed ? "you own" : "you move"} will belong to ${owner} and count toward that storage quota. Its older versions, shares and links move with it.`,
+    isTransfer && transferText(effect, ownEmail),
     effect.carriesAccess === true &&
-      "You don't manage the destination, so those shares and your links last only while you can edit it, and anyone you made a manager becomes an editor. You can still revoke your links, but only a manager can change them or the shares. If you move it back later, you get only a copy.",
-    newOwner !== undefined &&
-      (!isTransfer || isMixed) &&
-      `${isMixed ? "Items that you don't own are copied. The copy" : "A copy is made, which"} belongs to ${owner}. The original goes to ${trash}, with its older versions, shares and links.`,
-    gaining !== "" && `This gives access to ${gaining}.`,
-    losing !== "" && `This takes access from ${losing}.`,
-  ].filter((sentence) => sentence !== false);
+      t("You don’t manage the destination folder, so these shares and your public links work only while you can edit it, and anyone you made a manager becomes an editor. You can still revoke your links, but only a manager can change the links or the shares. If you move the items back later, you only get a copy."),
+    isCopy && copyText(effect, ownEmail),
+    gaining !== "" && t("This move gives access to {people}.", { people: gaining }),
+    effect.isGainingLink && t("Anyone with a public link to the destination folder will get access."),
+    losing !== "" && t("This move removes access for {people}.", { people: losing }),
+    effect.isLosingLink && t("Existing public links will no longer give access to the moved items."),
+  ].filter((paragraph) => paragraph !== false);
+}
+
+function transferText({ newOwner, isPartlyCopied }: MoveEffect, ownEmail: string): string {
+  const owner = partyOf(newOwner, ownEmail);
+  const ownership =
+    isPartlyCopied === true
+      ? t("The items that you own will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.", owner)
+      : t("The moved items will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.", owner);
+  return `${ownership} ${t("They will count towards the new owner’s storage quota, and keep their version history, shares and public links.")}`;
+}
+
+function copyText({ newOwner, formerOwner, isPartlyCopied }: MoveEffect, ownEmail: string): string {
+  return [
+    isPartlyCopied === true ? t("Items that you don’t own are copied instead of moved.") : t("The items are copied instead of moved."),
+    t("The copies will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.", partyOf(newOwner, ownEmail)),
+    t("The originals go to {kind, select, you {your trash} other {{name}’s trash}}, with their version history, shares and public links.", partyOf(formerOwner, ownEmail)),
+  ].join(" ");
+}
+
+/** Returns the values with which a message chooses how to refer to an owner. */
+function partyOf(profile: Profile | undefined, ownEmail: string): { kind: "you" | "team" | "other"; name: string } {
+  const name = nameOf(profile);
+  if (profile?.email === ownEmail) return { kind: "you", name };
+  return { kind: profile?.kind === ProfileKind.TEAM ? "team" : "other", name };
+}
+
+function peopleText(profiles: readonly Profile[], totalCount: number, ownEmail: string): string {
+  const names = profiles
+    .slice(0, namedMax)
+    .map((profile) => (profile.kind === ProfileKind.GROUP ? t("{name} (group)", { name: profile.name }) : nameFor(profile, ownEmail)));
+  return formatShortList(names, totalCount);
 }

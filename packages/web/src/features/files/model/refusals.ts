@@ -1,25 +1,17 @@
-import { formatItems } from "../../../lib/format.ts";
 import type { Refusal } from "../../../ui/overlay-store.ts";
+import { formatShortList } from "./item-text.ts";
 
 const namesMax = 3;
 
 /**
- * Summarises failed items in a title and a line: one item with its reason, or some names with the most frequent reason.
+ * Summarises failed items in one line: the reason for a single item, or the first few names, followed by the reason if
+ * all items share it. `isShortened` says whether the line omits names or reasons.
  */
-export function summarizeRefusals(
-  refusals: readonly Refusal[],
-  refused: string,
-): { readonly title: string; readonly detail: string; readonly isShortened: boolean } {
-  const [first] = refusals;
-  if (first === undefined) return { title: "", detail: "", isShortened: false };
-  if (refusals.length === 1) return { title: `${first.name} ${refused}`, detail: first.reason, isShortened: false };
-  const isOneReason = refusals.every((one) => one.reason === first.reason);
-  const names = refusals.slice(0, namesMax).map((one) => one.name);
-  const others = refusals.length - names.length;
-  const list = others === 0 ? names.join(", ") : `${names.join(", ")} and ${formatItems(others, "other")}`;
-  return {
-    title: `${formatItems(refusals.length, "item")} ${refused}`,
-    detail: isOneReason ? `${list}: ${first.reason}` : list,
-    isShortened: others > 0 || !isOneReason,
-  };
+export function summarizeRefusals(refusals: readonly Refusal[]): { readonly detail: string; readonly isShortened: boolean } {
+  const [reason = "", ...otherReasons] = new Set(refusals.map((refusal) => refusal.reason));
+  if (refusals.length === 1) return { detail: reason, isShortened: false };
+  const isOneReason = otherReasons.length === 0;
+  const names = refusals.slice(0, namesMax).map(({ name }) => name);
+  const list = formatShortList(names, refusals.length);
+  return { detail: isOneReason ? `${list}: ${reason}` : list, isShortened: refusals.length > namesMax || !isOneReason };
 }

@@ -9,12 +9,12 @@ export interface Rows {
   rowOf(id: number): number | undefined;
 }
 
-/** Rows in the server's order; only some pages are loaded. */
+/** Returns the rows of a folder in the server's order. Some pages may not be loaded. */
 export function rowsOfPages(folder: FolderPages): Rows {
   return { count: folder.totalCount, idAt: (row) => idAtRow(folder, row), rowOf: (id) => rowOfId(folder, id) };
 }
 
-/** Rows that are all loaded. */
+/** Returns rows for a complete list of ids. */
 export function rowsOfIds(ids: readonly number[]): Rows {
   const rows = new Map(ids.map((id, row) => [id, row]));
   return { count: ids.length, idAt: (row) => ids[row], rowOf: (id) => rows.get(id) };
@@ -23,4 +23,9 @@ export function rowsOfIds(ids: readonly number[]): Rows {
 /** The ids of the loaded rows in a range, inclusive. */
 export function idsInRange(rows: Rows, firstRow: number, lastRow: number): number[] {
   return Array.from({ length: lastRow - firstRow + 1 }, (_, offset) => rows.idAt(firstRow + offset) ?? []).flat();
+}
+
+/** Returns the ids of all loaded rows. */
+export function loadedIds(rows: Rows): number[] {
+  return idsInRange(rows, 0, (rows.count ?? 0) - 1);
 }

@@ -17,7 +17,7 @@ const picked = (selection: { readonly ids: ReadonlySet<number> }) =>
   [...selection.ids].sort((left, right) => left - right);
 
 describe("selection", () => {
-  test("a click selects one and sets anchor and focus", () => {
+  test("a click selects one row and sets the anchor and the focus", () => {
     const selection = selectOnly(7);
     expect(selection).toEqual({ mode: "some", ids: new Set([7]), anchorId: 7, focusId: 7, rangeIds: [] });
   });
@@ -47,19 +47,19 @@ describe("selection", () => {
     expect(selectedCount(selectRange(all, [4, 5, 6], 6), 100_000)).toBe(100_000);
   });
 
-  test("Esc clears but keeps the focus; clearing nothing changes nothing", () => {
+  test("Esc clears the selection but keeps the focus, and does nothing if the selection is empty", () => {
     expect(clear(selectOnly(3))).toMatchObject({ mode: "some", ids: new Set(), focusId: 3 });
     const none = focusOn(emptySelection, 3);
     expect(clear(none)).toBe(none);
   });
 
-  test("a right click keeps a selection it is in and replaces one it is not in", () => {
+  test("a right click keeps the selection if the row is selected, and replaces it otherwise", () => {
     const two = toggle(selectOnly(1), 2);
     expect(picked(selectForMenu(two, 1))).toEqual([1, 2]);
     expect(picked(selectForMenu(two, 9))).toEqual([9]);
   });
 
-  test("a deleted row is deselected and passes on the focus", () => {
+  test("a deleted row is deselected, and the focus moves to the next row", () => {
     const selection = selectRange(selectOnly(1), [1, 2, 3], 3);
     const after = withoutVanished(selection, 3, 4);
     expect(picked(after)).toEqual([1, 2]);

@@ -4,13 +4,13 @@
  */
 export interface Selection {
   readonly mode: "some" | "all";
-  /** In mode `some` the selected ids, in mode `all` the exceptions. */
+  /** The selected ids in mode `some`, or the deselected ids in mode `all`. */
   readonly ids: ReadonlySet<number>;
-  /** Start of a Shift range. */
+  /** The row at which a Shift selection starts. */
   readonly anchorId: number | undefined;
   /** The row with the keyboard focus. */
   readonly focusId: number | undefined;
-  /** The last Shift range, which the next one replaces. */
+  /** The rows of the last Shift selection, which the next Shift selection replaces. */
   readonly rangeIds: readonly number[];
 }
 
@@ -30,7 +30,7 @@ export function selectedCount(selection: Selection, totalCount: number): number 
   return selection.mode === "all" ? Math.max(0, totalCount - selection.ids.size) : selection.ids.size;
 }
 
-/** A click selects only this row. */
+/** Selects only this row, as a plain click does. */
 export function selectOnly(id: number): Selection {
   return { mode: "some", ids: new Set([id]), anchorId: id, focusId: id, rangeIds: [] };
 }
@@ -44,9 +44,10 @@ export function toggle(selection: Selection, id: number): Selection {
 
 /**
  * Selects `rangeIds`, the rows from the anchor to the target, as Shift+click and Shift+arrow do. The range replaces the
- * previous one, and individually selected rows are kept. In mode `all`, it selects excepted rows again.
+ * previous range, and individually selected rows are kept. In mode `all`, deselected rows in the range are selected
+ * again.
  */
-export function selectRange(selection: Selection, rangeIds: readonly number[], targetId: number): Selection {
+export function selectRange(selection: Selection, rangeIds: readonly number[], targetId: number | undefined): Selection {
   const ids = new Set(selection.ids);
   if (selection.mode === "all") {
     for (const id of rangeIds) ids.delete(id);
@@ -57,10 +58,10 @@ export function selectRange(selection: Selection, rangeIds: readonly number[], t
   return { ...selection, ids, anchorId: selection.anchorId ?? rangeIds[0], focusId: targetId, rangeIds };
 }
 
-/** Adds the rows that a drag selection covers. The last of them gets the focus. */
+/** Adds the rows that a drag selection covers, and focuses the last of them. */
 export function selectMore(selection: Selection, moreIds: readonly number[]): Selection {
-  const ranged = selectRange({ ...selection, rangeIds: [] }, moreIds, 0);
-  return { ...ranged, focusId: moreIds.at(-1) ?? selection.focusId, rangeIds: [] };
+  const focusId = moreIds.at(-1) ?? selection.focusId;
+  return { ...selectRange({ ...selection, rangeIds: [] }, moreIds, focusId), rangeIds: [] };
 }
 
 export function selectAll(selection: Selection): Selection {

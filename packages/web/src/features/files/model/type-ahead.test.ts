@@ -10,7 +10,7 @@ test("letters within 600 ms are combined, later ones start a new search", () => 
   expect(withLetter(typed, "c", 2200).text).toBe("c");
 });
 
-test("one letter goes to the next name, more letters may stay", () => {
+test("one letter moves to the next matching name, and several letters can match the current name", () => {
   expect(findTyped({ text: "b", atMs: 0 }, 1, rows)).toBe(2);
   expect(findTyped({ text: "be", atMs: 0 }, 1, rows)).toBe(1);
   expect(findTyped({ text: "a", atMs: 0 }, 3, rows)).toBe(0);
@@ -22,6 +22,6 @@ test("the same letter again goes to the next match", () => {
   expect(findTyped({ text: "bbb", atMs: 0 }, 4, rows)).toBe(1);
 });
 
-test("an empty folder has nothing to go to", () => {
+test("nothing matches in an empty folder", () => {
   expect(findTyped({ text: "b", atMs: 0 }, 0, { count: 0, nameAt: () => undefined })).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-/** A longer pause between two letters starts a new text. */
+/** A longer pause between two letters starts a new search. */
 const pauseMaxMs = 600;
 
 /** The letters that the user has just typed to jump to a name. */
@@ -15,8 +15,8 @@ export function withLetter(typed: TypeAhead, letter: string, atMs: number): Type
 }
 
 /**
- * Finds the next row after `fromRow` whose name starts with the text; wraps around. With several letters the current
- * row can match too. Repeating one letter goes through all names that start with it.
+ * Finds the next row after `fromRow` whose name starts with the typed text, wrapping around at the end. If several
+ * letters were typed, `fromRow` itself can match. Repeating one letter cycles through the names that start with it.
  */
 export function findTyped(
   typed: TypeAhead,

@@ -1,5 +1,6 @@
 import { useRef, useState, type ReactNode } from "react";
 import { contentUrl } from "../../../lib/addresses.ts";
+import { t } from "../../../lib/i18n.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { useThumbnail } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
@@ -8,7 +9,7 @@ import { NotDecoded } from "./not-decoded.tsx";
 import { useSource } from "./use-source.ts";
 import { useTags } from "./use-tags.ts";
 
-/** Plays music, with its cover and its tags. */
+/** Plays an audio file and shows its cover, title, artist and album. */
 export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const cover = useThumbnail(entry);
   const tags = useTags(entry);
@@ -16,7 +17,7 @@ export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const audio = useRef<HTMLAudioElement>(null);
   useSource(audio, contentUrl(entry, true));
   if (isUnreadable)
-    return <NotDecoded entry={entry} otherwise="This browser cannot play it. Download it to hear it." />;
+    return <NotDecoded entry={entry} otherwise={t("Your browser can’t play this audio file. Download it and play it in another app.")} />;
   const info = [tags.artist, tags.album].filter((detail) => detail !== undefined && detail !== "");
   return (
     <div className={styles["player"]}>

@@ -6,9 +6,9 @@ export interface Column {
 const sampledRows = 200;
 const widthMinCh = 6;
 const widthMaxCh = 48;
-const number = /^-?[\d\s.,']+\s?[%€$£]?$/;
+const numberPattern = /^-?[\d\s.,']+\s?[%€$£]?$/;
 
-/** Determines width and alignment of columns from the first rows. */
+/** Determines the width and alignment of each column from the first rows. */
 export function columnsOf(rows: readonly (readonly string[])[]): Column[] {
   const sample = rows.slice(0, sampledRows);
   const count = sample.reduce((most, row) => Math.max(most, row.length), 0);
@@ -18,7 +18,7 @@ export function columnsOf(rows: readonly (readonly string[])[]): Column[] {
     const filled = values.slice(1).filter((value) => value !== "");
     return {
       widthCh: Math.min(widthMaxCh, Math.max(widthMinCh, longest + 4)),
-      isNumeric: filled.length > 0 && filled.every((value) => number.test(value)),
+      isNumeric: filled.length > 0 && filled.every((value) => numberPattern.test(value)),
     };
   });
 }

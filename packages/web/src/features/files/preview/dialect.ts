@@ -5,7 +5,7 @@ const separators = ["\t", ";", "|", ","];
 const sampledRows = 50;
 const sampledCharacters = 100_000;
 
-/** Excel's way to name the separator, in a line of its own. */
+/** Excel can declare the separator in a first line such as "sep=;". */
 const separatorLine = /^"?sep=(.)"?[,;\t]*\n/i;
 
 /**
@@ -21,7 +21,8 @@ export function parseTable(text: string): string[][] {
 function parse(text: string, delimiter: string, preview = 0): string[][] {
   const options = { delimiter, newline: "\n", skipEmptyLines: true, preview } as const;
   const { data, errors } = Papa.parse<string[]>(text, options);
-  // Many programs write tabs and never quote. A value that begins with a quotation mark would swallow the next rows.
+  // Many apps write TSV files without quoting. In such a file, a value that begins with a quotation mark would absorb
+  // the following rows, so the file is parsed again without quote handling.
   const isUnquoted = delimiter === "\t" && errors.some(({ type }) => type === "Quotes");
   return isUnquoted ? Papa.parse<string[]>(text, { ...options, fastMode: true }).data : data;
 }

@@ -1,16 +1,18 @@
 /**
- * Finds the files that a file refers to. The masters check each lookup, so a link's visitor finds only what the link
- * shares.
+ * Finds files that belong to another file, such as the images of a Markdown file or the subtitles of a video. The
+ * masters check each lookup, so visitors of a public link can only find files that the link shares.
  */
 import { isHoldfastError } from "@holdfast/base";
 import { drive } from "../../../lib/rpc.ts";
-import { compareEntries, entryFromWire, type DriveEntry } from "../model/entry.ts";
+import { compareEntries, entryFromWire, noParentId, type DriveEntry } from "../model/entry.ts";
 import { resolvePath } from "./relative-path.ts";
 
-/** Gives the entry at a path that is relative to a file; undefined if there is none. Errors: unavailable. */
+/** Returns the entry at a path relative to a file, or undefined if there is none. Errors: unavailable. */
 export type FindFile = (path: string) => Promise<DriveEntry | undefined>;
 
-/** Returns a finder for paths relative to a file. It caches what it finds, but not failed lookups. */
+/**
+ * Returns a function that looks up paths relative to a file. Successful lookups are cached, and failed lookups are not.
+ */
 export function createFileFinder(fileId: number): FindFile {
   const found = new Map<string, ReturnType<FindFile>>();
   let ancestors: readonly { readonly name: string }[] | undefined;
@@ -37,9 +39,12 @@ export function createFileFinder(fileId: number): FindFile {
 
 const pageRows = 200;
 
-/** The entries around a file in its folder, by name: all of a small folder, and at least 50 on each side in a large one. */
+/**
+ * Returns the entries next to a file in name order: all entries of a small folder, or at least 50 on each side in a
+ * large folder.
+ */
 export async function entriesAround(file: DriveEntry, signal: AbortSignal): Promise<readonly DriveEntry[]> {
-  if (file.parentId === 0) return [];
+  if (file.parentId === noParentId) return [];
   const list = async (offset: number, limit: number) => {
     const page = await drive.listFolder({ folderId: BigInt(file.parentId), offset, limit }, { signal });
     return { entries: page.entries.map(entryFromWire), totalCount: page.totalCount };

@@ -1,5 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { contentUrl } from "../../../lib/addresses.ts";
+import { t } from "../../../lib/i18n.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import styles from "./font-view.module.css";
 import { NotShown } from "./not-shown.tsx";
@@ -11,7 +12,7 @@ const sizesPx = [64, 40, 28, 20, 15];
 export function FontView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const family = `preview-${entry.id}-${entry.versionId}`;
   const [state, setState] = useState<"loading" | "ready" | "refused">("loading");
-  const [words, setWords] = useState("The quick brown fox jumps over the lazy dog");
+  const [words, setWords] = useState(t("The quick brown fox jumps over the lazy dog"));
   const url = contentUrl(entry, true);
   useEffect(() => {
     const font = new FontFace(family, `url(${url})`);
@@ -24,12 +25,12 @@ export function FontView({ entry }: { readonly entry: DriveEntry }): ReactNode {
     );
     return () => void document.fonts.delete(font);
   }, [family, url]);
-  if (state === "refused") return <NotShown entry={entry} reason="This browser cannot read the font." />;
+  if (state === "refused") return <NotShown entry={entry} reason={t("Your browser can’t read this font.")} />;
   return (
     <div className={textStyles["document"]}>
       <div className={`${textStyles["sheet"]} ${styles["specimen"]}`} style={{ fontFamily: `"${family}"` }}>
         <input
-          aria-label="Words to see in this font"
+          aria-label={t("Words to see in this font")}
           value={words}
           onChange={(event) => setWords(event.target.value)}
         />

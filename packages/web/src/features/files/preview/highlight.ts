@@ -1,6 +1,6 @@
 import highlighter from "highlight.js/lib/common";
 
-/** Returns HTML with highlighted syntax; undefined for an unknown language. */
+/** Returns the text as HTML with syntax highlighting, or undefined if the language is unknown. */
 export function highlight(text: string, language: string): string | undefined {
   if (highlighter.getLanguage(language) === undefined) return undefined;
   return highlighter.highlight(text, { language, ignoreIllegals: true }).value;

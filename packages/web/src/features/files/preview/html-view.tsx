@@ -6,7 +6,7 @@ interface HtmlViewProps {
   readonly className: string | undefined;
 }
 
-/** Shows untrusted HTML after removing everything active. */
+/** Shows untrusted HTML after sanitising it. */
 export function HtmlView({ html, className }: HtmlViewProps): ReactNode {
   const place = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => place.current?.replaceChildren(safeFragment(html)), [html]);

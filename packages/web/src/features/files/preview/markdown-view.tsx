@@ -1,4 +1,5 @@
 import { useMemo, type ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import { Markdown } from "./markdown.tsx";
@@ -7,7 +8,7 @@ import { TextFrame } from "./text-frame.tsx";
 import textStyles from "./text-view.module.css";
 import { useText } from "./use-text.ts";
 
-/** Shows a Markdown file: the first MiB, and more on demand. */
+/** Shows a Markdown file. The first MiB is loaded immediately, and more on request. */
 export function MarkdownView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const text = useText(entry);
   const { pieces, isLoading, readMore } = text;
@@ -19,7 +20,7 @@ export function MarkdownView({ entry }: { readonly entry: DriveEntry }): ReactNo
           <Markdown source={source} fileId={entry.id} />
           {readMore !== undefined && (
             <Button className={textStyles["more"] ?? ""} onClick={readMore} disabled={isLoading}>
-              Read on
+              {t("Show more")}
             </Button>
           )}
         </div>

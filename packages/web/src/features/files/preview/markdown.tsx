@@ -4,6 +4,7 @@ import { marked } from "marked";
 import { useEffectEvent, useLayoutEffect, useMemo, useRef, type ReactNode } from "react";
 import { contentUrl, thumbnailUrl } from "../../../lib/addresses.ts";
 import { explainFailure } from "../../../lib/failure.ts";
+import { t } from "../../../lib/i18n.ts";
 import { useOverlays } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import { entryAddress } from "../entry-link.tsx";
@@ -16,7 +17,7 @@ import { viewerOf } from "./viewer.ts";
 /** YAML at the beginning of a file, which static site generators read. */
 const frontMatter = /^---\n([\s\S]*?)\n---\n/;
 
-/** The number of images that are looked up per document, and at a time. */
+/** The maximum number of images that are looked up in one document, and in parallel. */
 const picturesMax = 500;
 const lookupsAtOnce = 3;
 
@@ -51,7 +52,7 @@ function useFollowLink(findFile: FindFile): FollowLink {
   const navigate = useNavigate();
   const follow = async (path: string, hash: string, isNewTab: boolean) => {
     const entry = await findFile(path);
-    if (entry === undefined) showToast(`“${path}” does not exist, or you have no access`);
+    if (entry === undefined) showToast(t("“{path}” doesn’t exist, or you don’t have access to it", { path }));
     // Navigating would happen behind the editor or the version viewer, so a new tab is opened while one of them is
     // shown.
     else if (isNewTab || useOverlays.getState().dialog !== undefined) window.open(entryAddress(entry));
@@ -68,7 +69,9 @@ function nameHeadings(article: HTMLElement): void {
   for (const [position, heading] of headings.entries()) heading.id ||= `${anchorPrefix}${anchors[position]}`;
 }
 
-/** Makes a link to an anchor or a file work inside the web app. Links to other hosts are left to open a new tab. */
+/**
+ * Makes a link to an anchor or a file work inside the web app. External links are not changed, and open in a new tab.
+ */
 function connectLink(link: HTMLAnchorElement, article: HTMLElement, follow: FollowLink): void {
   const address = link.getAttribute("href");
   const target = address === null ? undefined : targetOf(address);
@@ -103,22 +106,22 @@ function showPictures(article: HTMLElement, findFile: FindFile, signal: AbortSig
   for (const picture of article.querySelectorAll<HTMLImageElement>("img[data-source]")) {
     const address = picture.dataset["source"] ?? "";
     const target = targetOf(address);
-    if (target.kind === "external") replacePicture(picture, "Picture on another site", address);
+    if (target.kind === "external") replacePicture(picture, t("External image"), address);
     else if (target.kind === "file" && waiting.length < picturesMax) waiting.push([picture, target.path]);
-    else replacePicture(picture, "Picture not shown");
+    else replacePicture(picture, t("Image not shown"));
   }
   const worker = async () => {
     for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
       const [picture, path] = next;
       picture.alt ||= path;
-      picture.addEventListener("error", () => replacePicture(picture, "Picture not shown"));
+      picture.addEventListener("error", () => replacePicture(picture, t("Image not shown")));
       try {
         const entry = await findFile(path);
-        if (entry?.kind !== "file") replacePicture(picture, "Picture not found");
+        if (entry?.kind !== "file") replacePicture(picture, t("Image not found"));
         else picture.src = viewerOf(entry) === "picture" ? contentUrl(entry, true) : thumbnailUrl(entry, "large");
       } catch (error) {
         if (!isHoldfastError(error)) throw error;
-        replacePicture(picture, "Picture could not be loaded");
+        replacePicture(picture, t("Image could not be loaded"));
       }
     }
   };
@@ -126,8 +129,8 @@ function showPictures(article: HTMLElement, findFile: FindFile, signal: AbortSig
 }
 
 /**
- * Replaces an image with a text. The text links to `address` if that is a web URL, unless the image is already in a
- * link.
+ * Replaces an image with a short explanation. The explanation links to `address` if that is a web URL, unless the image
+ * is already inside a link.
  */
 function replacePicture(picture: HTMLImageElement, why: string, address = ""): void {
   const isLink = /^(https?:)?\/\//i.test(address) && picture.closest("a") === null;

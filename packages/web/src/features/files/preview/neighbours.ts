@@ -7,7 +7,7 @@ import { viewerOf } from "./viewer.ts";
 
 /** The files next to the open one, in display order. */
 export interface Neighbours {
-  /** The visible part of the strip, including the open file. */
+  /** The files for the thumbnail strip, including the open file. */
   readonly ids: readonly number[];
   readonly previousId: number | undefined;
   readonly nextId: number | undefined;
@@ -16,8 +16,8 @@ export interface Neighbours {
 const sideMax = 6;
 
 /**
- * Finds the neighbours of the open file and preloads the next pictures. The list beneath scrolls along, and so loads the
- * rows around it.
+ * Finds the files next to the open file, and preloads the adjacent images. The list behind the viewer scrolls to the
+ * open file, which loads the rows around it.
  */
 export function useNeighbours({ rows }: RowSource, openId: number): Neighbours {
   const row = rows.rowOf(openId);
@@ -40,7 +40,8 @@ function filesBeside(rows: Rows, row: number, step: 1 | -1): readonly number[] {
   const { entries } = useDrive.getState();
   const ids: number[] = [];
   for (let at = row + step; at >= 0 && ids.length < sideMax; at += step) {
-    const entry = entries.get(rows.idAt(at) ?? 0);
+    const id = rows.idAt(at);
+    const entry = id === undefined ? undefined : entries.get(id);
     if (entry === undefined) break;
     if (entry.kind === "file") ids.push(entry.id);
   }
@@ -48,8 +49,8 @@ function filesBeside(rows: Rows, row: number, step: 1 | -1): readonly number[] {
 }
 
 /**
- * When the open file leaves the list, for example for the trash, calls `onGone` with the file that was next to it, if
- * there was one.
+ * Calls `onGone` when the open file leaves the list, for example because it was moved to the trash. The argument is the
+ * file that was next to it, if any.
  */
 export function useSuccessor(
   open: { readonly id: number; readonly isListed: boolean; readonly neighbours: Neighbours },

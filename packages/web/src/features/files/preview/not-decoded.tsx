@@ -15,13 +15,13 @@ interface NotDecodedProps {
  */
 export function NotDecoded({ entry, otherwise }: NotDecodedProps): ReactNode {
   const url = thumbnailUrl(entry);
-  const { data = "" } = useQuery({
+  const { data: damage } = useQuery({
     queryKey: ["thumbnail failure", url],
     queryFn: async ({ signal }) => {
       const answer = await fetch(url, { signal });
-      return answer.status === 422 ? ((await answer.json()) as { readonly message: string }).message : "";
+      return answer.status === 422 ? ((await answer.json()) as { readonly message: string }).message : null;
     },
     staleTime: Infinity,
   });
-  return <NotShown entry={entry} reason={data === "" ? otherwise : data} />;
+  return <NotShown entry={entry} reason={damage ?? otherwise} />;
 }

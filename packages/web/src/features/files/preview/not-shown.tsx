@@ -1,6 +1,7 @@
 import { Download } from "lucide-react";
 import type { ReactNode } from "react";
 import { versionUrl } from "../../../lib/addresses.ts";
+import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { downloadEntries, save } from "../download.ts";
 import { useDrive } from "../drive-store.ts";
@@ -15,11 +16,11 @@ export function NotShown({ entry, reason }: { readonly entry: DriveEntry; readon
   return (
     <div className={styles["place"]}>
       <TypeTile entry={entry} className={styles["tile"]} />
-      <h2>This file can’t be shown here</h2>
+      <h2>{t("No preview available")}</h2>
       <p>{reason}</p>
       <Button look="primary" size="large" onClick={download}>
         <Download size={20} strokeWidth={1.75} />
-        Download
+        {t("Download")}
       </Button>
     </div>
   );

@@ -1,5 +1,6 @@
 import { Minus, Plus } from "lucide-react";
 import { useState, type CSSProperties, type ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import { contentUrl, thumbnailUrl } from "../../../lib/addresses.ts";
 import type { DriveEntry } from "../model/entry.ts";
@@ -27,7 +28,7 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
   const { stage, picture, zoom, realScale, zoomBy, toggle, handlers } = useZoom();
   const standIn = useThumbnail(entry);
   if (usesThumbnail && largeState === "none")
-    return <NotDecoded entry={entry} otherwise="The picture is in a format that can’t be read here." />;
+    return <NotDecoded entry={entry} otherwise={t("This image format is not supported. Download the image and open it in another app.")} />;
   const source = !usesThumbnail ? contentUrl(entry, true) : largeState === "ready" ? large : undefined;
   const transform = `translate(${zoom.x}px, ${zoom.y}px) scale(${zoom.scale})`;
   const onUndrawable = () => {
@@ -52,22 +53,22 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
               alt={entry.name}
               draggable={false}
               className={isReady ? styles["ready"] : styles["coming"]}
-              // A damaged picture may load and still have nothing to draw.
+              // A damaged image can fire `load` and still fail to decode.
               onLoad={(event) => event.currentTarget.decode().then(() => setReady(true), onUndrawable)}
               onError={onUndrawable}
             />
           )}
         </div>
       </div>
-      {usesThumbnail && <Shortfall entry={entry} />}
-      <div className={styles["zoom"]} role="group" aria-label="Zoom">
-        <IconButton label="Smaller" shortcut="-" onClick={() => zoomBy(1 / zoomStep)}>
+      {usesThumbnail && <ConversionNote entry={entry} />}
+      <div className={styles["zoom"]} role="group" aria-label={t("Zoom")}>
+        <IconButton label={t("Zoom out")} shortcut="-" onClick={() => zoomBy(1 / zoomStep)}>
           <Minus size={18} />
         </IconButton>
-        <button type="button" onClick={() => toggle()} title={zoom.scale === 1 ? "Real size" : "Fit the picture"}>
-          {zoom.scale === 1 ? "Fits" : `${Math.round((100 * zoom.scale) / realScale)} %`}
+        <button type="button" onClick={() => toggle()} title={zoom.scale === 1 ? t("Actual size") : t("Fit to window")}>
+          {zoom.scale === 1 ? t("Fit") : t("{scale, number, percent}", { scale: zoom.scale / realScale })}
         </button>
-        <IconButton label="Larger" shortcut="+" onClick={() => zoomBy(zoomStep)}>
+        <IconButton label={t("Zoom in")} shortcut="+" onClick={() => zoomBy(zoomStep)}>
           <Plus size={18} />
         </IconButton>
       </div>
@@ -79,13 +80,13 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
 const convertedPxMax = 2048;
 
 /** Warns if the thumbnail shows only the first page of the file, or has a lower resolution. */
-function Shortfall({ entry }: { readonly entry: DriveEntry }): ReactNode {
+function ConversionNote({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { pageCount = 1, widthPx = 0, heightPx = 0 } = useTags(entry);
   const isReduced = Math.max(widthPx, heightPx) > convertedPxMax;
   if (pageCount <= 1 && !isReduced) return null;
   return (
     <p className={styles["shortfall"]} role="status">
-      {pageCount > 1 ? `Page 1 of ${pageCount}. Download it to see all.` : "Shown smaller than it is"}
+      {pageCount > 1 ? t("Page 1 of {pageCount}. Download the file to see all pages.", { pageCount }) : t("Shown at reduced resolution")}
     </p>
   );
 }

@@ -1,6 +1,7 @@
 import { ignoringInstancesOf } from "@holdfast/base";
 import { Download, Ellipsis, Info, Maximize } from "lucide-react";
 import { useEffect, useSyncExternalStore, type ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { openDialog, openMenu, useOverlays } from "../../../ui/overlay-store.ts";
 import { undo } from "../../../ui/toast-store.ts";
@@ -22,7 +23,7 @@ export interface OpenFile {
   readonly isPicture: boolean;
 }
 
-/** The actions of the list that apply to the open file. Download has a button of its own. */
+/** Returns the list's actions that apply to the open file, except Download, which has its own button. */
 function actionsOf({ list, id }: OpenFile): readonly (EntryAction & { readonly onSelect: () => void })[] {
   const rename = (entryId: number) => openDialog({ kind: "rename", entryId });
   return actionsFor(list.source, [id])
@@ -34,12 +35,12 @@ function actionsOf({ list, id }: OpenFile): readonly (EntryAction & { readonly o
 export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode {
   const isNarrow = useIsNarrow();
   const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
-  // Render again when stars change, because they determine which actions apply.
+  // Subscribes to the starred entries, because they determine whether Star or Remove star is offered.
   useDrive((state) => state.starredIds);
   const actions = actionsOf(file);
   const buttons = actions.filter(({ barWord, shortcut }) => (isNarrow ? shortcut === "Del" : barWord !== undefined));
-  const details = { label: isDetailsOpen ? "Hide details" : "Show details", icon: Info, onSelect: toggleDetails };
-  const fullScreen = { label: "Full screen", icon: Maximize, onSelect: toggleFullScreen };
+  const details = { label: isDetailsOpen ? t("Hide details") : t("Show details"), icon: Info, onSelect: toggleDetails };
+  const fullScreen = { label: t("Full screen"), icon: Maximize, onSelect: toggleFullScreen };
   const canUseFullScreen = file.isPicture && document.fullscreenEnabled;
   const views = canUseFullScreen ? [fullScreen, details] : [details];
   const items = [...actions.filter((action) => !buttons.includes(action)), ...(isNarrow ? views : [])];
@@ -67,22 +68,22 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
       )}
       {items.length > 0 && (
         <IconButton
-          label="More actions"
+          label={t("More actions")}
           aria-haspopup="menu"
-          onClick={({ currentTarget }) => openMenu({ label: "Actions", anchor: currentTarget, align: "end", items })}
+          onClick={({ currentTarget }) => openMenu({ label: t("Actions"), anchor: currentTarget, align: "end", items })}
         >
           <Ellipsis size={18} />
         </IconButton>
       )}
-      <Button look="primary" aria-label="Download" onClick={() => void downloadEntries([file.id])}>
+      <Button look="primary" aria-label={t("Download")} onClick={() => void downloadEntries([file.id])}>
         <Download size={18} strokeWidth={1.75} />
-        <span className={styles["wide"]}>Download</span>
+        <span className={styles["wide"]}>{t("Download")}</span>
       </Button>
     </>
   );
 }
 
-/** The whole page fills the screen, not only the picture, so that messages and dialogs can still appear. */
+/** Toggles full screen for the whole document rather than only the image, so that toasts and dialogs remain visible. */
 function toggleFullScreen(): void {
   const change =
     document.fullscreenElement === null ? document.documentElement.requestFullscreen() : document.exitFullscreen();
@@ -90,7 +91,7 @@ function toggleFullScreen(): void {
   change.catch(ignoringInstancesOf(TypeError));
 }
 
-/** Whether the page fills the screen. That ends when the viewer closes. */
+/** Returns whether the web app is in full screen mode, and leaves that mode when the viewer closes. */
 export function useFullScreen(): boolean {
   useEffect(() => () => void (isFullScreen() && toggleFullScreen()), []);
   return useSyncExternalStore(onFullScreenChange, isFullScreen);

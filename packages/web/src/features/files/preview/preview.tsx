@@ -1,8 +1,8 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { formatBytes } from "@holdfast/base";
 import { ArrowLeft, ChevronLeft, ChevronRight } from "lucide-react";
 import { lazy, Suspense, useEffect, useRef, useState, type MouseEvent, type ReactNode, type TouchEvent } from "react";
-import { formatDate } from "../../../lib/format.ts";
+import { formatDate, formatSize } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { IconButton } from "../../../ui/button.tsx";
@@ -10,7 +10,7 @@ import { useOverlays } from "../../../ui/overlay-store.ts";
 import { recordOpening } from "../download.ts";
 import { storeEntries, useDrive } from "../drive-store.ts";
 import { ListFailure } from "../list-states.tsx";
-import { entryFromWire, type DriveEntry } from "../model/entry.ts";
+import { entryFromWire, isTrashed, type DriveEntry } from "../model/entry.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { isSelected } from "../model/selection.ts";
 import type { List } from "../row-source.ts";
@@ -35,7 +35,7 @@ const TextView = lazy(() => import("./text-view.tsx").then((module) => ({ defaul
 const MarkdownView = lazy(() => import("./markdown-view.tsx").then((module) => ({ default: module.MarkdownView })));
 const TableView = lazy(() => import("./table-view.tsx").then((module) => ({ default: module.TableView })));
 const VideoView = lazy(() => import("./video-view.tsx").then((module) => ({ default: module.VideoView })));
-const FilmOrCode = lazy(() => import("./film-or-code.tsx").then((module) => ({ default: module.FilmOrCode })));
+const VideoOrCode = lazy(() => import("./video-or-code.tsx").then((module) => ({ default: module.VideoOrCode })));
 const FontView = lazy(() => import("./font-view.tsx").then((module) => ({ default: module.FontView })));
 
 const DetailsPanel = lazy(() =>
@@ -49,9 +49,11 @@ interface PreviewProps {
   readonly onClose: () => void;
 }
 
-/** Shows a file on top of the list, with the list's actions, and steps through the list's files. */
+/**
+ * The file viewer. It shows a file on top of the list, offers the list's actions, and moves between the list's files.
+ */
 export function Preview(props: PreviewProps): ReactNode {
-  // The editor takes the viewer's place, with its keys and its focus.
+  // The viewer is unmounted while the editor is open, so that it does not compete for keys and the focus.
   const isEditing = useOverlays(({ dialog }) => dialog?.kind === "editor");
   return isEditing ? null : <OpenPreview {...props} />;
 }
@@ -65,20 +67,20 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
   const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
   const isFullScreen = useFullScreen();
   const isListed = source.has(openId);
-  // The selection follows the viewer if the first file was selected, which a tap does not do, or if the details are
-  // open.
+  // The selection follows the viewer if the first file was selected (a tap opens a file without selecting it), or if
+  // the details panel is open.
   const [wasSelected] = useState(() => isSelected(useSelection.getState().selection, openId));
   const isSelecting = wasSelected || isDetailsOpen;
   useEffect(() => void (isListed && revealEntry(openId, isSelecting)), [openId, isListed, isSelecting]);
   useSuccessor({ id: openId, isListed, neighbours }, (id) => (id === undefined ? onClose() : onOpen(id)));
-  const isLiveFile = entry?.kind === "file" && entry.trashedAtMs === 0;
+  const isLiveFile = entry?.kind === "file" && !isTrashed(entry);
   useEffect(() => {
     if (isLiveFile) recordOpening(openId);
   }, [isLiveFile, openId]);
   const viewer = entry === undefined ? "none" : viewerOf(entry);
   const file = { list, id: openId, isPicture: viewer === "picture" || viewer === "converted" };
   usePreviewKeys(file, { ...neighbours, onOpen, onClose });
-  // A button that was clicked must not keep the focus: Space would press it again instead of pausing.
+  // A clicked button must not keep the focus, because Space would then press it again instead of pausing playback.
   const onClick = ({ detail }: MouseEvent) => {
     const active = document.activeElement;
     const isButtonInside = active?.matches("button") === true && popup.current?.contains(active) === true;
@@ -98,11 +100,11 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
           {...swipe}
         >
           <header className={styles["head"]}>
-            <IconButton label="Back to the list" shortcut="Esc" onClick={onClose}>
+            <IconButton label={t("Back to the list")} shortcut="Esc" onClick={onClose}>
               <ArrowLeft size={20} />
             </IconButton>
             <div className={styles["words"]}>
-              <Dialog.Title className={styles["title"] ?? ""}>{entry?.name ?? "File"}</Dialog.Title>
+              <Dialog.Title className={styles["title"] ?? ""}>{entry?.name ?? t("File")}</Dialog.Title>
               {entry !== undefined && <Summary entry={entry} />}
             </div>
             {entry !== undefined && <PreviewActions file={file} />}
@@ -111,8 +113,8 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
             <div className={styles["stage"]}>
               <Suspense fallback={null}>{entry !== undefined && <Content key={openId} entry={entry} />}</Suspense>
               {failure !== undefined && <ListFailure failure={failure} onRetry={retry} />}
-              <SideButton label="Previous" id={neighbours.previousId} onOpen={onOpen} />
-              <SideButton label="Next" id={neighbours.nextId} onOpen={onOpen} />
+              <SideButton side="previous" id={neighbours.previousId} onOpen={onOpen} />
+              <SideButton side="next" id={neighbours.nextId} onOpen={onOpen} />
             </div>
             <Suspense fallback={null}>{isDetailsOpen && !isFullScreen && <DetailsPanel source={source} />}</Suspense>
           </div>
@@ -125,20 +127,20 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
 
 function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { widthPx, heightPx, takenAtMs, durationMs } = useTags(entry);
-  const info = [formatBytes(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
+  const info = [formatSize(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
   if (widthPx !== undefined && heightPx !== undefined) info.push(`${widthPx} × ${heightPx}`);
   if (durationMs !== undefined) info.push(formatPlayingTime(durationMs));
   return <p className={styles["info"]}>{info.join(" · ")}</p>;
 }
 
-/** The content of a file in the viewer for its kind. */
+/** Shows a file's content in the viewer for its file type. */
 export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const viewer = viewerOf(entry);
   const isText = viewer === "text" || viewer === "markdown" || viewer === "table";
-  if (entry.sizeBytes === 0 && !isText) return <NotShown entry={entry} reason="It is empty." />;
+  if (entry.sizeBytes === 0 && !isText) return <NotShown entry={entry} reason={t("This file is empty.")} />;
   if (entry.unreadable !== undefined)
     return <NotShown entry={entry} reason={unreadableTexts[entry.unreadable].advice} />;
-  if (/\.m?ts$/i.test(entry.name) && entry.sizeBytes > 0) return <FilmOrCode entry={entry} />;
+  if (/\.m?ts$/i.test(entry.name) && entry.sizeBytes > 0) return <VideoOrCode entry={entry} />;
   switch (viewer) {
     case "picture":
     case "converted":
@@ -164,26 +166,30 @@ export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
       return (
         <NotShown
           entry={entry}
-          reason="This is an archive: other files packed into one. It has to be unpacked first."
+          reason={t("This type of archive can’t be previewed. Download it and extract it to see its contents.")}
         />
       );
   }
 }
 
+const sides = {
+  previous: { label: t("Previous"), shortcut: "←", Icon: ChevronLeft },
+  next: { label: t("Next"), shortcut: "→", Icon: ChevronRight },
+};
 interface SideButtonProps {
-  readonly label: "Previous" | "Next";
+  readonly side: keyof typeof sides;
   readonly id: number | undefined;
   readonly onOpen: (id: number) => void;
 }
 
-function SideButton({ label, id, onOpen }: SideButtonProps): ReactNode {
+function SideButton({ side, id, onOpen }: SideButtonProps): ReactNode {
   if (id === undefined) return null;
-  const Icon = label === "Previous" ? ChevronLeft : ChevronRight;
+  const { label, shortcut, Icon } = sides[side];
   return (
     <IconButton
       label={label}
-      shortcut={label === "Previous" ? "←" : "→"}
-      className={`${styles["go"]} ${label === "Next" ? styles["next"] : ""}`}
+      shortcut={shortcut}
+      className={`${styles["go"]} ${side === "next" ? styles["next"] : ""}`}
       onClick={() => onOpen(id)}
     >
       <Icon size={22} />
@@ -205,7 +211,7 @@ function Strip({ ids, openId, onOpen }: StripProps): ReactNode {
     strip.current?.querySelector("[aria-current=true]")?.scrollIntoView({ inline: "center", block: "nearest" });
   }, [openId, ids.length]);
   return (
-    <nav ref={strip} className={styles["strip"]} aria-label="In this list">
+    <nav ref={strip} className={styles["strip"]} aria-label={t("Files in this list")}>
       {ids.map((id) => {
         const entry = entries.get(id);
         return entry === undefined ? null : (

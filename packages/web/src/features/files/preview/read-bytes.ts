@@ -1,5 +1,6 @@
 import { errorFromHttp, HoldfastError } from "@holdfast/base";
 import { contentUrl, type FileVersion } from "../../../lib/addresses.ts";
+import { t } from "../../../lib/i18n.ts";
 
 /** Reads up to `lengthBytes` of a file that is not empty. Errors: unavailable, and those of the gateway. */
 export async function readBytes(
@@ -9,7 +10,7 @@ export async function readBytes(
 ): Promise<Uint8Array> {
   const headers = { Range: `bytes=${offsetBytes}-${offsetBytes + lengthBytes - 1}` };
   const broken = (): never => {
-    throw new HoldfastError("unavailable", "The connection broke.");
+    throw new HoldfastError("unavailable", t("The connection was interrupted."));
   };
   const answer = await fetch(contentUrl(file, true), { headers, signal }).catch(broken);
   if (!answer.ok) throw errorFromHttp(answer.status, await answer.text());

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { headingAnchors, resolvePath, targetOf } from "./relative-path.ts";
 
-test("an address is another host, an anchor or a file", () => {
+test("a link target is classified as an external URL, an anchor or a file", () => {
   for (const address of ["https://example.org/a.png", "//example.org/a.png", "mailto:a@example.org"])
     expect(targetOf(address)).toEqual({ kind: "external" });
   expect(targetOf("#gr%C3%BCn")).toEqual({ kind: "anchor", anchor: "grün" });
@@ -9,7 +9,7 @@ test("an address is another host, an anchor or a file", () => {
   expect(targetOf("100%.png")).toMatchObject({ path: "100%.png" });
 });
 
-test("a path is seen from the document's folder, and ends at the top", () => {
+test("a path is resolved from the document's folder, and cannot lead above the root", () => {
   expect(resolvePath(["a", "b"], "./../c//d.md")).toBe("/a/c/d.md");
   expect(resolvePath(["a"], "/d.md")).toBe("/d.md");
   expect(resolvePath(["a"], "../../d.md")).toBeUndefined();

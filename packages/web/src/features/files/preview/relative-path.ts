@@ -1,10 +1,10 @@
-/** Where a link or a picture in a document leads. */
+/** The target of a link or an image in a document. */
 export type Target =
   | { readonly kind: "external" }
   | { readonly kind: "anchor"; readonly anchor: string }
   | { readonly kind: "file"; readonly path: string; readonly anchor: string };
 
-/** Reads an address as it is written in a document. Paths and anchors are decoded; a query is dropped. */
+/** Parses a URL as it is written in a document. The path and the anchor are decoded, and the query is dropped. */
 export function targetOf(address: string): Target {
   if (/^([a-z][a-z\d+.-]*:|[/\\]{2})/i.test(address)) return { kind: "external" };
   const [, path = "", fragment = ""] = /^([^?#]*)[^#]*#?(.*)$/s.exec(address) ?? [];

@@ -1,17 +1,18 @@
 import DOMPurify, { type Config } from "dompurify";
+import { t } from "../../../lib/i18n.ts";
 
-/** Allows text, tables, pictures and links; no scripts, forms, styles or media. */
+/** Allows text, tables, images and links. Scripts, forms, styles, audio and video are removed. */
 const allowed: Config = {
   USE_PROFILES: { html: true },
   FORBID_TAGS: ["style", "form", "button", "select", "textarea", "audio", "video", "source", "template", "dialog"],
   FORBID_ATTR: ["style", "srcset", "background", "usemap", "popover", "popovertarget"],
-  // Puts `anchorPrefix` before ids and names, so that none takes the place of one of the page.
+  // Adds `anchorPrefix` to all ids and names, so that they cannot collide with those of the web app.
   SANITIZE_NAMED_PROPS: true,
   ALLOW_DATA_ATTR: false,
   RETURN_DOM_FRAGMENT: true,
 };
 
-/** What the ids and names in sanitised HTML begin with. */
+/** The prefix of all ids and names in sanitised HTML. */
 export const anchorPrefix = "user-content-";
 
 const purifier = DOMPurify(window);
@@ -34,7 +35,7 @@ purifier.addHook("afterSanitizeAttributes", (node) => {
   if (node instanceof HTMLInputElement) {
     node.type = "checkbox";
     node.disabled = true;
-    node.ariaLabel = node.checked ? "Done" : "To do";
+    node.ariaLabel = node.checked ? t("Done") : t("To do");
   }
 });
 

@@ -3,7 +3,7 @@ import { subtitlesOf, toWebVtt } from "./subtitles.ts";
 
 const file = (name: string) => ({ kind: "file", name }) as const;
 
-test("a film's subtitles are those that begin with its name, and say their language", () => {
+test("subtitle files are matched by the video's name and labelled with their language", () => {
   const own = ["Trip.vtt", "trip.de.SRT", "Trip_eng.sdh.srt", "Trip.mp4.pt-BR.srt"];
   const others = ["Trip.2.mkv", "Trip.2.de.srt", "Triple.srt", "Trip.txt"];
   const found = subtitlesOf(file("Trip.mp4"), [...own, ...others].map(file));
@@ -21,7 +21,7 @@ test("<br> breaks a line, and does not end the cue", () => {
   );
 });
 
-test("SubRip as people write it becomes WebVTT", () => {
+test("SubRip files with common irregularities are converted to WebVTT", () => {
   const subRip =
     "1\r\n0:00:01,5 --> 00:00:02,000 X1:4\r\n{\\an8}<i>1 < 2</i>\r\n2\r\n00:00:03.000-->00:00:04\r\n1984\r\n";
   expect(toWebVtt(subRip)).toBe(

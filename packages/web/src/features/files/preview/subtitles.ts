@@ -1,35 +1,39 @@
 import { kindOf } from "@holdfast/base";
 import { stemLength } from "../../../lib/format.ts";
+import { locale, t } from "../../../lib/i18n.ts";
 
 interface Named {
   readonly kind: "folder" | "file";
   readonly name: string;
 }
 
-/** A file with subtitles for a film. */
+/** A subtitle file for a video. */
 export interface SubtitleFile<File> {
   readonly file: File;
   /** For example "German", "English, forced" or "Subtitles". */
   readonly label: string;
-  /** A BCP 47 tag; empty if the name has none. */
+  /** A BCP 47 language tag, or an empty string if the file name contains no language. */
   readonly language: string;
 }
 
-/** The subtitles of "name.mp4" among the files beside it: "name.srt", "name.de.vtt", "name_eng.forced.srt" and the like. */
-export function subtitlesOf<File extends Named>(film: Named, beside: readonly File[]): SubtitleFile<File>[] {
-  const own = stemOf(film);
+/**
+ * Finds the subtitles for "name.mp4" among the files in its folder, such as "name.srt", "name.de.vtt" or
+ * "name_eng.forced.srt".
+ */
+export function subtitlesOf<File extends Named>(video: Named, beside: readonly File[]): SubtitleFile<File>[] {
+  const own = stemOf(video);
   // "name.part2.srt" belongs to "name.part2.mp4".
   const longer = beside.filter((file) => kindOf(file) === "video" && stemOf(file).length > own.length).map(stemOf);
   return beside.flatMap((file) => {
     const stem = stemOf(file);
-    const belongsTo = (filmStem: string) => stem.startsWith(filmStem) && /^([._-]|$)/.test(stem.slice(filmStem.length));
+    const belongsTo = (videoStem: string) => stem.startsWith(videoStem) && /^([._-]|$)/.test(stem.slice(videoStem.length));
     if (file.kind !== "file" || !/\.(srt|vtt)$/i.test(file.name) || !belongsTo(own) || longer.some(belongsTo))
       return [];
-    const rest = stem.slice(stem.startsWith(film.name.toLowerCase()) ? film.name.length : own.length + 1);
+    const rest = stem.slice(stem.startsWith(video.name.toLowerCase()) ? video.name.length : own.length + 1);
     const words = rest.split(".").filter(Boolean);
     const languages = words.map(languageOf);
     const label = words.map((word, position) => languages[position]?.name ?? word).join(", ");
-    return [{ file, label: label || "Subtitles", language: languages.find(Boolean)?.tag ?? "" }];
+    return [{ file, label: label || t("Subtitles"), language: languages.find(Boolean)?.tag ?? "" }];
   });
 }
 
@@ -41,7 +45,7 @@ function languageOf(word: string): { readonly tag: string; readonly name: string
   // "sdh" marks subtitles for the deaf and hard of hearing, not Southern Kurdish.
   if (word === "sdh" || !/^[a-z]{2,3}([-_]([a-z]{2}|[a-z]{4}))?$/.test(word)) return undefined;
   const [tag = ""] = Intl.getCanonicalLocales(word.replace("_", "-"));
-  const name = new Intl.DisplayNames("en", { type: "language", fallback: "none" }).of(tag);
+  const name = new Intl.DisplayNames(locale, { type: "language", fallback: "none" }).of(tag);
   return name === undefined ? undefined : { tag, name };
 }
 

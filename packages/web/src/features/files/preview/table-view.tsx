@@ -1,5 +1,5 @@
 import { useMemo, useRef, type ReactNode } from "react";
-import { formatItems } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useVisibleLines } from "../../../ui/use-visible-lines.ts";
 import type { DriveEntry } from "../model/entry.ts";
@@ -11,7 +11,7 @@ import { useText } from "./use-text.ts";
 
 const lineHeightPx = 32;
 
-/** Shows a CSV or TSV file as a table: the first MiB, and more on demand. */
+/** Shows a CSV or TSV file as a table. The first MiB is loaded immediately, and more on request. */
 export function TableView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const text = useText(entry);
   const { pieces, isLoading, readMore } = text;
@@ -56,11 +56,12 @@ export function TableView({ entry }: { readonly entry: DriveEntry }): ReactNode 
           </div>
         </div>
         <p className={styles["foot"]}>
-          {formatItems(body.length, "row")}
-          {readMore === undefined ? "" : " so far"}
+          {readMore === undefined
+            ? t("{count, plural, one {# row} other {# rows}}", { count: body.length })
+            : t("{count, plural, one {# row} other {# rows}} so far", { count: body.length })}
           {readMore !== undefined && (
             <Button onClick={readMore} disabled={isLoading}>
-              {isLoading ? "Reading…" : "Read on"}
+              {isLoading ? t("Loading…") : t("Show more")}
             </Button>
           )}
         </p>

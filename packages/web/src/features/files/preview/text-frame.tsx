@@ -2,10 +2,11 @@ import { encodingNames, encodings, type Encoding } from "@holdfast/text";
 import { SquarePen } from "lucide-react";
 import type { ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
+import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { openDialog, useOverlays } from "../../../ui/overlay-store.ts";
 import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
-import type { DriveEntry } from "../model/entry.ts";
+import { isTrashed, type DriveEntry } from "../model/entry.ts";
 import { useMay } from "../permissions.ts";
 import { shortcutOf } from "../grid/use-grid-keyboard.ts";
 import { NotShown } from "./not-shown.tsx";
@@ -15,24 +16,27 @@ import type { LoadedText } from "./use-text.ts";
 interface TextFrameProps {
   readonly entry: DriveEntry;
   readonly text: LoadedText;
-  /** The greatest width of the sheet below the bar. */
+  /** The maximum width of the content below the toolbar. */
   readonly widthPx: number;
   readonly children: ReactNode;
 }
 
-/** The frame around text, Markdown and tables, with the encoding and the Edit button. Without text, it explains why. */
+/**
+ * Wraps the text, Markdown and table viewers, and adds the encoding selector and the Edit button. If the file cannot be
+ * shown as text, it shows the reason instead.
+ */
 export function TextFrame({ entry, text, widthPx, children }: TextFrameProps): ReactNode {
   const { encoding, chooseEncoding, failure, isLoading, pieces } = text;
   if (failure !== undefined && pieces.length === 0) return <NotShown entry={entry} reason={failure.title} />;
   if (encoding === undefined && !isLoading)
-    return <NotShown entry={entry} reason="It is not a text, and there is no viewer for its kind." />;
+    return <NotShown entry={entry} reason={t("No preview is available for this file type.")} />;
   return (
     <div className={styles["frame"]}>
       <div className={styles["bar"]} style={{ maxWidth: widthPx }}>
         {encoding !== undefined && (
           <>
             <label className={styles["choice"]}>
-              Encoding
+              {t("Encoding")}
               <select value={encoding} onChange={({ target }) => chooseEncoding(target.value as Encoding)}>
                 {encodings.map((one) => (
                   <option key={one} value={one}>
@@ -41,7 +45,7 @@ export function TextFrame({ entry, text, widthPx, children }: TextFrameProps): R
                 ))}
               </select>
             </label>
-            <p role="status">{entry.sizeBytes === 0 ? "It is empty." : failure?.title}</p>
+            <p role="status">{entry.sizeBytes === 0 ? t("This file is empty.") : failure?.title}</p>
             <EditButton entry={entry} encoding={encoding} />
           </>
         )}
@@ -53,7 +57,7 @@ export function TextFrame({ entry, text, widthPx, children }: TextFrameProps): R
 
 function EditButton({ entry, encoding }: { readonly entry: DriveEntry; readonly encoding: Encoding }): ReactNode {
   const isVersionShown = useOverlays(({ dialog }) => dialog?.kind === "version");
-  const mayEdit = useMay("edit", entry.id) && !isLinkPage && !isVersionShown && entry.trashedAtMs === 0;
+  const mayEdit = useMay("edit", entry.id) && !isLinkPage && !isVersionShown && !isTrashed(entry);
   const edit = () => openDialog({ kind: "editor", entryId: entry.id, encoding });
   useWindowEvent("keydown", (event) => {
     const { menu, dialog } = useOverlays.getState();
@@ -64,7 +68,7 @@ function EditButton({ entry, encoding }: { readonly entry: DriveEntry; readonly 
     mayEdit && (
       <Button aria-keyshortcuts="E" onClick={edit}>
         <SquarePen size={18} strokeWidth={1.75} />
-        Edit
+        {t("Edit")}
       </Button>
     )
   );

@@ -6,7 +6,7 @@ test("a CRLF that is split after a piece without a line feed is one line break",
   expect(decodePieces(pieces, "utf-8", true).join("")).toBe("a\nb");
 });
 
-test("a character or a line that is split between pieces is shown whole, and only once it is whole", () => {
+test("a character or a line that is split between pieces is shown only when it is complete", () => {
   const bytes = new TextEncoder().encode("a\r\ngrün\rb");
   const pieces = [bytes.subarray(0, 6), bytes.subarray(6)];
   expect(decodePieces(pieces.slice(0, 1), "utf-8", false)).toEqual(["a\n"]);

@@ -1,5 +1,7 @@
-import { formatBytes, extensionOf } from "@holdfast/base";
+import { extensionOf } from "@holdfast/base";
 import { useEffect, useState, type ReactNode } from "react";
+import { formatSize } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import { HtmlView } from "./html-view.tsx";
@@ -7,10 +9,10 @@ import { TextFrame } from "./text-frame.tsx";
 import styles from "./text-view.module.css";
 import { useText } from "./use-text.ts";
 
-/** Highlighting longer texts would block the page noticeably. */
+/** Highlighting a longer text would freeze the tab noticeably. */
 const highlightedCharactersMax = 300_000;
 
-/** Shows text or code: the first MiB, and more on demand. */
+/** Shows a text or source code file. The first MiB is loaded immediately, and more on request. */
 export function TextView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const text = useText(entry);
   const { pieces, isLoading, readMore } = text;
@@ -23,7 +25,7 @@ export function TextView({ entry }: { readonly entry: DriveEntry }): ReactNode {
           ))}
           {readMore !== undefined && (
             <Button className={styles["more"] ?? ""} onClick={readMore} disabled={isLoading}>
-              {isLoading ? "Reading…" : `Show more of ${formatBytes(entry.sizeBytes)}`}
+              {isLoading ? t("Loading…") : t("Show more ({size} in total)", { size: formatSize(entry.sizeBytes) })}
             </Button>
           )}
         </div>

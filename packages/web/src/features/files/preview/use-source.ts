@@ -1,8 +1,9 @@
 import { useLayoutEffect, type RefObject } from "react";
 
 /**
- * Gives a video or audio element its source once it is on the page. With a `src` attribute it would start loading while
- * React still holds it back behind a `Suspense` fallback (up to 300 ms), and React drops the events of that time, errors too.
+ * Sets the source of a video or audio element after it is mounted. With a `src` attribute, loading would start while a
+ * `Suspense` fallback still hides the element (for up to 300 ms), and React drops all events during that time,
+ * including errors.
  */
 export function useSource(media: RefObject<HTMLMediaElement | null>, url: string | undefined): void {
   useLayoutEffect(() => {

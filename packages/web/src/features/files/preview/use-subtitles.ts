@@ -20,9 +20,9 @@ export interface Track {
  * Loads the subtitle files next to a video. Subtitles are optional, so files or a folder that cannot be read are
  * skipped.
  */
-export function useSubtitles(film: DriveEntry): readonly Track[] {
+export function useSubtitles(video: DriveEntry): readonly Track[] {
   const [tracks, setTracks] = useState<readonly Track[]>([]);
-  const [opened] = useState(film);
+  const [opened] = useState(video);
   useEffect(() => {
     const stopped = new AbortController();
     const loading = loadTracks(opened, stopped.signal);
@@ -35,10 +35,10 @@ export function useSubtitles(film: DriveEntry): readonly Track[] {
   return tracks;
 }
 
-async function loadTracks(film: DriveEntry, signal: AbortSignal): Promise<readonly Track[]> {
-  const beside = (await entriesAround(film, signal).catch(ignoreHoldfastError)) ?? [];
+async function loadTracks(video: DriveEntry, signal: AbortSignal): Promise<readonly Track[]> {
+  const beside = (await entriesAround(video, signal).catch(ignoreHoldfastError)) ?? [];
   const tracks: Track[] = [];
-  for (const { file, label, language } of subtitlesOf(film, beside).slice(0, tracksMax)) {
+  for (const { file, label, language } of subtitlesOf(video, beside).slice(0, tracksMax)) {
     const text = await readBytes(file, { lengthBytes: trackBytesMax }, signal).then(decodeText, ignoreHoldfastError);
     if (text === undefined) continue;
     tracks.push({ url: URL.createObjectURL(new Blob([toWebVtt(text)], { type: "text/vtt" })), label, language });

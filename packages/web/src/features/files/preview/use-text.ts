@@ -8,7 +8,7 @@ import { decodePieces } from "./text-pieces.ts";
 
 const pieceBytes = 1024 * 1024;
 
-/** As much of a text file as is loaded. */
+/** The part of a text file that has been loaded so far. */
 export interface LoadedText {
   /** The decoded pieces in order. They are cut at line breaks where possible. */
   readonly pieces: readonly string[];
@@ -17,7 +17,7 @@ export interface LoadedText {
   readonly chooseEncoding: (encoding: Encoding) => void;
   readonly isLoading: boolean;
   readonly failure: Failure | undefined;
-  /** Loads the next piece; undefined at the end of the file. */
+  /** Loads the next piece. It is undefined at the end of the file. */
   readonly readMore: (() => void) | undefined;
 }
 
@@ -44,7 +44,7 @@ export function useText(entry: DriveEntry): LoadedText {
     staleTime: Infinity,
   });
   const pages = data?.pages;
-  // ASCII reads the same in most encodings, so the first piece with other characters decides, unless the user has chosen.
+  // ASCII is the same in most encodings, so the encoding is taken from the first piece that has other characters.
   const encoding = chosen ?? pages?.find(({ isAscii }) => !isAscii)?.encoding ?? pages?.[0]?.encoding;
   const pieces = useMemo(() => {
     const loaded = pages?.map(({ bytes }) => bytes) ?? [];

@@ -1,8 +1,8 @@
 import { useEffect, useEffectEvent, type RefObject } from "react";
 
 /**
- * Plays the MPEG transport stream at `url` in a video element, by repacking it as MP4 while it loads. Few browsers read
- * such a stream themselves, though they know its codecs. It has no index, so one can seek only as far as it is loaded.
+ * Plays the MPEG transport stream at `url` in a video element by remuxing it to MP4 while it loads. Most browsers
+ * support the codecs but not the container. The stream has no index, so the user can only seek within the loaded part.
  */
 export function useTransportStream(
   video: RefObject<HTMLVideoElement | null>,
@@ -23,7 +23,7 @@ export function useTransportStream(
       stop = () => player.destroy();
       player.on(mpegts.Events.ERROR, () => refuse());
       player.attachMediaElement(video.current);
-      leaveOutUnknownSound(player as unknown as PlayerInternals);
+      dropUnsupportedAudio(player as unknown as PlayerInternals);
       player.load();
     };
     start().catch(() => refuse());
@@ -38,7 +38,7 @@ interface Segment {
   readonly type: "audio" | "video";
 }
 
-/** What mpegts.js keeps private: the part that hands the repacked segments to the browser. */
+/** The private part of mpegts.js that passes the remuxed segments to the browser. */
 interface PlayerInternals {
   readonly _player_engine: {
     readonly _mse_controller: {
@@ -52,12 +52,12 @@ interface PlayerInternals {
  * Drops the audio track if the browser cannot decode it. Camcorders record AC-3, which most browsers lack. The library
  * would then give up on the video too, and its `hasAudio: false` option only works for FLV.
  */
-function leaveOutUnknownSound({ _player_engine: { _mse_controller: buffers } }: PlayerInternals): void {
+function dropUnsupportedAudio({ _player_engine: { _mse_controller: buffers } }: PlayerInternals): void {
   const [appendInit, appendMedia] = [buffers.appendInitSegment.bind(buffers), buffers.appendMediaSegment.bind(buffers)];
   let isSoundKnown = true;
   buffers.appendInitSegment = (segment, isDeferred) => {
     const { type, container, codec } = segment;
-    // MP3 is a container without a codec.
+    // For MP3, the library reports a container but no codec.
     const mediaType = codec === "" ? container : `${container}; codecs="${codec}"`;
     if (type === "audio") isSoundKnown = new Audio().canPlayType(mediaType) !== "";
     if (type !== "audio" || isSoundKnown) appendInit(segment, isDeferred);

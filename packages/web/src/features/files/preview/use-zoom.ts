@@ -6,8 +6,16 @@ import { fitted, movedBy, zoomedBy, type Fit, type Zoom } from "./zoom.ts";
 export const zoomStep = 1.5;
 const wheelStep = 1.2;
 const arrowStepPx = 120;
+/** An image that is this many times taller than wide, such as a long screenshot, is enlarged from its top. */
+const tallRatio = 3;
+/** If the actual size is at most this much larger than the fitted size, `toggle` zooms by `closeUpFactor` instead. */
+const nearlyActualScale = 1.1;
+const closeUpFactor = 2.5;
 
-/** Zooms and moves the picture in `stage` by wheel, keys, double click, dragging and pinching. `handlers` go on the stage. */
+/**
+ * Zooms and pans an image with the wheel, keys, double clicks, dragging and pinching. Attach `stage` and `handlers` to
+ * the image's container, and `picture` to the image.
+ */
 export function useZoom() {
   const stage = useRef<HTMLDivElement>(null);
   const picture = useRef<HTMLImageElement>(null);
@@ -22,14 +30,12 @@ export function useZoom() {
     return { x: clientX - left - width / 2, y: clientY - top - height / 2 };
   };
   const zoomBy = (factor: number) => change((known, fit) => zoomedBy(known, factor, fit));
-  /**
-   * Switches between fitted and real size. An image that already fits at about its real size is enlarged beyond that.
-   */
+  /** Switches between fitting the window and the actual size. */
   const toggle = (at?: { readonly x: number; readonly y: number }) =>
     change((known, fit) => {
       const top = { x: 0, y: -fit.picture.y / 2 };
-      const isLong = fit.picture.y > 3 * fit.picture.x;
-      const factor = fit.realScale > 1.1 ? fit.realScale : 2.5;
+      const isLong = fit.picture.y > tallRatio * fit.picture.x;
+      const factor = fit.realScale > nearlyActualScale ? fit.realScale : closeUpFactor;
       return known.scale > 1 ? fitted : zoomedBy(known, factor, fit, at ?? (isLong ? top : fitted));
     });
   useCapturedKeys((event) => {
@@ -76,7 +82,7 @@ function fitOf(picture: HTMLImageElement | null): Fit | undefined {
   return {
     picture: { x, y },
     container: { x: picture.parentElement?.offsetWidth ?? x, y: picture.parentElement?.offsetHeight ?? y },
-    // Sizes are rounded, so the longer side is the more exact.
+    // The layout sizes are rounded to whole pixels, so the longer side gives the more accurate ratio.
     realScale: Math.max(naturalWidth, naturalHeight) / Math.max(x, y, 1),
   };
 }

@@ -1,6 +1,8 @@
 import { Captions } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode, type RefObject } from "react";
 import { contentUrl } from "../../../lib/addresses.ts";
+import { formatList } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { useThumbnail } from "../../../ui/thumbnail.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import styles from "./media-view.module.css";
@@ -45,18 +47,14 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const isUnplayable = isRefused || (isStream && !["avc", "hevc", undefined].includes(videoCodec));
   useSource(video, isStream ? undefined : url);
   useTransportStream(video, isStream && !isUnplayable ? url : undefined, () => setRefused(true));
-  const format = codecSuffix(videoCodec, audioCodec);
-  if (isUnplayable)
-    return (
-      <NotDecoded
-        entry={entry}
-        otherwise={`This browser cannot play films of this format${format}. Download it to see it.`}
-      />
-    );
+  if (isUnplayable) return <NotDecoded entry={entry} otherwise={unplayableText(videoCodec, audioCodec)} />;
   const isOnlySound = durationMs !== undefined && videoCodec === undefined && poster === undefined;
-  const lacking = [
-    !hasPicture && !isOnlySound && `the picture${codecSuffix(videoCodec)}`,
-    audioCodec !== undefined && (isSilent || !mayPlay(audioCodec)) && `the sound${codecSuffix(audioCodec)}`,
+  const lacksVideo = !hasPicture && !isOnlySound;
+  const lacksAudio = audioCodec !== undefined && (isSilent || !mayPlay(audioCodec));
+  const notes = [
+    lacksVideo && t("Your browser can’t play the video track ({codec}).", { codec: codecName(videoCodec) }),
+    lacksAudio && t("Your browser can’t play the audio track ({codec}).", { codec: codecName(audioCodec) }),
+    (lacksVideo || lacksAudio) && downloadAdvice,
   ].filter(Boolean);
   return (
     <div className={styles["stage"]}>
@@ -67,7 +65,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
         autoPlay
         playsInline
         aria-label={entry.name}
-        // Browsers leave out a track that they can't decode, and report no error.
+        // Browsers skip a track that they cannot decode, without reporting an error.
         onLoadedData={({ currentTarget }) => setHasPicture(currentTarget.videoWidth > 0)}
         onTimeUpdate={({ currentTarget }) => setSilent(hasPlayedNoSound(currentTarget))}
         onError={({ target, currentTarget }) => target === currentTarget && setRefused(true)}
@@ -77,20 +75,26 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
         ))}
       </video>
       <div className={styles["below"]}>
-        <p role="status">
-          {lacking.length > 0 &&
-            `This browser cannot play ${lacking.join(" or ")}. Download the film to play it in another program.`}
-        </p>
+        <p role="status">{notes.join(" ")}</p>
         {tracks.length > 0 && <SubtitleChoice video={video} tracks={tracks} />}
       </div>
     </div>
   );
 }
 
-/** Names the known codecs in parentheses with a leading space, such as " (H.264 with AAC)". */
-function codecSuffix(...wanted: readonly (string | undefined)[]): string {
-  const names = wanted.flatMap((codec) => (codec === undefined ? [] : (codecs[codec]?.name ?? codec.toUpperCase())));
-  return names.length === 0 ? "" : ` (${names.join(" with ")})`;
+const downloadAdvice = t("Download the video and play it in another app.");
+
+function unplayableText(...usedCodecs: readonly (string | undefined)[]): string {
+  const names = usedCodecs.filter((codec) => codec !== undefined).map(codecName);
+  const problem =
+    names.length === 0
+      ? t("Your browser can’t play this video format.")
+      : t("Your browser can’t play this video format ({codecs}).", { codecs: formatList(names) });
+  return `${problem} ${downloadAdvice}`;
+}
+
+function codecName(codec: string | undefined): string {
+  return codec === undefined ? t("unknown format") : (codecs[codec]?.name ?? codec.toUpperCase());
 }
 
 function mayPlay(audioCodec: string): boolean {
@@ -99,8 +103,8 @@ function mayPlay(audioCodec: string): boolean {
 }
 
 /**
- * Whether a video has played for a second without audio. This has no standard API, but Chromium and Firefox each have
- * one.
+ * Whether a video has played for a second without audio. There is no standard API for this, so it uses the
+ * vendor-specific properties of Chromium and Firefox.
  */
 function hasPlayedNoSound(video: HTMLVideoElement & { webkitAudioDecodedByteCount?: number; mozHasAudio?: boolean }) {
   return video.currentTime > 1 && (video.webkitAudioDecodedByteCount === 0 || video.mozHasAudio === false);
@@ -112,7 +116,7 @@ interface SubtitleChoiceProps {
 }
 
 /**
- * A subtitle selector that stays in sync with the one in the browser's menu. Subtitles without a language are on by
+ * A subtitle selector that stays in sync with the browser's own subtitle menu. Subtitles without a language are on by
  * default.
  */
 function SubtitleChoice({ video, tracks }: SubtitleChoiceProps): ReactNode {
@@ -128,8 +132,8 @@ function SubtitleChoice({ video, tracks }: SubtitleChoiceProps): ReactNode {
   return (
     <label className={styles["subtitles"]}>
       <Captions size={18} aria-hidden />
-      <select aria-label="Subtitles" value={shown} onChange={({ target }) => setShown(Number(target.value))}>
-        <option value={-1}>No subtitles</option>
+      <select aria-label={t("Subtitles")} value={shown} onChange={({ target }) => setShown(Number(target.value))}>
+        <option value={-1}>{t("No subtitles")}</option>
         {tracks.map(({ url, label }, position) => (
           <option key={url} value={position}>
             {label}

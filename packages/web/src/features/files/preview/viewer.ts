@@ -1,7 +1,7 @@
 import { extensionOf, kindOf } from "@holdfast/base";
 import type { Format } from "./documents/messages.ts";
 
-/** `converted`: a picture format that browsers do not support; the server's large thumbnail is shown. */
+/** The kinds of viewer. `converted` is for image formats that browsers do not support, and shows a large thumbnail. */
 export type Viewer =
   | "picture"
   | "converted"
@@ -60,7 +60,10 @@ export function drawnFormatOf(name: string): Format | undefined {
   return extension === "pdf" ? "pdf" : undefined;
 }
 
-/** E-books and mail have no pages. Asking for them would wait behind other people's conversions. */
+/**
+ * Whether a file is only shown as text. E-books and e-mails cannot be converted to pages, and asking for that would
+ * wait in the queue behind other users' conversions.
+ */
 export function hasOnlyText(name: string): boolean {
   return ["epub", "eml", "msg", "mht", "mhtml"].includes(extensionOf(name));
 }

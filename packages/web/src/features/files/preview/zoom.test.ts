@@ -12,12 +12,12 @@ test("the point under the pointer stays where it is", () => {
   expect(at.y * zoom.scale + zoom.y).toBeCloseTo(at.y);
 });
 
-test("zooming out ends at the whole picture, which cannot be dragged", () => {
+test("zooming out stops when the whole image fits, and the image then cannot be dragged", () => {
   expect(zoomedBy(zoomedBy(fitted, 1.5, photo, { x: 50, y: 50 }), 1 / 1.5, photo)).toEqual(fitted);
   expect(movedBy(fitted, { x: 10, y: 10 }, photo)).toEqual(fitted);
 });
 
-test("a long picture reaches its real size, and can be dragged to its end and no further", () => {
+test("a tall image can be zoomed to its actual size and dragged only as far as its edge", () => {
   const long = { picture: { x: 12, y: 600 }, container, realScale: 50 };
   expect(movedBy(zoomedBy(fitted, 50, long), { x: 99, y: 99_999 }, long)).toEqual({ scale: 50, x: 0, y: 14_700 });
 });

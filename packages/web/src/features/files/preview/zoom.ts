@@ -1,5 +1,6 @@
 /**
- * Position of a picture in its container. Scale 1 fits the container; x and y are the offset from its centre in pixels.
+ * The position of an image in its container. At scale 1 the image fits the container. `x` and `y` are the offset from
+ * the centre in pixels.
  */
 export interface Zoom {
   readonly scale: number;
@@ -17,7 +18,7 @@ export interface Fit {
   /** The size of the image at scale 1. */
   readonly picture: Point;
   readonly container: Point;
-  /** The scale at which the picture has its real size. */
+  /** The scale at which the image has its actual size. */
   readonly realScale: number;
 }
 
@@ -33,7 +34,7 @@ export function zoomedBy(zoom: Zoom, factor: number, fit: Fit, at: Point = fitte
   return movedBy({ scale, x: at.x - (at.x - zoom.x) * ratio, y: at.y - (at.y - zoom.y) * ratio }, fitted, fit);
 }
 
-/** Moves an enlarged picture, as far as it has parts that are out of view. */
+/** Pans an enlarged image, but not beyond its edges. */
 export function movedBy(zoom: Zoom, by: Point, { picture, container }: Fit): Zoom {
   const along = (axis: "x" | "y") => {
     const reach = (picture[axis] * zoom.scale - container[axis]) / 2;

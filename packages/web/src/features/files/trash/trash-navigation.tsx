@@ -2,6 +2,7 @@ import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Link, useNavigate } from "@tanstack/react-router";
 import { ArrowLeft, ChevronDown, ChevronRight } from "lucide-react";
 import type { ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { openMenu } from "../../../ui/overlay-store.ts";
 import { useIsNarrow } from "../../../ui/use-media.ts";
@@ -12,23 +13,26 @@ import type { DriveEntry } from "../model/entry.ts";
 interface TrashChoiceProps {
   readonly managed: readonly TeamFolder[];
   readonly team: TeamFolder | undefined;
+  /** The error with which loading the team folders failed, if any. */
+  readonly error: Error | null;
 }
 
 /** Switches between the user's own trash and those of the team folders that they manage. */
-export function TrashChoice({ managed, team }: TrashChoiceProps): ReactNode {
+export function TrashChoice({ managed, team, error }: TrashChoiceProps): ReactNode {
   const navigate = useNavigate();
+  if (error !== null && managed.length === 0) return <span role="alert">{t("Team folders could not be loaded.")}</span>;
   const choose = (anchor: Element) =>
     openMenu({
-      label: "Whose trash",
+      label: t("Choose a trash"),
       anchor,
       items: [undefined, ...managed].map((one) => ({
-        label: one?.name ?? "My files",
+        label: one?.name ?? t("My files"),
         onSelect: () => void navigate(addressOf(undefined, one)),
       })),
     });
-  const name = team?.name ?? "My files";
+  const name = team?.name ?? t("My files");
   return (
-    <Button aria-label={`Whose trash: ${name}`} aria-haspopup="menu" onClick={(event) => choose(event.currentTarget)}>
+    <Button aria-label={t("Trash of {name}", { name })} aria-haspopup="menu" onClick={(event) => choose(event.currentTarget)}>
       <span className={teamStyles["chosen"]}>{name}</span>
       <ChevronDown size={16} aria-hidden />
     </Button>
@@ -50,7 +54,10 @@ interface TrashPathProps {
   readonly team: TeamFolder | undefined;
 }
 
-/** Breadcrumbs for a deleted folder: the trash, its two nearest ancestors and its name. A phone shows a back arrow instead. */
+/**
+ * The breadcrumbs of a folder in the trash: the trash, the two nearest ancestors and the folder's name. On a phone, a
+ * back arrow replaces the path.
+ */
 export function TrashPath({ above, name, team }: TrashPathProps): ReactNode {
   const isNarrow = useIsNarrow();
   const parent = above.at(-1);
@@ -62,7 +69,7 @@ export function TrashPath({ above, name, team }: TrashPathProps): ReactNode {
             <Link
               {...addressOf(parent, team)}
               className={crumbStyles["more"]}
-              aria-label={`Up to ${parent?.name ?? "Trash"}`}
+              aria-label={parent === undefined ? t("Back to the trash") : t("Up to {folder}", { folder: parent.name })}
             >
               <ArrowLeft size={20} />
             </Link>
@@ -71,7 +78,7 @@ export function TrashPath({ above, name, team }: TrashPathProps): ReactNode {
           [undefined, ...above.slice(-2)].map((folder) => (
             <li key={folder?.id ?? 0} className={crumbStyles["crumb"]}>
               <Link {...addressOf(folder, team)} activeOptions={{ exact: true }} className={crumbStyles["link"]}>
-                {folder?.name ?? "Trash"}
+                {folder?.name ?? t("Trash")}
               </Link>
               <ChevronRight size={16} className={crumbStyles["divider"]} aria-hidden />
               {folder === undefined && above.length > 2 && (

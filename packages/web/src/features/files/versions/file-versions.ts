@@ -1,5 +1,7 @@
-import { formatBytes, safeInteger, unreadableReason } from "@holdfast/base";
+import { minuteMs, safeInteger, unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
+import { formatSize } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { useQuery, useRefetchOnChange } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { drive } from "../../../lib/rpc.ts";
@@ -11,7 +13,7 @@ import type { DriveEntry } from "../model/entry.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
 import { may } from "../permissions.ts";
 
-/** A file's versions, newest first. They are loaded again whenever the file changes, here or elsewhere. */
+/** Loads a file's versions, newest first, and reloads them whenever the file changes. */
 export function useVersions(entry: DriveEntry): { versions: readonly Version[] | undefined; error: Error | null } {
   const query = useQuery({
     queryKey: ["versions", entry.id],
@@ -21,7 +23,7 @@ export function useVersions(entry: DriveEntry): { versions: readonly Version[] |
   return { versions: query.data?.versions, error: query.error };
 }
 
-/** The file as it was in one version, for thumbnails, viewers and downloads. */
+/** Returns the file's entry with the content of one version, for thumbnails, viewers and downloads. */
 export function asOfVersion(entry: DriveEntry, version: Version): DriveEntry {
   return {
     ...entry,
@@ -36,34 +38,34 @@ export function asOfVersion(entry: DriveEntry, version: Version): DriveEntry {
  * Names a version by when it was stored: "Today, 09:12". Seconds are added if another version is from the same minute.
  */
 export function versionTitle(version: Version, all: readonly Version[], atMs = nowMs()): string {
-  const minute = version.arrivedAtMs / 60_000n;
-  const withSeconds = all.some((other) => other !== version && other.arrivedAtMs / 60_000n === minute);
+  const minute = version.arrivedAtMs / BigInt(minuteMs);
+  const withSeconds = all.some((other) => other !== version && other.arrivedAtMs / BigInt(minuteMs) === minute);
   return formatDayAndTime(safeInteger(version.arrivedAtMs), atMs, withSeconds);
 }
 
 /** Describes who stored a version and its size: "You · 2.4 MB". */
 export function authorAndSize({ authorEmail, isFromLink, sizeBytes }: Version): string {
-  const nameless = isFromLink === true ? "Through a link" : "A removed account";
-  const author = authorEmail === useChrome.getState().email ? "You" : authorEmail || nameless;
-  return `${author} · ${formatBytes(safeInteger(sizeBytes))}`;
+  const nameless = isFromLink === true ? t("Uploaded through a public link") : t("Deleted account");
+  const author = authorEmail === useChrome.getState().email ? t("You") : authorEmail || nameless;
+  return `${author} · ${formatSize(safeInteger(sizeBytes))}`;
 }
 
-/** Whether the user can make its content the file's current one. */
+/** Whether the user can restore this version. */
 export function isRestorable(file: DriveEntry, { isCurrent, unreadable }: Version): boolean {
   return !isCurrent && may("edit", file.id) && unreadableReason(unreadable) !== "lost";
 }
 
-/** The fields that name a version in a command, with a new request id. */
+/** Returns the request fields that identify a version, with a new request id. */
 export function versionRequest(entryId: number, { versionId }: Pick<Version, "versionId">) {
   return { requestId: randomHex(), entryId: BigInt(entryId), versionId };
 }
 
-/** Stores a version's content as a new version, and tells the user. */
+/** Stores an older version's content as the file's new current version, and reports the result. */
 export async function restoreVersion(entry: DriveEntry, version: Version): Promise<void> {
   try {
     const answer = await drive.restoreVersion(versionRequest(entry.id, version));
-    if (answer.entry?.versionId === BigInt(entry.versionId)) showToast("The file has this content already");
-    else showToast(`Restored “${entry.name}”`, { detail: "What it had before is an older version now." });
+    if (answer.entry?.versionId === BigInt(entry.versionId)) showToast(t("The file already has the content of this version"));
+    else showToast(t("Restored “{name}”", { name: entry.name }), { detail: t("The previous content is still in the version history.") });
   } catch (thrown) {
     showFailure(thrown);
   }

@@ -1,5 +1,6 @@
 import { useRef, type ReactNode } from "react";
 import { submitHandler } from "../../../lib/form-text.ts";
+import { t } from "../../../lib/i18n.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { FormButtons, Modal } from "../../../ui/modal.tsx";
@@ -11,7 +12,7 @@ interface VersionNameDialogProps {
   readonly dialog: Extract<OpenDialog, { kind: "versionName" }>;
 }
 
-/** Pins a version under a name. */
+/** Asks for a name for a version, and pins the version. */
 export function VersionNameDialog({ dialog }: VersionNameDialogProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   const { mutate, isPending, error } = useMutation({
@@ -21,18 +22,18 @@ export function VersionNameDialog({ dialog }: VersionNameDialogProps): ReactNode
   const submit = submitHandler(() => mutate((input.current?.value ?? "").trim()));
   return (
     <Modal
-      title="Name this version"
-      text="A named version is pinned: it is never deleted automatically."
+      title={t("Name this version")}
+      text={t("Naming a version also pins it, so it is never deleted automatically.")}
       onClose={closeDialog}
       initialFocus={input}
-      footer={<FormButtons formId="version-name" verb="Pin" isDisabled={isPending} onCancel={closeDialog} />}
+      footer={<FormButtons formId="version-name" verb={t("Pin")} isDisabled={isPending} onCancel={closeDialog} />}
     >
       <form id="version-name" onSubmit={submit}>
         <input
           ref={input}
           className={styles["input"]}
           defaultValue={dialog.name}
-          aria-label="Name of the version"
+          aria-label={t("Version name")}
           maxLength={100}
           onFocus={(event) => event.target.select()}
         />

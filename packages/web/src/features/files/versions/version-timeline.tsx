@@ -1,9 +1,10 @@
-import { formatBytes, roles, safeInteger, sumOf, unreadableReason } from "@holdfast/base";
+import { roles, safeInteger, sumOf, unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { ChevronDown, Download, Ellipsis, Eye, Lock, PencilLine, Pin, PinOff, RotateCcw, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { versionUrl } from "../../../lib/addresses.ts";
-import { formatExactDate, formatItems } from "../../../lib/format.ts";
+import { formatExactDate, formatSize } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 import { problemOf } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
@@ -31,7 +32,7 @@ import styles from "./versions.module.css";
 /** The number of versions shown at a time, besides the pinned ones. A file that is saved hourly has hundreds. */
 const pageVersions = 20;
 
-/** The versions of a file in its details, newest first. A click shows one; its menu has the rest. */
+/** The version history in the details panel, newest first. Clicking a version opens it in the viewer. */
 export function VersionTimeline({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { versions, error } = useVersions(entry);
   const [shownCount, setShownCount] = useState(pageVersions);
@@ -51,8 +52,8 @@ export function VersionTimeline({ entry }: { readonly entry: DriveEntry }): Reac
     setShownCount(shownCount + pageVersions);
   };
   return (
-    <section ref={section} className={styles["versions"]} tabIndex={-1} aria-label="Versions">
-      <h3>Versions</h3>
+    <section ref={section} className={styles["versions"]} tabIndex={-1} aria-label={t("Version history")}>
+      <h3>{t("Version history")}</h3>
       {error !== null && <p role="alert">{problemOf(error)}</p>}
       <ol>
         {shown.map((version) => (
@@ -61,11 +62,11 @@ export function VersionTimeline({ entry }: { readonly entry: DriveEntry }): Reac
       </ol>
       {hiddenCount > 0 && (
         <Button className={styles["more"] ?? ""} onClick={showMore}>
-          Show more ({hiddenCount} left)
+          {t("Show more ({count, number} left)", { count: hiddenCount })}
         </Button>
       )}
-      {entry.role === roles.viewer && <p>Only editors can see earlier versions.</p>}
-      {versions !== undefined && entry.role !== roles.viewer && <Cost versions={versions} />}
+      {entry.role === roles.viewer && <p>{t("Only editors can see older versions.")}</p>}
+      {versions !== undefined && entry.role !== roles.viewer && <OlderVersionsSummary versions={versions} />}
     </section>
   );
 }
@@ -81,12 +82,7 @@ function VersionItem({ entry, version, all }: VersionItemProps): ReactNode {
   const title = versionTitle(version, all, nowMs);
   const { isCurrent, isKept, name, originVersionId } = version;
   const origin = all.find(({ versionId }) => versionId === originVersionId);
-  const originText =
-    origin === undefined
-      ? "a deleted version"
-      : origin.name === ""
-        ? versionTitle(origin, all, nowMs)
-        : `“${origin.name}”`;
+  const lock = lockText(version);
   return (
     <li className={isCurrent ? styles["current"] : undefined}>
       <button type="button" className={styles["version"]} onClick={() => show(entry, version)}>
@@ -94,30 +90,30 @@ function VersionItem({ entry, version, all }: VersionItemProps): ReactNode {
         <span>
           <b title={formatExactDate(safeInteger(version.arrivedAtMs))}>{title}</b>
           <small>
-            {isCurrent && "Current · "}
+            {isCurrent && `${t("Current")} · `}
             {authorAndSize(version)}
           </small>
-          {originVersionId !== undefined && <small>Restored from {originText}</small>}
+          {originVersionId !== undefined && <small>{originText(origin, all, nowMs)}</small>}
           {isKept && (
             <small className={styles["pinned"]}>
               <Pin size={12} aria-hidden />
-              {name === "" ? "Pinned" : `“${name}”`}
+              {name === "" ? t("Pinned") : t("“{name}”", { name })}
             </small>
           )}
-          {lockText(version) !== "" && (
+          {lock !== undefined && (
             <small className={styles["pinned"]}>
               <Lock size={12} aria-hidden />
-              {lockText(version)}
+              {lock}
             </small>
           )}
           <UnreadableBadge reason={unreadableReason(version.unreadable)} />
         </span>
       </button>
       <IconButton
-        label={`Actions for the version of ${title}`}
+        label={t("Actions for the version from {time}", { time: title })}
         aria-haspopup="menu"
         onClick={({ currentTarget: anchor }) =>
-          openMenu({ label: "Version", anchor, align: "end", items: menuOf(entry, version, title) })
+          openMenu({ label: t("Version"), anchor, align: "end", items: menuOf(entry, version, title) })
         }
       >
         <Ellipsis size={18} />
@@ -126,10 +122,18 @@ function VersionItem({ entry, version, all }: VersionItemProps): ReactNode {
   );
 }
 
-/** Describes a version's Object Lock. The text is empty if it has none. */
-function lockText({ hasLegalHold, retainUntilMs }: Version): string {
-  if (hasLegalHold === true) return "Legal hold";
-  return retainUntilMs === undefined ? "" : `Locked until ${formatExactDate(safeInteger(retainUntilMs))}`;
+/** Says which version was restored. `origin` is undefined if that version has since been deleted. */
+function originText(origin: Version | undefined, all: readonly Version[], nowMs: number): string {
+  if (origin === undefined) return t("Restored from a deleted version");
+  if (origin.name !== "") return t("Restored from “{name}”", { name: origin.name });
+  return t("Restored from {time}", { time: versionTitle(origin, all, nowMs) });
+}
+
+/** Describes a version's Object Lock. Returns undefined if the version is not locked. */
+function lockText({ hasLegalHold, retainUntilMs }: Version): string | undefined {
+  if (hasLegalHold === true) return t("Legal hold");
+  if (retainUntilMs === undefined) return undefined;
+  return t("Locked until {time}", { time: formatExactDate(safeInteger(retainUntilMs)) });
 }
 
 function show(entry: DriveEntry, { versionId }: Version): void {
@@ -139,41 +143,42 @@ function show(entry: DriveEntry, { versionId }: Version): void {
 function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] {
   const { versionId, isCurrent, isKept, name } = version;
   const request = () => versionRequest(entry.id, version);
+  const summary = [title, authorAndSize(version), ...(isKept ? [t("Pinned")] : [])].join(" · ");
   const askToDelete = () =>
     openDialog({
       kind: "confirm",
-      title: "Delete this version permanently?",
-      text: `${title} · ${authorAndSize(version)}${isKept ? " · pinned" : ""}. This cannot be undone.`,
-      verb: "Delete permanently",
+      title: t("Delete this version permanently?"),
+      text: `${summary}. ${t("This cannot be undone.")}`,
+      verb: t("Delete permanently"),
       onConfirm: () => void drive.purgeVersion(request()).catch(showFailure),
     });
   const items: (MenuItem | false)[] = [
-    { label: "Show", icon: Eye, onSelect: () => show(entry, version) },
+    { label: t("Open"), icon: Eye, onSelect: () => show(entry, version) },
     isRestorable(entry, version) && {
-      label: "Restore",
+      label: t("Restore"),
       icon: RotateCcw,
       onSelect: () => void restoreVersion(entry, version),
     },
     unreadableReason(version.unreadable) !== "lost" && {
-      label: "Download",
+      label: t("Download"),
       icon: Download,
       onSelect: () => save(versionUrl(asOfVersion(entry, version))),
     },
     may("edit", entry.id) && {
-      label: "Name and pin…",
+      label: t("Name and pin…"),
       icon: PencilLine,
       startsGroup: true,
       onSelect: () => openDialog({ kind: "versionName", entryId: entry.id, versionId, name }),
     },
     may("edit", entry.id) && {
-      label: isKept ? "Unpin" : "Pin",
+      label: isKept ? t("Unpin") : t("Pin"),
       icon: isKept ? PinOff : Pin,
       onSelect: () => void drive.keepVersion({ ...request(), isKept: !isKept }).catch(showFailure),
     },
     !isCurrent &&
-      lockText(version) === "" &&
+      lockText(version) === undefined &&
       may("purge", entry.id) && {
-        label: "Delete…",
+        label: t("Delete…"),
         icon: Trash2,
         startsGroup: true,
         isDangerous: true,
@@ -184,27 +189,24 @@ function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] 
 }
 
 /** Shows how much quota the older versions use, and when they are deleted automatically. */
-function Cost({ versions }: { readonly versions: readonly Version[] }): ReactNode {
+function OlderVersionsSummary({ versions }: { readonly versions: readonly Version[] }): ReactNode {
   const older = versions.filter(({ isCurrent }) => !isCurrent);
-  if (older.length === 0) return <p>No older versions. They appear here when this file is replaced.</p>;
+  if (older.length === 0) return <p>{t("There are no older versions yet. They will appear here when the file is changed.")}</p>;
   const bytes = sumOf(older, ({ sizeBytes, isShared }) => (isShared ? 0 : Number(sizeBytes)));
   return (
     <details>
       <summary className={panelStyles["summary"]}>
-        {formatItems(older.length, "older version")}, using {formatBytes(bytes)}
+        {t("{count, plural, one {# older version} other {# older versions}}, using {size}", { count: older.length, size: formatSize(bytes) })}
         <ChevronDown size={14} aria-hidden />
       </summary>
       {older.some(({ isVersioned }) => isVersioned === true) && (
         <p>
-          Versions that an S3 bucket with versioning keeps are never deleted automatically. Nobody can delete one while
-          it is locked.
+          {t("Versions in an S3 bucket with versioning are never deleted automatically. A locked version cannot be deleted by anyone.")}
         </p>
       )}
       {older.some(({ isVersioned }) => isVersioned !== true) && (
         <p>
-          The last 32 saves stay, and for 30 days the last of each hour. After that the last of each day stays, later of
-          each week, then of every four weeks. At a full quota older versions give way to uploads. Pinned versions
-          always stay.
+          {t("Holdfast keeps the last 32 versions, and one version per hour for 30 days. After that, it keeps one per day, then one per week, and finally one every four weeks. If your storage quota is full, older versions are deleted to free up space for uploads. Pinned versions are always kept.")}
         </p>
       )}
     </details>

@@ -4,6 +4,8 @@ import { useRouter, useRouterState } from "@tanstack/react-router";
 import { ArrowLeft, Download, RotateCcw } from "lucide-react";
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
 import { versionUrl } from "../../../lib/addresses.ts";
+import { t } from "../../../lib/i18n.ts";
+import { problemOf } from "../../../lib/query.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { closeDialog, useOverlays } from "../../../ui/overlay-store.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
@@ -23,7 +25,7 @@ import {
   versionTitle,
 } from "./file-versions.ts";
 
-/** Versions in the strip on each side of the one that is shown. */
+/** The number of thumbnails in the strip on each side of the open version. */
 const stripReach = 4;
 
 interface VersionViewerProps {
@@ -31,7 +33,9 @@ interface VersionViewerProps {
   readonly versionId: bigint;
 }
 
-/** Shows one version of a file over the page. The strip and the arrow keys go through the others, newest first. */
+/**
+ * Shows one version of a file in a full-window viewer. The thumbnail strip and the arrow keys move between versions.
+ */
 export function VersionViewer({ entryId, versionId }: VersionViewerProps): ReactNode {
   const entry = useDrive((state) => state.entries.get(entryId));
   useEffect(() => void (entry === undefined && closeDialog()), [entry]);
@@ -60,7 +64,7 @@ function useOwnHistoryEntry(): void {
 }
 
 function Versions({ entry, firstId }: { readonly entry: DriveEntry; readonly firstId: bigint }): ReactNode {
-  const { versions = [] } = useVersions(entry);
+  const { versions = [], error } = useVersions(entry);
   const [shownId, setShownId] = useState(firstId);
   const popup = useRef<HTMLDivElement>(null);
   const position = versions.findIndex(({ versionId }) => versionId === shownId);
@@ -84,12 +88,13 @@ function Versions({ entry, firstId }: { readonly entry: DriveEntry; readonly fir
         >
           <Head entry={entry} version={version} all={versions} />
           <div className={styles["stage"]}>
+            {version === undefined && error !== null && <p role="alert">{problemOf(error)}</p>}
             <Suspense fallback={null}>
               {version !== undefined && <Content key={shownId} entry={asOfVersion(entry, version)} />}
             </Suspense>
           </div>
           {versions.length > 1 && (
-            <nav className={styles["strip"]} aria-label="Versions">
+            <nav className={styles["strip"]} aria-label={t("Versions")}>
               {versions.slice(Math.max(0, position - stripReach), position + stripReach + 1).map((one) => (
                 <button
                   key={one.versionId}
@@ -124,7 +129,7 @@ function Head({ entry, version, all }: HeadProps): ReactNode {
   };
   return (
     <header className={styles["head"]}>
-      <IconButton label="Back to the details" shortcut="Esc" onClick={closeDialog}>
+      <IconButton label={t("Back to the details")} shortcut="Esc" onClick={closeDialog}>
         <ArrowLeft size={20} />
       </IconButton>
       <div className={styles["words"]}>
@@ -134,14 +139,14 @@ function Head({ entry, version, all }: HeadProps): ReactNode {
         </p>
       </div>
       {version !== undefined && (
-        <IconButton label="Download this version" onClick={() => save(versionUrl(asOfVersion(entry, version)))}>
+        <IconButton label={t("Download this version")} onClick={() => save(versionUrl(asOfVersion(entry, version)))}>
           <Download size={18} />
         </IconButton>
       )}
       {version !== undefined && isRestorable(entry, version) && (
         <Button look="primary" onClick={() => restore(version)}>
           <RotateCcw size={18} strokeWidth={1.75} />
-          Restore
+          {t("Restore")}
         </Button>
       )}
     </header>
@@ -149,6 +154,7 @@ function Head({ entry, version, all }: HeadProps): ReactNode {
 }
 
 function describe(version: Version, all: readonly Version[]): string {
-  const which = version.name !== "" ? `“${version.name}”` : version.isCurrent ? "Current version" : "Older version";
-  return `${versionTitle(version, all)} · ${which} · ${authorAndSize(version)}`;
+  const state = version.isCurrent ? t("Current version") : t("Older version");
+  const label = version.name === "" ? state : t("“{name}”", { name: version.name });
+  return `${versionTitle(version, all)} · ${label} · ${authorAndSize(version)}`;
 }

@@ -1,7 +1,10 @@
-/** The controls on top of a document. They are outside the frame, so that a document cannot tamper with them. */
+/**
+ * The controls that are shown over a document. They are outside the frame, so that a document cannot tamper with them.
+ */
 import { ChevronDown, ChevronUp, Minus, Plus, TextAlignStart, X } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formText, submitHandler } from "../../../../lib/form-text.ts";
+import { t } from "../../../../lib/i18n.ts";
 import { Button, IconButton } from "../../../../ui/button.tsx";
 import { TypeTile } from "../../../../ui/type-tile.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
@@ -19,44 +22,47 @@ interface ControlsProps {
 export function Controls({ position, format, send, onText }: ControlsProps): ReactNode {
   const { page, pageCount, scale } = position;
   const [typed, setTyped] = useState<string>();
-  const noun = format === "pptx" ? "Slide" : "Page";
+  const labels =
+    format === "pptx"
+      ? { previous: t("Previous slide"), next: t("Next slide"), field: t("Slide number (1 to {pageCount})", { pageCount }) }
+      : { previous: t("Previous page"), next: t("Next page"), field: t("Page number (1 to {pageCount})", { pageCount }) };
   const goTo = (to: number) => send({ kind: "goTo", page: Math.max(1, Math.min(pageCount, to)) });
   const onSubmit = submitHandler(() => {
     if (/^\d+$/.test(typed ?? "")) goTo(Number(typed));
     setTyped(undefined);
   });
   return (
-    <div className={styles["controls"]} role="group" aria-label="Pages and zoom">
+    <div className={styles["controls"]} role="group" aria-label={t("Pages and zoom")}>
       {pageCount > 1 && (
         <form onSubmit={onSubmit}>
-          <IconButton label={`Previous ${noun.toLowerCase()}`} onClick={() => goTo(page - 1)}>
+          <IconButton label={labels.previous} onClick={() => goTo(page - 1)}>
             <ChevronUp size={18} />
           </IconButton>
           <input
-            aria-label={`${noun}, of ${pageCount}`}
+            aria-label={labels.field}
             inputMode="numeric"
             value={typed ?? page}
             onChange={({ target }) => setTyped(target.value)}
             onFocus={({ target }) => target.select()}
             onBlur={() => setTyped(undefined)}
           />
-          <span>of {pageCount}</span>
-          <IconButton label={`Next ${noun.toLowerCase()}`} onClick={() => goTo(page + 1)}>
+          <span>{t("of {pageCount}", { pageCount })}</span>
+          <IconButton label={labels.next} onClick={() => goTo(page + 1)}>
             <ChevronDown size={18} />
           </IconButton>
         </form>
       )}
-      <IconButton label="Smaller" shortcut="-" onClick={() => send({ kind: "zoom", step: "out" })}>
+      <IconButton label={t("Zoom out")} shortcut="-" onClick={() => send({ kind: "zoom", step: "out" })}>
         <Minus size={18} />
       </IconButton>
-      <button type="button" title="Fit the document" onClick={() => send({ kind: "zoom", step: "fit" })}>
-        {Math.round(scale * 100)} %
+      <button type="button" title={t("Fit to window")} onClick={() => send({ kind: "zoom", step: "fit" })}>
+        {t("{scale, number, percent}", { scale })}
       </button>
-      <IconButton label="Larger" shortcut="+" onClick={() => send({ kind: "zoom", step: "in" })}>
+      <IconButton label={t("Zoom in")} shortcut="+" onClick={() => send({ kind: "zoom", step: "in" })}>
         <Plus size={18} />
       </IconButton>
       {onText !== undefined && (
-        <IconButton label="Show only the text" onClick={onText}>
+        <IconButton label={t("Show text only")} onClick={onText}>
           <TextAlignStart size={18} />
         </IconButton>
       )}
@@ -66,20 +72,20 @@ export function Controls({ position, format, send, onText }: ControlsProps): Rea
 
 interface OpeningProps {
   readonly entry: DriveEntry;
-  /** The downloaded fraction. It is undefined if the remaining wait is not for a download. */
+  /** The fraction that has been downloaded. It is undefined if no download is in progress. */
   readonly fraction?: number | undefined;
   readonly onText?: (() => void) | undefined;
 }
 
-/** The placeholder while a document loads. If that takes a while, it offers to show only the text. */
+/** The placeholder that is shown while a document loads. After a delay, it offers to show only the text. */
 export function Opening({ entry, fraction, onText }: OpeningProps): ReactNode {
   return (
     <div className={styles["cover"]}>
       <TypeTile entry={entry} className={styles["tile"]} />
-      <progress value={fraction} aria-label={`Opening ${entry.name}`} />
+      <progress value={fraction} aria-label={t("Opening {name}", { name: entry.name })} />
       {onText !== undefined && (
         <Button look="quiet" className={styles["late"] ?? ""} onClick={onText}>
-          Show only the text
+          {t("Show text only")}
         </Button>
       )}
     </div>
@@ -100,38 +106,38 @@ export function PasswordForm({ entry, wasWrong, onSubmit }: PasswordProps): Reac
   return (
     <form className={styles["cover"]} onSubmit={submit}>
       <TypeTile entry={entry} className={styles["tile"]} />
-      <h2>This file is locked</h2>
+      <h2>{t("This file is password-protected")}</h2>
       <p role="status">
-        {wasWrong ? "That is not its password." : "Type the file’s own password. It stays in this browser."}
+        {wasWrong ? t("The password is incorrect. Try again.") : t("Enter the file’s password. It is not sent to the server.")}
       </p>
       <div>
         <input
           name="filePassword"
           type="password"
-          aria-label="Password of the file"
+          aria-label={t("File password")}
           autoComplete="new-password"
           autoFocus={wasWrong}
           required
         />
         <Button look="primary" type="submit">
-          Open
+          {t("Open")}
         </Button>
       </div>
     </form>
   );
 }
 
-/** Shows where a link in a document leads, before anything is opened. */
+/** Shows the URL of a link that was clicked in a document, so that the user can check it before opening it. */
 export function LinkQuestion({ url, onClose }: { readonly url: string; readonly onClose: () => void }): ReactNode {
   // Credentials are removed from the URL, because the part before an "@" can imitate another site.
   const { href } = Object.assign(new URL(url), { username: "", password: "" });
   return (
     <div className={styles["link"]} role="alert">
-      <span>Open</span>
+      <span>{t("Open")}</span>
       <a href={href} target="_blank" rel="noopener noreferrer" onClick={onClose}>
         {href}
       </a>
-      <IconButton label="Don’t open" onClick={onClose}>
+      <IconButton label={t("Don’t open")} onClick={onClose}>
         <X size={18} />
       </IconButton>
     </div>

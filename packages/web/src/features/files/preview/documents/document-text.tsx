@@ -1,28 +1,37 @@
 import { sumOf } from "@holdfast/base";
 import type { ReactNode } from "react";
+import { t } from "../../../../lib/i18n.ts";
 import styles from "./documents.module.css";
 import type { TextSection } from "./use-reading.ts";
 
-/** Tables for more text than this would block the page noticeably. */
+/** Rendering more text than this as tables would freeze the tab noticeably. */
 const tabledLengthMax = 100_000;
 
-const titlePrefixes: Readonly<Record<string, string>> = {
-  page: "Page",
-  slide: "Slide",
-  notes: "Notes",
-  attachment: "Attachment",
-};
+function headingOf({ kind, title }: TextSection): string {
+  switch (kind) {
+    case "page":
+      return t("Page {title}", { title });
+    case "slide":
+      return t("Slide {title}", { title });
+    case "notes":
+      return t("Notes {title}", { title });
+    case "attachment":
+      return t("Attachment {title}", { title });
+    default:
+      return title;
+  }
+}
 
 interface Props {
   readonly name: string;
   readonly sections: readonly TextSection[];
   /** A note about what this view omits. */
   readonly note: string;
-  /** Goes back to the drawn document. */
+  /** Returns to the rendered document. */
   readonly onBack: (() => void) | undefined;
 }
 
-/** The text that the gateway has read from a document. */
+/** Shows the text that the gateway has extracted from a document. */
 export function DocumentText({ name, sections, note, onBack }: Props): ReactNode {
   const hasTables = sumOf(sections, ({ text }) => text.length) <= tabledLengthMax;
   return (
@@ -31,13 +40,14 @@ export function DocumentText({ name, sections, note, onBack }: Props): ReactNode
         {note}{" "}
         {onBack !== undefined && (
           <button type="button" onClick={onBack}>
-            Show the document
+            {t("Show the document")}
           </button>
         )}
       </p>
       <div className={styles["sheet"]}>
-        {sections.map(({ kind, title, text }, position) => {
-          const heading = `${titlePrefixes[kind] ?? ""} ${title}`.trim();
+        {sections.map((section, position) => {
+          const { kind, text } = section;
+          const heading = headingOf(section).trim();
           return (
             <section key={position}>
               {heading !== "" && <h3 dir="auto">{heading}</h3>}

@@ -1,7 +1,11 @@
-/** Chooses how a document is shown: drawn in the browser, else as LibreOffice's pages, else as its text. */
+/**
+ * Chooses how to show a document. The browser renders it if possible. The fallbacks are a PDF that LibreOffice creates
+ * on the gateway, and finally the extracted text.
+ */
 import { useState, type ReactNode } from "react";
 import { contentUrl } from "../../../../lib/addresses.ts";
 import { explainFailure } from "../../../../lib/failure.ts";
+import { t } from "../../../../lib/i18n.ts";
 import { ListFailure } from "../../list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { NotShown } from "../not-shown.tsx";
@@ -13,14 +17,14 @@ import type { Problem } from "./messages.ts";
 import { useReading } from "./use-reading.ts";
 
 const reasons: Readonly<Record<Problem, string>> = {
-  locked: "The file is locked with a password or a key. Download it, and open it in its own program.",
-  unknown: "The file is in a format that can’t be read here. Download it, and open it in its own program.",
-  damaged: "The file is damaged: it is incomplete, or breaks the rules of its format.",
-  tooLarge: "The file is too large to be shown here.",
-  tookTooLong: "Drawing this file takes too long.",
+  locked: t("This file is protected with a password or a key. Download it and open it in another app."),
+  unknown: t("No preview is available for this file format. Download the file and open it in another app."),
+  damaged: t("This file is incomplete or damaged."),
+  tooLarge: t("This file is too large to preview. Download it and open it in another app."),
+  tookTooLong: t("The preview took too long to load. Download the file and open it in another app."),
 };
 
-/** Shows a PDF, an Office file, an e-book or a mail. */
+/** Shows a PDF, an Office file, an e-book or an e-mail. */
 export function DocumentView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const [problem, setProblem] = useState<Problem>();
   const [isTextWanted, setTextWanted] = useState(false);
@@ -30,12 +34,12 @@ export function DocumentView({ entry }: { readonly entry: DriveEntry }): ReactNo
   if (isTextWanted) return <OnlyText entry={entry} problem="unknown" onBack={() => setTextWanted(false)} />;
   if (format !== undefined && problem === undefined) {
     const source = { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
-    // A PDF's pages have their text for screen readers already.
+    // A PDF needs no text view, because screen readers can already read its rendered pages.
     const text = format === "pdf" ? {} : { onText };
     return <FramedDocument entry={entry} format={format} source={source} onProblem={setProblem} {...text} />;
   }
   if (problem === "locked" || problem === "damaged") return <NotShown entry={entry} reason={reasons[problem]} />;
-  // LibreOffice would not be faster.
+  // Converting the file with LibreOffice would not be any faster.
   if (problem === "tooLarge" || problem === "tookTooLong") return <OnlyText entry={entry} problem={problem} />;
   return <ConvertedPages entry={entry} problem={problem ?? "unknown"} onText={onText} />;
 }
@@ -63,10 +67,11 @@ function OnlyText({ entry, problem, onBack }: FallbackProps & { readonly onBack?
   const { sections = [], isTruncated = false } = data.value ?? {};
   const hasText = sections.some(({ text }) => text.trim() !== "");
   const reason =
-    data.value === undefined ? (data.refusal ?? reasons[problem]) : "Only its text could be shown, and it has none.";
+    data.value === undefined ? (data.refusal ?? reasons[problem]) : t("This file can only be previewed as text, but it contains no text.");
   if (!hasText && onBack === undefined) return <NotShown entry={entry} reason={reason} />;
-  const note = hasText
-    ? `This is only ${isTruncated ? "a part of " : ""}its text, without layout and pictures.`
-    : reason;
+  const textNote = isTruncated
+    ? t("This preview shows only part of the text, without formatting or images.")
+    : t("This preview shows only the text, without formatting or images.");
+  const note = hasText ? textNote : reason;
   return <DocumentText name={entry.name} sections={sections} note={note} onBack={onBack} />;
 }

@@ -1,17 +1,21 @@
-/** The page's end of the connection to the frame. The frame has no network, so the page fetches code and bytes for it. */
+/**
+ * The web app's side of the connection to the sandboxed document frame. The frame has no network access, so the web app
+ * fetches scripts and file content for it.
+ */
 import { errorFromHttp, HoldfastError } from "@holdfast/base";
 import frameFolder from "virtual:frame-folder";
+import { t } from "../../../../lib/i18n.ts";
 import { after } from "../../../../lib/time.ts";
 import { isFrameMessage, type Format, type FrameMessage, type PageMessage, type Start } from "./messages.ts";
 
 const folderUrl = new URL(frameFolder, import.meta.url).href;
 export const frameUrl = `${folderUrl}frame.html`;
 
-/** The most that is held in memory at once: a whole Office file, or one range of a PDF. */
+/** The maximum number of bytes that are read into memory at a time: a whole Office file, or one range of a PDF. */
 const readBytesMax = 200_000_000;
 /** Up to this size, one request for a whole PDF is faster than several for its parts. */
 const wholePdfBytesMax = 4_000_000;
-/** How long the frame may work until it shows something. Downloads and waiting for a password don't count. */
+/** The time that the frame may take to show the first page. Downloads and waiting for a password are not counted. */
 const drawTimeoutMs = 45_000;
 
 /** A file at a URL that supports range requests, or one that is already in memory. */
@@ -25,14 +29,14 @@ export type FrameEvent =
 interface Options {
   readonly format: Format;
   readonly source: DocumentSource;
-  /** Ends all requests and the connection. */
+  /** Aborts all requests and closes the connection. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: FrameEvent) => void;
 }
 
 /**
- * Connects to a frame that is about to load `frameUrl`, and lets it draw a document. Returns a function that sends it a
- * message.
+ * Connects to a frame that is about to load `frameUrl`, and has it render a document. Returns a function that sends
+ * messages to the frame.
  */
 export function connectFrame(frame: HTMLIFrameElement, options: Options): (message: PageMessage) => void {
   const { format, signal, onEvent } = options;
@@ -74,8 +78,10 @@ export function connectFrame(frame: HTMLIFrameElement, options: Options): (messa
     const [script, ready] = await Promise.all([fetchAsset(`${format}.js`, signal), prepare(options), loaded]);
     source = ready;
     port.start();
+    // The frame cannot load translations, so it gets this message with its placeholders intact.
+    const cellTemplate = t("{text}, row {row}, column {column}", { text: "{text}", row: "{row}", column: "{column}" });
     // The target must be "*", because the frame has an opaque origin, which cannot be named.
-    frame.contentWindow?.postMessage({ script, sizeBytes } satisfies Start, "*", [framePort]);
+    frame.contentWindow?.postMessage({ script, sizeBytes, cellTemplate } satisfies Start, "*", [framePort]);
     restartTimer();
   };
   start().catch(onError);
@@ -85,7 +91,7 @@ export function connectFrame(frame: HTMLIFrameElement, options: Options): (messa
   };
 }
 
-/** Downloads the file, unless it is better read in ranges. */
+/** Downloads the whole file and reports the progress. A large PDF is skipped, because it is read in ranges. */
 async function prepare({ format, source, signal, onEvent }: Options): Promise<DocumentSource> {
   if (source instanceof Blob || (format === "pdf" && source.sizeBytes > wholePdfBytesMax)) return source;
   let loadedBytes = 0;
@@ -116,7 +122,7 @@ async function fetchAsset(name: string, signal: AbortSignal): Promise<Blob> {
 
 async function fetchOk(url: string, init: RequestInit): Promise<Response> {
   const answer = await fetch(url, init).catch((cause: unknown) => {
-    throw new HoldfastError("unavailable", "The server cannot be reached", { cause });
+    throw new HoldfastError("unavailable", t("The server cannot be reached"), { cause });
   });
   if (!answer.ok) throw errorFromHttp(answer.status, await answer.text());
   return answer;

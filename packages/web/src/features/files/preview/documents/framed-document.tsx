@@ -1,5 +1,6 @@
 import { useEffect, useEffectEvent, useLayoutEffect, useRef, useState, type ReactNode, type RefObject } from "react";
 import { explainFailure, type Failure } from "../../../../lib/failure.ts";
+import { t } from "../../../../lib/i18n.ts";
 import { useOverlays } from "../../../../ui/overlay-store.ts";
 import { useTheme } from "../../../../ui/theme.ts";
 import { fields, isWithin, useCapturedKeys } from "../../../../ui/use-window-event.ts";
@@ -16,11 +17,11 @@ interface Props {
   /** The file to draw. Later changes of this prop are ignored. */
   readonly source: DocumentSource;
   readonly onProblem: (problem: Problem) => void;
-  /** Without it, there is no button for the text. */
+  /** Switches to the text view. If this is omitted, there is no button for that view. */
   readonly onText?: () => void;
 }
 
-/** Draws a document in a sandboxed frame, with the page's own controls over it (ADR 70). */
+/** Renders a document in a sandboxed frame, with the web app's controls on top (ADR 70). */
 export function FramedDocument(props: Props): ReactNode {
   const [failure, setFailure] = useState<Failure>();
   if (failure !== undefined)
@@ -66,7 +67,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   const isOpen = position !== undefined;
   return (
     <div className={styles["view"]} data-format={format} aria-busy={!isOpen && !password.isAsked}>
-      {isOpen && isIncomplete && <p className={styles["note"]}>Parts of this file could not be drawn.</p>}
+      {isOpen && isIncomplete && <p className={styles["note"]}>{t("Parts of this file could not be displayed.")}</p>}
       <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
       {isOpen && <Controls position={position} format={format} send={send} onText={onText} />}
       {!isOpen && !password.isAsked && <Opening entry={entry} fraction={fraction} onText={onText} />}
@@ -78,7 +79,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   );
 }
 
-/** Connects the frame for as long as it is on screen. Returns the function that sends it a message. */
+/** Connects to the frame while it is mounted. Returns a function that sends messages to the frame. */
 function useFrame(
   frame: RefObject<HTMLIFrameElement | null>,
   { format, source }: Props,
@@ -113,7 +114,7 @@ function useDocumentKeys(send: (message: PageMessage) => void): void {
   });
 }
 
-/** Repeats a key of the frame in the page, if the frame has the focus. */
+/** Replays a key press from the frame in the web app, but only if the frame has the focus. */
 function pressInPage(frame: HTMLIFrameElement | null, key: string): void {
   if (document.activeElement !== frame) return;
   focusViewer(frame)?.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));

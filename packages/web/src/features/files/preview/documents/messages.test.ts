@@ -22,4 +22,4 @@ test.each([
   ...["javascript:void 0", "data:text/html,a", "/trash", "https://"].map((url) => ({ kind: "link", url })),
   { kind: "shown", page: {}, pageCount: 1, scale: 1 },
   { kind: "failed", problem: "toString" },
-])("the page ignores %j", (message) => expect(isFrameMessage(message)).toBe(false));
+])("the web app ignores %j", (message) => expect(isFrameMessage(message)).toBe(false));

@@ -10,10 +10,12 @@ const problems = ["locked", "unknown", "tooLarge", "tookTooLong", "damaged"] as 
 /** Why a document is not shown. */
 export type Problem = (typeof problems)[number];
 
-/** The first message. It comes with the port for all others. */
+/** The first message to the frame. It carries the port that is used for all later messages. */
 export interface Start {
   readonly script: Blob;
   readonly sizeBytes: number;
+  /** The translated screen reader text for a spreadsheet cell, with the placeholders {text}, {row} and {column}. */
+  readonly cellTemplate: string;
 }
 
 export type ZoomStep = "in" | "out" | "fit";
@@ -26,7 +28,9 @@ export type PageMessage =
   | { readonly kind: "goTo"; readonly page: number }
   | { readonly kind: "scroll"; readonly key: string };
 
-/** What is on screen. Pages count from 1; a workbook has none. Scale 1 is the printed size. */
+/**
+ * The visible page and the zoom. Pages are numbered from 1, and a workbook has no pages. Scale 1 is the printed size.
+ */
 export interface Position {
   readonly page: number;
   readonly pageCount: number;
@@ -43,7 +47,7 @@ export type FrameMessage =
   | { readonly kind: "key"; readonly key: string }
   | { readonly kind: "link"; readonly url: string };
 
-/** The keys that the frame may press in the page. None of them changes a file. */
+/** The keys that the frame may forward to the web app. None of them can change a file. */
 export const passedKeys: readonly string[] = ["Escape", "ArrowLeft", "ArrowRight"];
 
 export const zoomKeys: Readonly<Record<string, ZoomStep>> = { "+": "in", "=": "in", "-": "out", "0": "fit" };

@@ -1,10 +1,11 @@
 import { errorFromHttp, HoldfastError } from "@holdfast/base";
 import { readingUrl } from "../../../../lib/addresses.ts";
+import { t } from "../../../../lib/i18n.ts";
 import { useQuery } from "../../../../lib/query.ts";
 import { delay } from "../../../../lib/time.ts";
 import type { DriveEntry } from "../../model/entry.ts";
 
-/** The answers of the gateway's readers. docs/reference/http-api.md describes them. */
+/** The responses of the gateway's document readers, which are described in docs/reference/http-api.md. */
 interface Readings {
   readonly text: { readonly sections: readonly TextSection[]; readonly isTruncated: boolean };
   readonly contents: { readonly entries: readonly ZipEntry[]; readonly isTruncated: boolean };
@@ -35,7 +36,7 @@ interface Reading<Value> {
 /** The number of requests to a busy gateway before giving up. */
 const attemptsMax = 6;
 
-/** Asks the gateway to read a file. The request ends with the component. */
+/** Asks the gateway for a file's text, its zip contents or its pages as a PDF. Unmounting cancels the request. */
 export function useReading<Wanted extends keyof Readings>(entry: DriveEntry, wanted: Wanted) {
   const url = readingUrl(entry, wanted);
   return useQuery<Reading<Readings[Wanted]>>({
@@ -54,7 +55,7 @@ export function useReading<Wanted extends keyof Readings>(entry: DriveEntry, wan
 async function fetchWithRetries(url: string, signal: AbortSignal): Promise<Response> {
   for (let attempt = 1; ; attempt++) {
     const answer = await fetch(url, { signal }).catch((cause: unknown) => {
-      throw new HoldfastError("unavailable", "The server cannot be reached", { cause });
+      throw new HoldfastError("unavailable", t("The server cannot be reached"), { cause });
     });
     if (answer.status !== 429 || attempt === attemptsMax) return answer;
     await delay((Number(answer.headers.get("Retry-After")) || 2) * 1000, signal);

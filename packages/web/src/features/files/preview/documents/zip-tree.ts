@@ -1,6 +1,6 @@
 import type { ZipEntry } from "./use-reading.ts";
 
-/** What one folder of a zip holds. The paths of entries are relative to the folder that has them. */
+/** The contents of one folder in a zip. Each entry's path is relative to the folder that lists it. */
 interface ZipFolder {
   readonly folders: readonly { readonly name: string; readonly entries: readonly ZipEntry[] }[];
   readonly files: readonly ZipEntry[];
@@ -8,12 +8,15 @@ interface ZipFolder {
 
 const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 
-/** Sorts entries into the top folder and its subfolders, which a zip need not list. Names may occur twice. */
+/**
+ * Groups entries into the files and subfolders of the top folder. A zip does not have to list its folders, and may
+ * contain the same name twice.
+ */
 export function topFolderOf(entries: readonly ZipEntry[]): ZipFolder {
   const folders = new Map<string, ZipEntry[]>();
   const files: ZipEntry[] = [];
   for (const entry of entries) {
-    // Split the path after its first name. Some programs write backslashes or leading slashes.
+    // Split the path after its first segment. Some apps write backslashes or leading slashes.
     const [, name = "", below = ""] = /^[/\\]*([^/\\]*)[/\\]*([^]*)$/.exec(entry.path) ?? [];
     if (below === "" && !entry.isFolder) files.push({ ...entry, path: name });
     else if (name !== "") {

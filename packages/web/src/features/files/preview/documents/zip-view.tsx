@@ -1,8 +1,9 @@
-import { formatBytes, sumOf } from "@holdfast/base";
+import { sumOf } from "@holdfast/base";
 import { ChevronRight, File, Lock } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { explainFailure } from "../../../../lib/failure.ts";
-import { formatItems } from "../../../../lib/format.ts";
+import { formatSize } from "../../../../lib/format.ts";
+import { t } from "../../../../lib/i18n.ts";
 import { Button } from "../../../../ui/button.tsx";
 import { ListFailure } from "../../list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
@@ -14,19 +15,21 @@ import { topFolderOf } from "./zip-tree.ts";
 
 const rowsAtOnce = 500;
 
-/** Lists what a zip holds. Nothing is unpacked. */
+/** Lists the contents of a zip without extracting it. */
 export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { data, error, refetch } = useReading(entry, "contents");
   if (error !== null) return <ListFailure failure={explainFailure(error)} onRetry={refetch} />;
   if (data === undefined) return <Opening entry={entry} />;
   if (data.value === undefined)
-    return <NotShown entry={entry} reason={data.refusal ?? "What this archive holds can’t be listed here."} />;
+    return <NotShown entry={entry} reason={data.refusal ?? t("The contents of this archive can’t be listed. Download it to open it.")} />;
   const { entries, isTruncated } = data.value;
   return (
     <div className={styles["reading"]} tabIndex={0} role="region" aria-label={entry.name}>
       <p className={styles["note"]}>
-        {isTruncated ? `Only the first ${summaryOf(entries)} are listed.` : `${summaryOf(entries)} when unpacked.`}{" "}
-        Download the zip to open what it holds.
+        {isTruncated
+          ? t("Only the first {count, plural, one {# file} other {# files}} ({size}) are listed.", totalsOf(entries))
+          : t("{count, plural, one {# file} other {# files}}, {size} when extracted.", totalsOf(entries))}{" "}
+        {t("Download the zip file to open its contents.")}
       </p>
       <div className={`${styles["sheet"]} ${styles["zip"]}`}>
         <FolderList entries={entries} isTop />
@@ -35,9 +38,9 @@ export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   );
 }
 
-function summaryOf(entries: readonly ZipEntry[]): string {
+function totalsOf(entries: readonly ZipEntry[]): { count: number; size: string } {
   const files = entries.filter(({ isFolder }) => !isFolder);
-  return `${formatItems(files.length, "file")}, ${formatBytes(sumOf(files, ({ sizeBytes }) => sizeBytes))}`;
+  return { count: files.length, size: formatSize(sumOf(files, ({ sizeBytes }) => sizeBytes)) };
 }
 
 function FolderList({ entries, isTop }: { readonly entries: readonly ZipEntry[]; readonly isTop?: true }): ReactNode {
@@ -51,14 +54,14 @@ function FolderList({ entries, isTop }: { readonly entries: readonly ZipEntry[];
       ))}
       {files.slice(0, Math.max(0, rowCount - folders.length)).map(({ path, sizeBytes, isLocked }, position) => (
         <li key={position} className={styles["row"]}>
-          {isLocked ? <Lock size={16} role="img" aria-label="Locked" /> : <File size={16} />}
+          {isLocked ? <Lock size={16} role="img" aria-label={t("Password-protected")} /> : <File size={16} />}
           <bdi>{path}</bdi>
-          <small>{formatBytes(sizeBytes)}</small>
+          <small>{formatSize(sizeBytes)}</small>
         </li>
       ))}
       {folders.length + files.length > rowCount && (
         <li>
-          <Button onClick={() => setRowCount(rowCount + rowsAtOnce)}>Show more</Button>
+          <Button onClick={() => setRowCount(rowCount + rowsAtOnce)}>{t("Show more")}</Button>
         </li>
       )}
     </ul>
@@ -78,7 +81,7 @@ function Subfolder({ name, entries, isOpenAtFirst }: SubfolderProps): ReactNode 
       <button type="button" className={styles["row"]} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         <ChevronRight size={16} />
         <bdi>{name}</bdi>
-        <small>{summaryOf(entries)}</small>
+        <small>{t("{count, plural, one {# file} other {# files}}, {size}", totalsOf(entries))}</small>
       </button>
       {isOpen && <FolderList entries={entries} />}
     </li>

@@ -12,7 +12,7 @@ onStart(async (page, container) => {
     container.replaceChildren();
     const loading = new DocxScrollViewer(container, {
       ...options,
-      ...desk,
+      ...pageLayout,
       progressiveLayout: true,
       onVisiblePageChange: () => report(),
       onScaleChange: () => report(),

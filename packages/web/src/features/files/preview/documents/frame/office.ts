@@ -1,4 +1,4 @@
-/** What Word, Excel and PowerPoint files have in common. @silurus/ooxml draws them. */
+/** The code that the frames for Word, Excel and PowerPoint files share. They are rendered by @silurus/ooxml. */
 import { chartEx } from "@silurus/ooxml/chart-ex";
 import { math } from "@silurus/ooxml/math";
 import { threeD } from "@silurus/ooxml/three-d";
@@ -10,8 +10,8 @@ import { withoutTrailingBytes } from "./zip-end.ts";
 type LoadOptions = Awaited<ReturnType<typeof loadOptions>> & { readonly password?: string };
 
 /**
- * Reads the whole file and passes it to `load`. If it is encrypted, this repeats with each password that the user
- * enters.
+ * Reads the whole file and passes it to `load`. If the file is encrypted, this asks for the password and tries again
+ * until the password is correct.
  */
 export async function loadOffice<Loaded>(
   page: Page,
@@ -55,8 +55,8 @@ function dataUrl(bytes: ArrayBuffer): Promise<string> {
 }
 
 /**
- * Classifies an error of the library. It rejects some valid files, so only the gateway's reader may call a file
- * damaged.
+ * Classifies an error from the library. The result is never "damaged", because the library also rejects some valid
+ * files.
  */
 export function officeProblemOf(thrown: unknown): Problem {
   const code = codeOf(thrown);
@@ -73,11 +73,11 @@ export function zoomOf(viewer: { zoomIn(): void; zoomOut(): void }, fit: () => v
   return (step) => (step === "fit" ? fit() : step === "in" ? viewer.zoomIn() : viewer.zoomOut());
 }
 
-/** The element that a viewer of the library scrolls. */
+/** Returns the scrolling element of one of the library's viewers. */
 export function scrollerIn(container: HTMLElement): HTMLElement {
   const inner = [...container.querySelectorAll("div")];
   return inner.find((element) => /auto|scroll/.test(element.style.overflow + element.style.overflowY)) ?? container;
 }
 
-/** The layout of pages and slides. The bottom padding leaves room for the web app's controls. */
-export const desk = { gap: 12, paddingTop: 4, paddingBottom: 64, pageShadow: "var(--lift)", enableTextSelection: true };
+/** The layout of pages and slides. The bottom padding leaves space for the web app's controls. */
+export const pageLayout = { gap: 12, paddingTop: 4, paddingBottom: 64, pageShadow: "var(--lift)", enableTextSelection: true };

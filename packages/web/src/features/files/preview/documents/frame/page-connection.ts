@@ -1,4 +1,4 @@
-/** The frame's end of the connection to the page, and what is the same for all formats: keys, links and theme. */
+/** The frame's side of the connection to the web app. It also handles keys, links and the theme for all formats. */
 import { must } from "@holdfast/base";
 import tokens from "../../../../../ui/tokens.css?raw";
 import {
@@ -18,6 +18,7 @@ import styles from "./frame.css?raw";
  */
 export interface Page {
   readonly sizeBytes: number;
+  readonly cellTemplate: Start["cellTemplate"];
   send(message: FrameMessage): void;
   /** Reads a range of the document. `endByte` is exclusive. */
   read(startByte: number, endByte: number): Promise<ArrayBuffer>;
@@ -26,7 +27,7 @@ export interface Page {
   askPassword(): Promise<string>;
 }
 
-/** A document on screen. */
+/** A rendered document. */
 export interface Drawn {
   readonly scroller: HTMLElement;
   zoom(step: ZoomStep): void;
@@ -35,7 +36,7 @@ export interface Drawn {
 
 const linePx = 48;
 
-/** Calls `draw` when the page has connected. `problemOf` explains what it throws. */
+/** Calls `draw` once the web app has connected. If `draw` throws, `problemOf` classifies the error for the web app. */
 export function onStart(
   draw: (page: Page, container: HTMLDivElement) => Promise<Drawn>,
   problemOf: (thrown: unknown) => Problem,
@@ -43,7 +44,7 @@ export function onStart(
   addEventListener("start", (event) => {
     const { data, ports } = event as MessageEvent<Start>;
     let drawn: Drawn | undefined;
-    const page = connect(must(ports[0], "the page sends a port"), data.sizeBytes, () => drawn);
+    const page = connect(must(ports[0], "the page sends a port"), data, () => drawn);
     addStyles(tokens + styles);
     passLinks(page);
     addEventListener("keydown", (pressed) => onKey(pressed, page, drawn));
@@ -53,7 +54,7 @@ export function onStart(
         drawn.scroller.tabIndex = 0;
       },
       (thrown: unknown) => {
-        // oxlint-disable-next-line no-console -- Only here can one learn what the library refused.
+        // oxlint-disable-next-line no-console -- The library's error is not reported anywhere else.
         console.warn(thrown);
         page.send({ kind: "failed", problem: problemOf(thrown) });
       },
@@ -66,12 +67,12 @@ export function addStyles(css: string): void {
   document.head.append(Object.assign(document.createElement("style"), { textContent: css }));
 }
 
-/** Returns an address for a script of the frame's folder. */
+/** Loads a script from the frame's asset folder, and returns an object URL for it. */
 export async function scriptUrl(page: Page, name: string): Promise<string> {
   return URL.createObjectURL(new Blob([await page.asset(name)], { type: "text/javascript" }));
 }
 
-function connect(port: MessagePort, sizeBytes: number, drawn: () => Drawn | undefined): Page {
+function connect(port: MessagePort, { sizeBytes, cellTemplate }: Start, drawn: () => Drawn | undefined): Page {
   const waiting = new Map<number, (bytes: ArrayBuffer) => void>();
   let lastId = 0;
   let onPassword: ((password: string) => void) | undefined;
@@ -102,6 +103,7 @@ function connect(port: MessagePort, sizeBytes: number, drawn: () => Drawn | unde
   port.start();
   return {
     sizeBytes,
+    cellTemplate,
     send,
     read: (startByte, endByte) => ask((id) => ({ kind: "read", id, startByte, endByte })),
     asset: (name) => ask((id) => ({ kind: "asset", id, name })),
@@ -113,7 +115,7 @@ function connect(port: MessagePort, sizeBytes: number, drawn: () => Drawn | unde
   };
 }
 
-/** Scrolls for a key that was pressed outside the frame, as the browser would for one inside it. */
+/** Scrolls the document for a key that was pressed while the focus was outside the frame. */
 function scroll(scroller: HTMLElement | undefined, key: string): void {
   if (scroller === undefined) return;
   const screenPx = scroller.clientHeight - linePx;
@@ -137,7 +139,10 @@ function onKey(event: KeyboardEvent, page: Page, drawn: Drawn | undefined): void
   if (passedKeys.includes(event.key) && !isNeededHere) page.send({ kind: "key", key: event.key });
 }
 
-/** Passes clicked links to the web app, which shows the URL and asks first. The frame itself may not open anything. */
+/**
+ * Forwards clicked links to the web app, which shows the URL and asks for confirmation. The sandbox does not allow the
+ * frame to open links itself.
+ */
 function passLinks(page: Page): void {
   window.open = (url) => {
     page.send({ kind: "link", url: String(url) });

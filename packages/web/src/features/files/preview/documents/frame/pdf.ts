@@ -1,4 +1,7 @@
-/** The frame's script for PDF files, drawn by pdf.js. Its "legacy" build is the one for browsers older than a few months. */
+/**
+ * The frame's script for PDF files. It uses the "legacy" build of pdf.js, because the default build supports only
+ * browsers from the last few months.
+ */
 import {
   AnnotationMode,
   getDocument,
@@ -15,7 +18,9 @@ import { addStyles, onStart, scriptUrl, type Page } from "./page-connection.ts";
 const rangeBytes = 256 * 1024;
 /** This limits a page to 64 MiB. Safari on phones draws nothing on larger canvases. */
 const canvasPixelsMax = 2 ** 24;
-/** pdf.js adds the name of a note's icon to this address, where it becomes the fragment. */
+/**
+ * The icon for annotations. pdf.js appends an icon name to this URL, and the trailing "#" makes the browser ignore it.
+ */
 const noteIcon = `data:image/svg+xml,${encodeURIComponent(
   '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 20 20"><path d="M2 2h16v12H9l-4 4v-4H2z" fill="#fd5" stroke="#860"/></svg>',
 )}#`;
@@ -33,7 +38,7 @@ onStart(
       container,
       eventBus,
       linkService,
-      // Forms are shown, but can't be filled in: nothing would save them.
+      // Forms are shown but cannot be filled in, because there is no way to save them.
       annotationMode: AnnotationMode.ENABLE,
       imageResourcesPath: noteIcon,
       maxCanvasPixels: canvasPixelsMax,

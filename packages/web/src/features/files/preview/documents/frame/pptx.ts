@@ -9,7 +9,7 @@ onStart(async (page, container) => {
     container.replaceChildren();
     const loading = new PptxScrollViewer(container, {
       ...options,
-      ...desk,
+      ...pageLayout,
       progressiveLayout: true,
       hiddenSlideMode: "dim",
       onVisibleSlideChange: () => report(),

@@ -10,7 +10,7 @@ onStart(async (page, container) => {
   const report = (scale: number) => page.send({ kind: "shown", page: 0, pageCount: 0, scale });
   // The library copies cells through `navigator.clipboard`, which a sandboxed frame lacks.
   Object.defineProperty(navigator, "clipboard", { value: { writeText } });
-  const onSelectionContextChange = addSpokenCells();
+  const onSelectionContextChange = addSpokenCells(page.cellTemplate);
   const viewer = await loadOffice(page, "xlsx", async (file, options) => {
     container.replaceChildren();
     const loading = new XlsxViewer(container, {
@@ -33,18 +33,23 @@ onStart(async (page, container) => {
  * Adds a live region, because screen readers cannot read the canvas. Returns a function that announces the selected
  * cells.
  */
-function addSpokenCells(): (selected: XlsxSelectionContext | null) => void {
+function addSpokenCells(template: string): (selected: XlsxSelectionContext | null) => void {
   const status = Object.assign(document.createElement("div"), { className: "spoken", role: "status" });
   document.body.append(status);
   return (selected) => {
     const cells = selected?.kind === "range" ? selected.cells.slice(0, spokenCellsMax) : [];
+    const describe = (values: Readonly<Record<string, unknown>>) =>
+      template.replaceAll(/\{(\w+)\}/g, (_, name: string) => String(values[name]));
     status.textContent = cells
-      .map(({ displayText, address }) => `${displayText}, row ${address.row}, column ${address.col}`)
+      .map(({ displayText, address }) => describe({ text: displayText, row: address.row, column: address.col }))
       .join("; ");
   };
 }
 
-/** Replaces `Clipboard.writeText` by means of a copy event. Like the original, it rejects if the browser refuses. */
+/**
+ * Implements `Clipboard.writeText` with a copy event. Like the original, it rejects if the browser does not allow
+ * copying.
+ */
 function writeText(text: string): Promise<void> {
   const onCopy = (event: ClipboardEvent) => {
     event.clipboardData?.setData("text/plain", text);

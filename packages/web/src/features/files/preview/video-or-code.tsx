@@ -11,9 +11,9 @@ const syncByte = 0x47;
 const timecodeBytes = 4;
 
 /** Shows a ".ts" or ".mts" file, which is TypeScript or an MPEG transport stream. */
-export function FilmOrCode({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const { data: isFilm, isPending } = useQuery({
-    queryKey: ["isFilm", entry.id, entry.versionId],
+export function VideoOrCode({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const { data: isVideo, isPending } = useQuery({
+    queryKey: ["isVideo", entry.id, entry.versionId],
     queryFn: async ({ signal }) => {
       const start = await readBytes(entry, { lengthBytes: 4096 }, signal);
       const hasPackets = (lead: number) =>
@@ -23,5 +23,5 @@ export function FilmOrCode({ entry }: { readonly entry: DriveEntry }): ReactNode
     staleTime: Infinity,
   });
   if (isPending) return null;
-  return isFilm === true ? <VideoView entry={entry} /> : <TextView entry={entry} />;
+  return isVideo === true ? <VideoView entry={entry} /> : <TextView entry={entry} />;
 }
