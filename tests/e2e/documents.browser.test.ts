@@ -12,7 +12,7 @@ import { letterDocx, lockedPdf, longPdf, pricesXlsx, talkPptx, zipOf } from "./s
 
 const host = "drive.lan";
 
-/** One visit under a LAN name, which is no secure context. */
+/** The tests share one session on a local network host name, which is not a secure context. */
 describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
   let cluster: Awaited<ReturnType<typeof startPageCluster>>;
   let thumbnails: Awaited<ReturnType<typeof openThumbnailsForTest>>;
@@ -62,7 +62,7 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     await visitor.page.getByRole("dialog").waitFor({ state: "detached" });
   }
 
-  test("a Word file is drawn where neither session nor network can be reached; a locked PDF asks", async () => {
+  test("a Word file is rendered without access to the session or the network, and an encrypted PDF asks for its password", async () => {
     const { page, problems } = visitor;
     const letter = await open("letter.docx");
     await expect.poll(() => letter.locator("#document").textContent(), { timeout: 30_000 }).toMatch(/10[-‑]20.*Moved/);
@@ -79,17 +79,17 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     await letter.getByText("Shop").click();
     await page.getByRole("link", { name: "https://shop.example/lamps" }).waitFor();
     await page.keyboard.press("ArrowRight");
-    const password = page.getByLabel("Password of the file");
+    const password = page.getByLabel("File password");
     await password.fill("barley");
     await password.press("Enter");
-    await page.getByText("That is not its password.").waitFor();
+    await page.getByText("The password is incorrect.").waitFor();
     await password.fill("sesame");
     await password.press("Enter");
-    await page.getByLabel("Page, of 2").waitFor();
+    await page.getByLabel("Page number (1 to 2)").waitFor();
     await close();
   });
 
-  test("all pages of a large PDF can be read, and only what they need is downloaded", async () => {
+  test("all pages of a large PDF can be read, and only the required ranges are downloaded", async () => {
     const { page, problems } = visitor;
     let loadedBytes = 0;
     page.on("response", (response) => {
@@ -98,17 +98,17 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     const paper = await open("long.pdf");
     await paper.getByText("First").waitFor();
     await page.keyboard.press("End");
-    await expect.poll(() => page.getByLabel("Page, of 3").inputValue()).toBe("3");
+    await expect.poll(() => page.getByLabel("Page number (1 to 3)").inputValue()).toBe("3");
     await page.getByRole("button", { name: "Previous page" }).click();
     await paper.getByText("日本").waitFor({ state: "attached" });
     await paper.getByText("Second").click();
     expect(loadedBytes).toBeLessThan(1_000_000);
     expect(problems).toEqual([]);
-    // From inside the frame.
+    // The focus is inside the frame when the viewer is closed.
     await close();
   });
 
-  test("a workbook opens on a sheet that is not hidden, and its cells are spoken and copied", async () => {
+  test("a workbook opens on a visible sheet, and its cells can be announced and copied", async () => {
     const { page } = visitor;
     const prices = await open("prices.xlsx");
     await prices.getByRole("button", { name: "Prices" }).waitFor();
@@ -128,26 +128,26 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     await expect.poll(() => search.getAttribute("data-pasted")).toBe("Lamp");
   });
 
-  test("a mail is shown as its text, and what a zip holds is listed", async () => {
+  test("an e-mail is shown as text, and the contents of a zip are listed", async () => {
     const { page } = visitor;
-    // As while LibreOffice is busy with another file.
+    // The request for pages never completes, as if LibreOffice were busy with another file.
     await page.route(/\/pages\?/, () => undefined);
     await open("trip.eml");
     await page.getByText("The ferry leaves at nine.").waitFor();
     await page.unroute(/\/pages\?/);
-    await page.getByText("This is only its text").waitFor();
+    await page.getByText("This preview shows only the text").waitFor();
     await page.keyboard.press("ArrowRight");
     await page.getByRole("button", { name: "Day 1" }).click();
     await page.getByText("harbour.txt").waitFor();
     await close();
   });
 
-  // The first test shows the frame and a zip with a trailing byte more cheaply.
+  // Only the soak runs this, because the first test already covers the frame and a zip with a trailing byte.
   if (inject("isSoak"))
-    test("damage is said, and slides are shown behind a link", async () => {
+    test("a damaged file is reported, and slides are shown through a public link", async () => {
       const { page } = visitor;
       await open("not-a.pdf");
-      await page.getByText("The file is damaged").waitFor();
+      await page.getByText("This file is incomplete or damaged").waitFor();
       await close();
       const { pathname } = await makeLink(page, "talk.pptx");
       await page.context().clearCookies();

@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { goWithin, launchBrowser, mustSkipBrowser, rowOf, signIn, untilFocused, type Visitor } from "./src/browser.ts";
 import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
-describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
+describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
   let shown: ClusterPage;
   let visitor: Visitor;
 
@@ -26,7 +26,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
   const childNames = () => shown.names("/");
   const feeds = () => [...shown.cluster.requests].filter(({ url = "" }) => url.endsWith("/Watch"));
 
-  test("a folder is created, opened, and left by the breadcrumbs", async () => {
+  test("a folder can be created and opened, and the breadcrumbs lead back to its parent", async () => {
     const { page } = visitor;
     await page.getByRole("navigation", { name: "Places" }).getByRole("button", { name: "New" }).click();
     await page.getByRole("menuitem", { name: "New folder" }).click();
@@ -53,12 +53,12 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     expect((await childNames()).filter((name) => name === "Design")).toHaveLength(1);
   });
 
-  test("renaming selects the stem, keeps the extension, and can be undone", async () => {
+  test("renaming selects the name without its extension, and can be undone", async () => {
     const { page } = visitor;
     await rowOf(page, "budget.xlsx").click();
     await page.keyboard.press("F2");
     await page.keyboard.type("pl");
-    // This Enter only accepts a word of an input method, as for Japanese.
+    // This Enter only confirms a word in an input method editor, as used for Japanese.
     await page.locator(":focus").dispatchEvent("keydown", { key: "Enter", isComposing: true });
     await page.keyboard.type("an");
     await page.keyboard.press("Enter");
@@ -69,7 +69,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(childNames).toContain("budget.xlsx");
   });
 
-  test("a refused rename restores the old name and shows the reason; a slash is refused in the field", async () => {
+  test("a rejected rename restores the old name and shows the reason, and the field rejects a slash", async () => {
     const { page } = visitor;
     await rowOf(page, "server.ts").click();
     await page.keyboard.press("F2");
@@ -90,7 +90,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await rowOf(page, "server.ts").waitFor();
   });
 
-  test("deleting offers undo; Ctrl+Z works too", async () => {
+  test("moving to the trash can be undone with the Undo button or Ctrl+Z", async () => {
     const { page } = visitor;
     await rowOf(page, "cover letter.docx").click();
     await page.keyboard.press("Delete");
@@ -105,7 +105,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(childNames).toContain("cover letter.docx");
   });
 
-  test("the trash restores, and deletes permanently only after a question", async () => {
+  test("items in the trash can be restored, and deleting them permanently requires confirmation", async () => {
     const { page } = visitor;
     await rowOf(page, "IMG_2231.jpg").click();
     await rowOf(page, "IMG_2232.jpg").click({ modifiers: ["Control"] });
@@ -124,14 +124,14 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(() => page.getByText("IMG_2232.jpg", { exact: true }).count()).toBe(0);
   });
 
-  test("a folder in the trash is browsed, and one file comes back from it to its old path", async () => {
+  test("a folder in the trash can be browsed, and a file in it can be restored to its original path", async () => {
     const { page } = visitor;
     const { gateway, caller, scope } = shown.cluster;
     const topId = await shown.makeFolder("Voyages");
     const parent = String(await shown.makeFolder("North", topId));
     for (const name of ["keep.txt", "leave.txt"]) await shown.cluster.put(name, Buffer.from(`in ${name}`), { parent });
     await gateway.files(caller, scope()).remove({ id: topId });
-    // Its old address leads there.
+    // The folder's old URL redirects to the trash.
     await page.goto(`/f/${topId}`);
     await page.getByText("deleted permanently after 30 days").waitFor();
     await rowOf(page, "North").getByText("30 days left").dblclick();
@@ -149,7 +149,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
       .waitFor();
   });
 
-  test("a row is moved by dragging it onto a folder, and by the dialog", async () => {
+  test("a file can be moved by dragging it onto a folder or with the move dialog", async () => {
     const { page } = visitor;
     await page.setViewportSize({ width: 1280, height: 1100 });
     await rowOf(page, "todo.txt").getByRole("link").dragTo(rowOf(page, "Recipes"));
@@ -189,13 +189,13 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     // Ctrl+A on a Russian keyboard.
     await page.locator(":focus").dispatchEvent("keydown", { key: "ф", code: "KeyA", ctrlKey: true });
     await page.keyboard.press("Delete");
-    await page.getByText("Moved 2 of 6 items to the trash").waitFor();
+    await page.getByText("Moved 2 items to the trash").waitFor();
     await page.getByRole("alert").getByText("4 items could not be deleted").waitFor();
     await page.getByRole("button", { name: "Show all" }).click();
     await expect.poll(() => page.getByRole("dialog").getByRole("listitem").count()).toBe(4);
   });
 
-  test("after a refusal, Del again means the same entry and not the next", async () => {
+  test("after a failed deletion, pressing Del again applies to the same item", async () => {
     const { page } = visitor;
     const folderId = await shown.makeFolder("Refused once");
     for (const name of ["first", "second"]) await shown.makeFolder(name, folderId);
@@ -209,7 +209,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.getByText("Moved first to the trash").waitFor();
   });
 
-  test("the checksum is copied also over plain HTTP under a name of the local network", async () => {
+  test("the checksum can be copied over plain HTTP on a local network host name", async () => {
     const bytes = Buffer.from("sealed");
     await shown.cluster.store("sealed.txt", bytes);
     await visitor.leave();
@@ -220,7 +220,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await rowOf(page, "sealed.txt").click();
     await page.getByRole("button", { name: "Show details" }).click();
     await page.getByText("Checksum and exact size").click();
-    await page.getByRole("button", { name: "Copy the checksum" }).click();
+    await page.getByRole("button", { name: "Copy checksum" }).click();
     await page.getByRole("button", { name: "Copied" }).waitFor();
     await rowOf(page, "sealed.txt").click();
     await page.keyboard.press("F2");
@@ -230,7 +230,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(() => field.inputValue()).toBe(createHash("sha256").update(bytes).digest("hex"));
   });
 
-  test("changes in another tab appear without a reload; all tabs share one change feed, and the next tab takes it over", async () => {
+  test("changes in another tab appear without a reload, and another tab takes over the shared change feed", async () => {
     const second = await shown.visit({ context: visitor.context });
     await second.page.goto("/");
     await rowOf(second.page, "notes.md").waitFor();
@@ -253,7 +253,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     const { page } = visitor;
     await rowOf(page, "notes.md").or(rowOf(page, "minutes.md")).waitFor();
     await expect.poll(() => feeds().length).toBe(1);
-    // Only the calls are cut: scripts that the page loads when it is idle may still be on their way.
+    // Only RPC calls are blocked, because scripts that are preloaded during idle time may still be loading.
     const calls = /\/holdfast\./;
     await page.route(calls, (route) => route.abort("internetdisconnected"));
     for (const { socket } of feeds()) socket.destroy();
@@ -264,7 +264,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.getByText("Reconnecting…").waitFor({ state: "detached" });
   });
 
-  test("2,000 rows: true scrollbar, the end at once, few rows in the document and few requests", async () => {
+  test("a folder with 2,000 rows scrolls straight to the end, renders few rows and sends few requests", async () => {
     const { page } = visitor;
     const archive = await shown.makeFolder("Photo archive");
     await Promise.all(Array.from({ length: 2000 }, (_, at) => shown.makeFolder(`photo ${at + 1}.jpg`, archive)));
@@ -290,7 +290,7 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await page.getByText("2,000 selected").first().waitFor();
   });
 
-  test("a file is duplicated, copied and cut, by keys and by menus", async () => {
+  test("a file can be duplicated, copied and cut with the keyboard and with menus", async () => {
     const { page } = visitor;
     const folderId = await shown.makeFolder("Pasting");
     await shown.makeFolder("inner", folderId);
@@ -332,11 +332,11 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await context.close();
   });
 
-  test("what is gone and what is somebody else's look the same", async () => {
+  test("a missing folder and another user's folder show the same error", async () => {
     const { page } = visitor;
     await goWithin(page, "/f/999999");
     const gone = await page.getByRole("main").getByRole("alert").innerText();
-    expect(gone).toMatch(/^It does not exist, or you have no access\./);
+    expect(gone).toMatch(/^This item doesn’t exist, or you don’t have access to it\./);
     const path = `/?preview=${(await shown.find("/server.ts"))?.entryId}`;
     await visitor.leave();
     visitor = await shown.enter({ account: guest, path });

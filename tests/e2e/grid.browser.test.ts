@@ -5,7 +5,7 @@ import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 const limits = { timeout: 30_000 };
 
-describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the mouse", () => {
+describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid view and mouse input", () => {
   let shown: ClusterPage;
   let visitor: Visitor;
 
@@ -31,7 +31,7 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the
       );
   const cellOf = (name: string) => visitor.page.locator(`[role=gridcell][data-name=${JSON.stringify(name)}]`);
 
-  test("a click on a column sorts, folders stay first, a chip filters, and the order is remembered", async () => {
+  test("clicking a column sorts with folders first, filters narrow the list, and the order is remembered", async () => {
     const { page } = visitor;
     await page.getByRole("columnheader", { name: "Size" }).getByRole("button").click();
     await expect
@@ -54,7 +54,7 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the
       .toBe("ascending");
   });
 
-  test("arrows go through the pictures in both directions, and Shift selects a range", async () => {
+  test("the arrow keys move through the grid horizontally and vertically, and Shift selects a range", async () => {
     const { page } = visitor;
     await page.getByRole("button", { name: "Grid", exact: true }).click();
     await cellOf("Contracts").waitFor();
@@ -77,7 +77,7 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the
     expect(await axeFindings(page)).toEqual([]);
   });
 
-  test("hundreds of pictures: the end at once, and few of them in the document", async () => {
+  test("a grid with hundreds of images scrolls straight to the end and renders few cells", async () => {
     const { page } = visitor;
     const archive = await shown.makeFolder("Photo archive");
     await Promise.all(Array.from({ length: 600 }, (_, at) => shown.makeFolder(`photo ${at + 1}.jpg`, archive)));
@@ -101,7 +101,7 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the
     await expect.poll(scrollTop).toBe(leftAt);
   });
 
-  test("a band selects and scrolls, rows are links, and the title has the folder's menu", async () => {
+  test("dragging selects rows and scrolls, names are links, and the title opens the folder's menu", async () => {
     const { page, context } = visitor;
     const selected = page.locator("[data-row][aria-selected=true]");
     await page.getByRole("heading", { name: "My files" }).click({ button: "right" });
@@ -134,12 +134,12 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the
     await tab.getByRole("heading", { name: "Music" }).click({ button: "right" });
     expect(context.pages()).toHaveLength(2);
     await tab.getByRole("menuitem", { name: "Rename" }).click();
-    await tab.getByLabel("Name of the folder").fill("Songs");
+    await tab.getByLabel("Folder name").fill("Songs");
     await tab.keyboard.press("Enter");
     await tab.getByRole("heading", { name: "Songs" }).waitFor();
   });
 
-  test("files are dropped on the title and pasted anywhere", async () => {
+  test("files can be dropped on the title and pasted anywhere", async () => {
     const { page } = visitor;
     await rowOf(page, "Recipes").dblclick();
     const title = page.getByRole("heading", { name: "Recipes" });
@@ -159,6 +159,6 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid of pictures, and the
     );
     await expect
       .poll(() => shown.names("/Recipes"), limits)
-      .toEqual([expect.stringMatching(/^Pasted picture \d{4}-\d\d-\d\d \d\d\.\d\d\.\d\d\.png$/), "soup.txt"]);
+      .toEqual([expect.stringMatching(/^Pasted image \d{4}-\d\d-\d\d \d\d\.\d\d\.\d\d\.png$/), "soup.txt"]);
   });
 });

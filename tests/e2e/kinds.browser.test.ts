@@ -14,7 +14,7 @@ import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, signInByCookie }
 import { ensureBuiltPage } from "./src/built-page.ts";
 
 const limits = { timeout: 60_000 };
-/** The test picture: quarters from left to right and from top to bottom. */
+/** The colours of the test image's four quarters, from left to right and top to bottom. */
 const quarters = [
   [220, 30, 30],
   [30, 160, 60],
@@ -39,8 +39,8 @@ const pictures = [
   "layers.psd",
 ];
 
-/** One file of each kind, shown over the list with real thumbnails. Texts, tables and Markdown are in preview.browser.test.ts. */
-describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
+/** Opens one file of each type in the viewer. Text, CSV and Markdown files are tested in preview.browser.test.ts. */
+describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
   let cluster: Awaited<ReturnType<typeof startPageCluster>>;
   let thumbnails: ThumbnailsForTest;
   let browser: Browser;
@@ -85,64 +85,64 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
     return page.getByRole("dialog", { name });
   }
 
-  // One kind that the browser decodes, one that it is given as a drawing, and one that the gateway converts. `npm test`
-  // has the others in viewer.test.ts and pictures.process.test.ts.
+  // Outside the soak, this tests one raster image, one SVG and one format that the gateway converts. The other formats
+  // are covered by viewer.test.ts and pictures.process.test.ts.
   const tried = inject("isSoak") ? pictures : ["photo.jpg", "drawing.svg", "photo.heic"];
-  test.each(tried)("%s, in its colours", async (name) => {
+  test.each(tried)("%s is shown with the correct colours", async (name) => {
     const picture = (await open(name, await bytesOf(name))).getByAltText(name);
     await picture.waitFor(limits);
     await expect.poll(() => picture.evaluate(wrongQuarters, quarters), limits).toEqual([]);
   });
 
-  // Browsers draw what is left of a damaged GIF, and call it whole.
+  // Browsers render the intact part of a damaged GIF without reporting an error.
   const told = tried.filter((name) => name !== "photo.gif");
   test.each([...told, "film.mp4", "clip.webm", "song.mp3", "one-letter.ttf"])(
     "%s, damaged: is not shown",
     async (name) => {
       const bytes = Uint8Array.from(await bytesOf(name)).fill(0x55, 40);
       const dialog = await open(`damaged ${name}`, bytes);
-      await dialog.getByRole("heading", { name: "This file can’t be shown here" }).waitFor(limits);
+      await dialog.getByRole("heading", { name: "No preview available" }).waitFor(limits);
       // Only the gateway can tell damage from an unknown format.
       if (name === "photo.jpg") await dialog.getByText("The file is damaged").waitFor(limits);
     },
   );
 
-  test.each(["film.mp4", "clip.webm"])("%s, with its picture", async (name) => {
+  test.each(["%s plays with its video track", "clip.webm"])("%s, with its picture", async (name) => {
     const film = (await open(name, await bytesOf(name))).locator("video");
     await expect.poll(() => film.evaluate((video: HTMLVideoElement) => video.videoWidth), limits).toBeGreaterThan(0);
   });
 
-  test("a film starts when it is opened, and Space pauses it", async () => {
+  test("a video starts playing when it is opened, and Space pauses it", async () => {
     await client.put("a film.webm", await bytesOf("clip.webm"));
     await page.locator("[data-name='a film.webm']").dblclick();
     const film = page.getByRole("dialog").locator("video");
     await expect.poll(() => film.evaluate((video: HTMLVideoElement) => video.played.length), limits).toBe(1);
-    // The film is only a second long.
+    // The video is only a second long, so it is looped.
     await film.evaluate((video: HTMLVideoElement) => Object.assign(video, { loop: true }).play());
     await page.keyboard.press("Space");
     await expect.poll(() => film.evaluate((video: HTMLVideoElement) => video.paused)).toBe(true);
   });
 
-  test("a film that plays without a picture: says why", async () => {
+  test("a video whose video track cannot be decoded shows an explanation", async () => {
     const dialog = await open("hevc.mkv", await bytesOf("hevc.mkv"));
     await dialog.getByRole("status").getByText("HEVC").waitFor(limits);
   });
 
-  test("a camcorder's film plays, and says that its sound does not", async () => {
+  test("a camcorder video plays, with a note that its audio track is not supported", async () => {
     const dialog = await open("00001.MTS", await bytesOf("camera.m2ts"));
-    await dialog.getByRole("status").getByText("cannot play the sound (Dolby Digital").waitFor(limits);
+    await dialog.getByRole("status").getByText("can’t play the audio track (Dolby Digital").waitFor(limits);
     const hasEnded = (video: HTMLVideoElement) => video.videoWidth > 0 && video.ended;
     await expect.poll(() => dialog.locator("video").evaluate(hasEnded), limits).toBe(true);
   });
 
-  test("a TIFF says that it has more pages, and a picture has a chequered ground", async () => {
+  test("a multi-page TIFF shows its page count, and an image has a chequered background", async () => {
     const dialog = await open("fax.tif", await threePages());
     await dialog.getByText("Page 1 of 3").waitFor(limits);
     const groundOf = (picture: Element) => getComputedStyle(picture).backgroundImage;
     await expect.poll(() => dialog.getByAltText("fax.tif").evaluate(groundOf), limits).toContain("conic-gradient");
   });
 
-  test("music with its cover and what it says about itself", async () => {
+  test("an audio file shows its cover and its tags", async () => {
     const dialog = await open("song.mp3", await bytesOf("song.mp3"));
     await dialog.getByRole("heading", { name: "Quarters" }).waitFor(limits);
     await dialog.getByText("AC/DC · Colours").waitFor();
@@ -150,7 +150,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
     await dialog.locator("img[src*='thumbnail']").first().waitFor(limits);
   });
 
-  test("the storage page lists large files, and axe finds nothing in it", async () => {
+  test("the storage page lists large files, and has no accessibility violations", async () => {
     await client.put("large.txt", Buffer.alloc(100_000, "x"), { conflict: "replace" });
     await goWithin(page, "/storage");
     await page.getByText("Files below 66 kB are not listed.").waitFor();
@@ -158,7 +158,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
     expect(await axeFindings(page)).toEqual([]);
   });
 
-  test("a font by its letters", async () => {
+  test("a font is previewed with sample text", async () => {
     const dialog = await open("one-letter.ttf", await bytesOf("one-letter.ttf"));
     await dialog.getByLabel("Words to see in this font").fill("AAA");
     await expect
@@ -167,7 +167,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
   });
 });
 
-/** Runs in the browser: the test picture as an address with its bytes. */
+/** Runs in the browser. Returns the test image as a data URL. */
 function paint({
   quarters,
   type,
@@ -185,7 +185,7 @@ function paint({
   return canvas.toDataURL(type, 0.95);
 }
 
-/** Runs in the browser: the colours in the middle of those quarters of a picture that are not as they should be. */
+/** Runs in the browser. Returns the colours of the image's quarters that differ from the expected colours. */
 function wrongQuarters(image: HTMLImageElement, quarters: readonly (readonly number[])[]): string[] {
   if (image.naturalWidth === 0) return ["nothing is drawn"];
   const canvas = document.createElement("canvas");

@@ -95,7 +95,7 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
       .poll(() => page.getByRole("menuitem").allInnerTexts())
       .toEqual(["Open", "Open in a new tab", "Download", "Show details"]);
     await page.getByRole("menuitem", { name: "Show details" }).tap();
-    await button(page, "Close the details").tap();
+    await button(page, "Close details").tap();
     await page.goBack();
     const arriving = page.waitForEvent("download");
     await button(page, "Download all").tap();
@@ -110,7 +110,7 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
   test("a visitor whose folder is gone finds the way back", async () => {
     const { page } = visitor;
     await page.goto(`${address}/f/999999`);
-    await button(page, "Show what is shared").tap();
+    await button(page, "Back to the shared item").tap();
     await rowOf(page, "2026").waitFor();
   });
 

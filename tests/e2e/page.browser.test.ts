@@ -15,7 +15,7 @@ import { guest as guestAccount, seedAccount, startClusterPage, type ClusterPage 
 const driveScriptMaxBytes = 180_000;
 const styleMaxBytes = 20_000;
 
-describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
+describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
   let shown: ClusterPage;
   beforeAll(async () => {
     shown = await startClusterPage();
@@ -37,7 +37,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("an address of another site is never followed after sign-in", async () => {
+  test("signing in never redirects to another site", async () => {
     const { page, leave } = await shown.visit();
     await page.goto("/signin?next=//evil.example/");
     await page.getByLabel("E-mail").fill(seedAccount.email);
@@ -48,7 +48,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("signing out ends the session; a session ended elsewhere asks to sign in again", async () => {
+  test("signing out ends the session, and a session that was ended elsewhere leads to the sign-in page", async () => {
     const { page, leave } = await shown.enter();
     await page.getByRole("button", { name: /^Account/ }).click();
     await page.getByRole("menuitem", { name: /^Sign out/ }).click();
@@ -57,7 +57,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
     await signIn(page, seedAccount);
     await shown.endOtherSessions();
-    // The change feed may have told the page already; then the row does not exist any more.
+    // The change feed may already have reported the end of the session, in which case the row no longer exists.
     await page.evaluate(() => {
       document.querySelector('[data-name="Design"]')?.dispatchEvent(new MouseEvent("dblclick", { bubbles: true }));
     });
@@ -65,7 +65,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("an unknown address has a page in the frame; a name from the profile shows in the account's menu", async () => {
+  test("an unknown URL shows an error page, and the profile name appears in the account menu", async () => {
     const { page, leave } = await shown.enter({ account: guestAccount, path: "/no/such/page" });
     await page.getByRole("heading", { name: "Page not found" }).waitFor();
     const account = page.getByRole("button", { name: /^Account/ });
@@ -80,7 +80,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("a set-up link that was made up is refused in words", async () => {
+  test("an invalid set-up link shows an error message", async () => {
     const { page, leave } = await shown.visit();
     await page.goto("/setup");
     await page.getByText("one-time link").waitFor();
@@ -104,7 +104,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  // `npm test` sees a node die and come back in the drill of admin.browser.test.ts.
+  // Only the soak runs this, because admin.browser.test.ts already covers a node that goes offline and returns.
   if (inject("isSoak"))
     test("the admin page shows masters and nodes live", async () => {
       const { page, problems, leave } = await shown.enter();
@@ -127,7 +127,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
       await leave();
     });
 
-  test("a share rings the bell, which leads to the folder and its live activity", async () => {
+  test("a new share creates a notification, which leads to the folder and its live activity", async () => {
     const { cluster } = shown;
     const { page, problems, leave } = await shown.enter({ account: guestAccount, path: "/" });
     const bell = (name: string) => page.getByRole("button", { name, exact: true });
@@ -138,7 +138,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await bell("Notifications, 1 unread").click();
     await page.getByRole("link", { name: "shared “Minutes” with you" }).click();
     await bell("Notifications").waitFor();
-    // The lists leave their keys to anything that calls itself a dialog, even if it is hidden.
+    // File lists ignore keys while any element with the dialog role exists, even a hidden one.
     await page.locator("[role=dialog]").waitFor({ state: "detached" });
     await page.getByRole("button", { name: "Show details" }).click();
     const lines = page.getByRole("region", { name: "Activity" });
@@ -150,7 +150,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await asOwner().execute("purgeEntry", { entryId });
   });
 
-  test("everything by keyboard alone: sign in, open, select, rename, delete, undo, menu, move, search", async () => {
+  test("the keyboard alone can sign in, open, select, rename, delete, undo, use a menu, move and search", async () => {
     const { page, problems, leave } = await shown.visit({ hasMotion: true });
     await page.goto("/signin");
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
@@ -228,7 +228,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("axe finds nothing in light and in dark", async () => {
+  test("there are no accessibility violations in the light or the dark theme", async () => {
     const { page, leave } = await shown.visit();
     await page.goto("/signin");
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
@@ -255,7 +255,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("at 360 px nothing is cut off sideways, the sidebar is a drawer, and a tap opens a folder", async () => {
+  test("at 360 px nothing overflows horizontally, the sidebar is a drawer, and a tap opens a folder", async () => {
     const { page, problems, leave } = await shown.enter({ width: 360, height: 740, isTouch: true });
     const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     await expect.poll(overflow).toBeLessThanOrEqual(0);
@@ -273,7 +273,7 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("a chosen theme is there before the first paint of the next visit", async () => {
+  test("the chosen theme is applied before the first paint on the next visit", async () => {
     const { page, leave } = await shown.enter({ theme: "light" });
     await page.getByRole("button", { name: "Theme" }).click();
     await page.getByRole("menuitem", { name: "Dark" }).click();

@@ -32,10 +32,10 @@ const hostile = {
   "readme.md": `---\ndraft: yes\n---\n# Title\n\n<script>${steal}</script><img src=x onerror="${steal}">\n\n[link](javascript:${steal})\n\n<style>body{display:none}</style>\n\n- [x] done`,
 } as const;
 
-/** More files than a browser downloads at the same time. */
+/** More files than a browser downloads in parallel. */
 const loose = Array.from({ length: 15 }, (_, number) => `loose ${number + 1}.txt`);
 
-describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
+describe.skipIf(mustSkipBrowser("preview"))("the file viewer", () => {
   let cluster: Awaited<ReturnType<typeof startPageCluster>>;
   let browser: Browser;
   let visitor: Visitor;
@@ -84,7 +84,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     return dialog;
   }
 
-  test("nothing in a file can script the page: HTML, SVG, PDF and Markdown are shown", async () => {
+  test("HTML, SVG, PDF and Markdown files are shown without running their scripts", async () => {
     const { page } = visitor;
     const html = await open(page, "page.html");
     await html.getByText("<h1>").waitFor();
@@ -107,7 +107,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     expect(await axeFindings(page)).toEqual([]);
   });
 
-  test("Back closes, arrow keys go through the folder, and a URL opens the file", async () => {
+  test("Back closes the viewer, the arrow keys move through the folder, and a URL opens a file", async () => {
     const { page } = visitor;
     await open(page, "archive.7z");
     await page.getByText("other files packed into one").waitFor();
@@ -118,7 +118,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     await page.goBack();
     await page.getByRole("dialog").waitFor({ state: "detached" });
     await expect.poll(() => page.evaluate(() => document.activeElement?.getAttribute("data-name"))).toBe("drawing.svg");
-    // A busy browser opens the viewer before it loads the messages, which screen readers must still get.
+    // A busy browser opens the viewer before it has loaded the toast area. Screen readers must still announce toasts.
     const script = await page.addInitScript(() => void (window.requestIdleCallback = () => 0));
     await page.goto(address);
     await script.dispose();
@@ -131,7 +131,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     expect(page.url()).not.toContain("preview");
   });
 
-  test("the viewer deletes and goes on to the next file, undoes, and renames", async () => {
+  test("the viewer can delete a file and show the next one, undo the deletion, and rename a file", async () => {
     const { page } = visitor;
     await open(page, "archive.7z");
     await page.keyboard.press("Delete");
@@ -147,7 +147,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     expect(await axeFindings(page)).toEqual([]);
     for (const stem of ["easel", "drawing"]) {
       await page.keyboard.press("F2");
-      await untilFocused(page.getByLabel("Name of the file"));
+      await untilFocused(page.getByLabel("File name"));
       await page.keyboard.type(stem);
       await page.keyboard.press("Enter");
       await page.getByRole("dialog", { name: `${stem}.svg` }).waitFor();
@@ -169,7 +169,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
     for (const name of [...loose, "To look at/long.txt"]) expect(zip.includes(name)).toBe(true);
   });
 
-  test("a table has its rows, a long text its first MiB and the rest on demand", async () => {
+  test("a CSV file is shown as a table, and a long text file loads its first MiB and the rest on request", async () => {
     const { page } = visitor;
     const table = (await open(page, "prices.csv")).getByRole("table");
     await table.getByRole("cell", { name: "Lamp 0" }).waitFor();

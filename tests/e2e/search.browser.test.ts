@@ -70,7 +70,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     await page.getByRole("menuitem", { name: "Download" }).click();
     expect((await downloading).suggestedFilename()).toBe("server.ts");
     await results.getByRole("button", { name: "Actions for server.ts" }).click();
-    await page.getByRole("menuitem", { name: "Go to its folder" }).click();
+    await page.getByRole("menuitem", { name: "Show in folder" }).click();
     await results.waitFor({ state: "detached" });
     await rowOf(page, "server.ts").waitFor();
   });

@@ -37,7 +37,7 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
 
     await rowOf(page, "2026").getByText(`${seedAccount.email} · you can view`).click();
     await page.keyboard.press("Delete");
-    await page.getByText("Hid 2026, only for you. Nothing was deleted.").waitFor();
+    await page.getByText("2026 is now hidden for you. Nothing was deleted.").waitFor();
     await page.getByText("All is hidden").waitFor();
     await page.getByRole("button", { name: "Undo" }).click();
     await rowOf(page, "2026").dblclick();
@@ -47,7 +47,7 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     const offered = () => page.getByRole("toolbar").innerText();
     await expect.poll(offered).toMatch(/Download\s+Star$/);
     await dropFiles(page, [{ name: "plan.txt", text: "the guest's" }]);
-    await page.getByText("You can’t add to 2026").waitFor();
+    await page.getByText("You can’t add items to 2026").waitFor();
 
     await choose("menuitemradio", "Can edit");
     await expect.poll(offered).toMatch(/Trash$/);
@@ -62,7 +62,7 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
       .dragTo(page.getByRole("treeitem", { name: "My files" }));
     const question = page.getByRole("dialog", { name: "Move “plan.txt” to My files?" });
     await question.getByText(`The original goes to the trash of ${seedAccount.email}`).waitFor();
-    await question.getByText(`This takes access from ${seedAccount.email}.`).waitFor();
+    await question.getByText(`This move removes access for ${seedAccount.email}.`).waitFor();
     await question.getByRole("button", { name: "Move" }).click();
     await rowOf(page, "plan.txt").waitFor({ state: "detached" });
     await expect.poll(() => page.getByRole("button", { name: "Undo" }).count()).toBe(0);
@@ -85,8 +85,8 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await review.getByRole("button", { name: "Take over" }).click();
     await review.waitFor({ state: "detached" });
     await page.getByRole("link", { name: "Trash" }).click();
-    await rowOf(page, "plan.txt").getByText(`deleted by you · belongs to ${seedAccount.email}`).waitFor();
-    await expect.poll(() => page.getByRole("button", { name: /permanently|Empty the trash/ }).count()).toBe(0);
+    await rowOf(page, "plan.txt").getByText(`deleted by you · owned by ${seedAccount.email}`).waitFor();
+    await expect.poll(() => page.getByRole("button", { name: /permanently|Empty trash/ }).count()).toBe(0);
     expect(visitors.flatMap(({ problems }) => problems)).toEqual([]);
   });
 

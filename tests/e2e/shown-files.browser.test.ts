@@ -7,7 +7,7 @@ import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { launchBrowser, mustSkipBrowser, openVisitor, signInByCookie } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
-/** A script that would change the Drive if an uploaded file could run it. */
+/** A script that would create a folder if an uploaded file could run it. */
 const attack = `document.title = "ran"; fetch("/holdfast.drive.v1.DriveService/CreateFolder", {
   method: "POST", headers: { "Content-Type": "application/json" }, body: '{"name":"owned"}' });`;
 
@@ -19,7 +19,7 @@ trailer << /Root 1 0 R >>
 %%EOF`;
 
 /** Opens files directly by their URL (`inline=1`) in the browser of a signed-in user. */
-describe.skipIf(mustSkipBrowser("shown files"))("a file opened by its address", () => {
+describe.skipIf(mustSkipBrowser("shown files"))("a file opened by its URL", () => {
   let cluster: Awaited<ReturnType<typeof startPageCluster>>;
   let browser: Browser;
   let client: EdgeClient;
@@ -62,8 +62,8 @@ describe.skipIf(mustSkipBrowser("shown files"))("a file opened by its address", 
     ["picture.svg", `<svg xmlns="http://www.w3.org/2000/svg"><title>still</title><script>${attack}</script></svg>`],
     ["not-a-film.webm", `<!doctype html><title>still</title><script>${attack}</script>`],
     ["paper.pdf", pdf],
-  ])("%s can't script the Drive", async (name, text) => {
-    // Scripts of a page have run when it is loaded.
+  ])("%s cannot run scripts in the web app", async (name, text) => {
+    // Any scripts in the file would have run by the time it has loaded.
     const requests: string[] = [];
     page.on("request", (request) => requests.push(request.url()));
     await open(name, Buffer.from(text));

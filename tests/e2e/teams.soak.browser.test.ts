@@ -48,7 +48,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await shown.cluster.gateway.files(shown.cluster.caller, shown.cluster.scope()).remove({ id });
     await member.setViewportSize({ width: 390, height: 700 });
     await goWithin(member, "/trash");
-    await press(member, "Whose trash: My files");
+    await press(member, "Trash of My files");
     await member.getByRole("menuitem", { name: "Studio" }).click();
     await rowOf(member, "Drafts").waitFor();
     await press(member, "Restore Drafts");

@@ -12,14 +12,14 @@ import { makeLink } from "./src/links.ts";
 
 const russian = "Привет, это список покупок на неделю.";
 
-/** Russian letters and ASCII in Windows-1251. */
+/** Encodes Russian letters and ASCII in Windows-1251. */
 function cyrillic(text: string): Buffer {
   return Buffer.from(
     Array.from(text, (letter) => letter.charCodeAt(0)).map((code) => (code > 127 ? code - 0x350 : code)),
   );
 }
 
-describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
+describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () => {
   let site: ClusterPage;
   let edge: EdgeClient;
   let visitor: Visitor;
@@ -72,10 +72,10 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await press("Sign in");
   }
 
-  test("a new file is written, and nothing is lost if somebody else saves, the answer is lost, or it is deleted", async () => {
+  test("the editor loses no text if someone else saves, the response is lost, or the file is deleted", async () => {
     await press("New");
     await page.getByRole("menuitem", { name: "New Markdown file" }).click();
-    await page.getByLabel("Name of the file").fill("plan");
+    await page.getByLabel("File name").fill("plan");
     await page.keyboard.press("Enter");
     await untilFocused(field);
     await type("# One\n");
@@ -85,24 +85,24 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
 
     const entryId = BigInt(await put("plan.md", "theirs\n"));
     await type("mine\n");
-    await told("somebody else has saved");
+    await told("someone else has saved");
     expect(await axeFindings(page)).toEqual([]);
     await stored("plan.md").toBe("theirs\n");
     await press("Compare");
     await page.locator("del", { hasText: "theirs" }).waitFor();
-    await page.getByRole("dialog", { name: "Their version" }).getByRole("button", { name: "Save over it" }).click();
+    await page.getByRole("dialog", { name: "Compare versions" }).getByRole("button", { name: "Overwrite" }).click();
     await stored("plan.md").toBe("mine\n");
     await saved();
 
-    // Somebody saves after the page has looked, and before its text arrives.
+    // Someone else saves after the editor has checked the version, but before its upload arrives.
     const puts = /\/api\/v1\/files\?/;
     await page.route(puts, (route) => put("plan.md", "faster\n").then(() => route.continue()), { times: 1 });
     await type("slower\n");
-    await told("somebody else has saved");
+    await told("someone else has saved");
     await stored("plan.md").toBe("faster\n");
 
     await page.route(puts, (route) => route.fetch().then(() => route.abort()), { times: 1 });
-    await press("Save over it");
+    await press("Overwrite");
     await told("cannot be reached");
     await type("and more\n");
     await stored("plan.md").toBe("and more\n");
@@ -118,7 +118,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await close();
   });
 
-  test("the encoding is recognised, can be chosen, and stays with the line ends; invalid bytes are not edited", async () => {
+  test("the encoding is detected or chosen, saving keeps it and the line endings, and invalid text cannot be edited", async () => {
     await view("LIST", cyrillic(`${russian}\r\n`));
     await page.getByRole("region", { name: "LIST" }).getByText(russian).waitFor();
     await page.getByLabel("Encoding").selectOption("utf-8");
@@ -136,7 +136,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await page.getByRole("region", { name: "LIST" }).getByText("Да 山").waitFor();
   });
 
-  test("a film has the subtitles beside it, also in a long folder, and a .ts is code by its bytes", async () => {
+  test("a video loads its subtitle files even in a large folder, and a .ts file is recognised as code by its content", async () => {
     const files = Array.from({ length: 250 }, (_, number) => `a${number}`);
     await Promise.all(files.map((name) => site.makeFolder(name, folderId)));
     await put("clip.ru.srt", cyrillic(`1\r\n00:00:00,000 --> 00:00:02,000\r\n${russian}\r\n`));
@@ -148,7 +148,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await page.getByRole("region", { name: "CODE.MTS" }).getByText("export").waitFor();
   });
 
-  test("a draft outlasts a reload and the end of the session, and the next person does not get it", async () => {
+  test("a draft survives a reload and an expired session, and is not shown to the next user", async () => {
     await view("diary.txt", "");
     await press("Edit");
     await field.fill("secret");
@@ -168,7 +168,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     edge = await signInToEdge(site.cluster.origin, seedAccount);
   });
 
-  test("a viewer can't edit; an editor's long text outlasts a lock and the owner's full quota", async () => {
+  test("a viewer cannot edit, and an editor's long text survives a lock and the owner's full quota", async () => {
     const lines = "a line\n".repeat(20_000);
     const entryId = BigInt(await put("shared.txt", lines));
     const share = (role: (typeof roles)[keyof typeof roles]) =>
@@ -198,7 +198,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     expect(await (await edge.get(entryId)).text()).toBe(`first ${lines}`);
   });
 
-  test("behind a link, Markdown shows pictures and follows links beside it, and can't be edited", async () => {
+  test("through a public link, Markdown shows relative images and follows relative links, but cannot be edited", async () => {
     const drawing = `<svg xmlns="http://www.w3.org/2000/svg" width="40" height="30"/>`;
     const manualId = await site.makeFolder("Manual");
     await put("a b.svg", drawing, await site.makeFolder("img", manualId));
@@ -216,8 +216,8 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await rowOf(page, "notes.md").dblclick();
     const near = page.getByAltText("near");
     await expect.poll(() => near.evaluate((picture: HTMLImageElement) => picture.naturalWidth)).toBe(40);
-    await page.getByText("Picture not found: above").waitFor();
-    await page.getByRole("link", { name: "Picture on another site: far" }).waitFor();
+    await page.getByText("Image not found: above").waitFor();
+    await page.getByRole("link", { name: "External image: far" }).waitFor();
     await expect.poll(() => page.getByRole("button", { name: "Edit" }).count()).toBe(0);
     await page.getByRole("link", { name: "down", exact: true }).click();
     await untilFocused(page.getByRole("heading", { name: "The end" }));

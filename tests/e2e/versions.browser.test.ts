@@ -5,7 +5,7 @@ import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
-describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
+describe.skipIf(mustSkipBrowser("versions"))("version history, folder sizes and stars in the web app", () => {
   let shown: ClusterPage;
   let visitor: Visitor;
 
@@ -21,16 +21,16 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await visitor.leave();
   });
 
-  test("versions appear as they arrive, and are named, downloaded, shown, restored and deleted", async () => {
+  test("new versions appear live, and can be named, downloaded, viewed, restored and deleted", async () => {
     const { page } = visitor;
     const parent = String(await shown.makeFolder("Drafts"));
     const store = (text: string) => shown.cluster.put("offer.txt", Buffer.from(text), { parent, conflict: "replace" });
     await store("first");
     await goWithin(page, `/f/${parent}`);
     await rowOf(page, "offer.txt").click({ button: "right" });
-    await page.getByRole("menuitem", { name: "Versions" }).click();
-    const timeline = page.getByRole("region", { name: "Versions" });
-    await timeline.getByText("No older versions").waitFor();
+    await page.getByRole("menuitem", { name: "Version history" }).click();
+    const timeline = page.getByRole("region", { name: "Version history" });
+    await timeline.getByText("no older versions yet").waitFor();
     await page.locator("[aria-label=Versions]:focus").waitFor();
     await store("second");
     const second = timeline.getByRole("listitem").nth(1);
@@ -39,8 +39,8 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
       await page.getByRole("menuitem", { name: action }).click();
     };
     await choose("Name and pin…");
-    await page.getByLabel("Name of the version").fill("As sent");
-    await page.getByLabel("Name of the version").press("Enter");
+    await page.getByLabel("Version name").fill("As sent");
+    await page.getByLabel("Version name").press("Enter");
     await second.getByText("As sent").waitFor();
     const [download] = await Promise.all([page.waitForEvent("download"), choose("Download")]);
     expect(await readFile(await download.path(), "utf8")).toBe("first");
@@ -59,7 +59,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await timeline.getByText(/1.older version, using 0/).waitFor();
   });
 
-  test("sizes and arrows of folders follow changes far below, and the details name a file's nodes", async () => {
+  test("folder sizes and tree arrows follow changes in deep subfolders, and the details list a file's nodes", async () => {
     const { page } = visitor;
     const top = await shown.makeFolder("Sizes");
     const [deep, flat] = [await shown.makeFolder("Deep", top), await shown.makeFolder("Flat", top)];
@@ -76,18 +76,18 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await shown.makeFolder("New", flat);
     await rowOf(page, "Deep").getByText("70 kB", { exact: true }).waitFor();
     await page.locator(`[role=treeitem][data-id='${flat}'][aria-expanded]`).waitFor();
-    // Too many folders change at once to ask about each.
+    // So many folders change together that the web app reloads the list instead of requesting each size.
     const { gateway, caller, scope } = shown.cluster;
     const files = parts.map((parentId) => ({ parentId, name: "part", content: Buffer.alloc(1000) }));
     await apiOf(gateway, caller, scope()).putFiles({ files });
     await rowOf(page, "Deep").getByText("82 kB", { exact: true }).waitFor();
     await rowOf(page, "here.bin").click();
     await page.keyboard.press("Alt+Enter");
-    await page.getByText("3 copies, checked just now").click();
-    await page.getByRole("list", { name: "Nodes with copies" }).getByRole("listitem").nth(2).waitFor();
+    await page.getByText("3 replicas, checked just now").click();
+    await page.getByRole("list", { name: "Nodes with replicas" }).getByRole("listitem").nth(2).waitFor();
   });
 
-  test("a star shows in another tab, and a viewed file comes first in Recent", async () => {
+  test("a star appears in another tab, and an opened file moves to the top of Recent", async () => {
     const { page, context } = visitor;
     const parent = String(await shown.makeFolder("Kitchen"));
     for (const name of ["plan.txt", "quote.txt"]) await shown.cluster.put(name, Buffer.from(name), { parent });
@@ -95,20 +95,20 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await rowOf(page, "plan.txt").waitFor();
     const other = await context.newPage();
     await other.goto("/starred");
-    await other.getByText("Nothing is starred").waitFor();
+    await other.getByText("No starred items").waitFor();
     await rowOf(page, "plan.txt").click({ button: "right" });
     await page.getByRole("menuitem", { name: "Star", exact: true }).click();
     await rowOf(other, "plan.txt").getByRole("img", { name: "Starred" }).waitFor();
     await other.getByRole("link", { name: "Recent" }).click();
-    await rowOf(other, "plan.txt").getByText("You uploaded it · Kitchen").waitFor();
+    await rowOf(other, "plan.txt").getByText("Uploaded by you · Kitchen").waitFor();
     await rowOf(page, "plan.txt").dblclick();
-    await other.locator("[data-row='0'][data-name='plan.txt']").getByText("You opened it").waitFor();
+    await other.locator("[data-row='0'][data-name='plan.txt']").getByText("Opened by you").waitFor();
     await rowOf(other, "plan.txt").locator("[data-part=check]").click();
     await other.getByRole("toolbar").getByRole("button", { name: "Remove star" }).click();
     await page.locator("[aria-label=Starred]").waitFor({ state: "detached" });
   });
 
-  test("over plain HTTP a page that is left frees the change feed, so the next one has its stars at once", async () => {
+  test("over plain HTTP, leaving a page releases the change feed, so the next page loads its stars immediately", async () => {
     const { page, context } = visitor;
     const script = await context.addInitScript("delete Navigator.prototype.locks");
     await context.route("/blank", (route) => route.fulfill({ contentType: "text/html", body: "" }));
@@ -120,7 +120,7 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await script.dispose();
   });
 
-  test("the bar of a selection fits beside the storage figures, and Star keeps the focus", async () => {
+  test("the selection toolbar fits on the storage page, and the Star button keeps the focus", async () => {
     const { page } = visitor;
     await shown.cluster.put("large.bin", Buffer.alloc(70_000));
     await goWithin(page, "/storage");
@@ -133,29 +133,29 @@ describe.skipIf(mustSkipBrowser("versions"))("versions on the page", () => {
     await bar.locator("[aria-label='Remove star']:focus").waitFor();
   });
 
-  test("of many versions the newest are shown first, and the rest on request", async () => {
+  test("a long version history shows the newest versions first, and the rest on request", async () => {
     const { page } = visitor;
     const { cluster } = shown;
     const request = { name: "Logger", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
     const password = await cluster.gateway.appPasswords.create(cluster.caller, request, cluster.scope());
     const parent = String(await shown.makeFolder("Logs"));
-    // The owner and a program each have a limit of their own.
+    // Versions saved by the owner and by an app count towards separate limits.
     for (let count = 0; count < 60; count++) {
       const headers = count < 30 ? {} : { Authorization: `Bearer ${password}` };
       await cluster.put("log.txt", Buffer.from(String(count)), { parent, conflict: "replace", headers });
     }
     await goWithin(page, `/f/${parent}`);
     await rowOf(page, "log.txt").click({ button: "right" });
-    await page.getByRole("menuitem", { name: "Versions" }).click();
-    const rows = page.getByRole("region", { name: "Versions" }).getByRole("listitem");
+    await page.getByRole("menuitem", { name: "Version history" }).click();
+    const rows = page.getByRole("region", { name: "Version history" }).getByRole("listitem");
     await expect.poll(() => rows.count()).toBe(20);
     await page.getByRole("button", { name: "Show more (40 left)" }).click();
     await expect.poll(() => rows.count()).toBe(40);
   });
 
-  test("the storage page thins out older versions and empties the trash", async () => {
+  test("the storage page deletes older versions and empties the trash", async () => {
     const { page } = visitor;
-    // With those of the test before, they are too many for one batch.
+    // Together with the versions from the previous test, these are too many for one batch.
     for (let count = 0; count < 8; count++) await shown.cluster.store("diary.txt", Buffer.alloc(count + 1));
     await shown.cluster.put("old film.mp4", Buffer.alloc(2_000_000));
     await goWithin(page, "/storage");

@@ -87,7 +87,7 @@ process.exit();
 async function shootDetails(page: Page): Promise<void> {
   await page.locator("[data-name='First light over the fells.jpg']").click();
   await page.getByRole("button", { name: "Show details" }).click();
-  await page.getByText(/^3 copies/).click();
+  await page.getByText(/^3 replicas/).click();
   await thumbnailsOf(page);
   await page.screenshot({ path: path.join(folder, "drive-details.png") });
   await page.getByRole("button", { name: "Hide details" }).click();

@@ -42,7 +42,11 @@ export function Breadcrumbs({ folderId, rootId }: { readonly folderId: number; r
       <ol className={styles["list"]}>
         {isNarrow && above !== undefined && (
           <li>
-            <Link {...addressOf(above, rootId)} className={styles["more"]} aria-label={t("Up to {folder}", { folder: above.name })}>
+            <Link
+              {...addressOf(above, rootId)}
+              className={styles["more"]}
+              aria-label={t("Up to {folder}", { folder: above.name })}
+            >
               <ArrowLeft size={20} />
             </Link>
           </li>
@@ -105,7 +109,13 @@ function HiddenCrumbs({ crumbs, rootId }: { readonly crumbs: readonly Crumb[]; r
   return (
     <>
       <ChevronRight size={16} className={styles["divider"]} aria-hidden />
-      <button type="button" className={styles["more"]} aria-label={t("Parent folders")} aria-haspopup="menu" onClick={open}>
+      <button
+        type="button"
+        className={styles["more"]}
+        aria-label={t("Parent folders")}
+        aria-haspopup="menu"
+        onClick={open}
+      >
         <Ellipsis size={18} />
       </button>
     </>

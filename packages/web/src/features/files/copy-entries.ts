@@ -32,7 +32,8 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
     toastId = showToast(text, { isBusy: true, action });
   });
   await runBulkAction(sources, {
-    refused: (subject) => t("{count, plural, one {{name} could not be copied} other {# items could not be copied}}", subject),
+    refused: (subject) =>
+      t("{count, plural, one {{name} could not be copied} other {# items could not be copied}}", subject),
     act: async (source) => {
       if (stop.signal.aborted) return;
       const { entry, isCopying } = await drive.copyEntry({
@@ -44,7 +45,10 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
       const copyId = adopt(entry, noParentId);
       copyIds.push(copyId);
       const showProgress = (count: number) => {
-        const text = t("Copying {name}: {count, plural, one {# file} other {# files}} so far", { name: source.name, count });
+        const text = t("Copying {name}: {count, plural, one {# file} other {# files}} so far", {
+          name: source.name,
+          count,
+        });
         if (toastId !== undefined) rewordToast(toastId, text);
       };
       if (isCopying) await awaitCopy(copyId, showProgress, stop.signal);

@@ -32,7 +32,11 @@ async function downloadFile(file: DriveEntry): Promise<void> {
   if (reason === undefined) {
     save(contentUrl(file));
     recordOpening(file.id);
-  } else showToast(t("“{name}” can’t be downloaded", { name: file.name }), { detail: unreadableTexts[reason].advice, isError: true });
+  } else
+    showToast(t("“{name}” can’t be downloaded", { name: file.name }), {
+      detail: unreadableTexts[reason].advice,
+      isError: true,
+    });
 }
 
 /** Adds a file to the Recent list in the background. A failure is ignored, because it affects only that list. */

@@ -28,7 +28,10 @@ export function startDrag(event: DragEvent, ids: readonly number[]): void {
   event.dataTransfer.setData(entriesType, ids.join(","));
   event.dataTransfer.effectAllowed = "move";
   const pill = document.createElement("div");
-  pill.textContent = t("{count, plural, one {{name}} other {# items}}", { ...subjectOf(entriesOf(ids)), count: ids.length });
+  pill.textContent = t("{count, plural, one {{name}} other {# items}}", {
+    ...subjectOf(entriesOf(ids)),
+    count: ids.length,
+  });
   pill.style.cssText =
     "position:fixed;top:-100px;max-width:280px;overflow:hidden;text-overflow:ellipsis;white-space:nowrap;padding:6px 12px;border-radius:6px;font:500 13px/18px var(--sans);background:var(--accent);color:var(--on-accent)";
   document.body.append(pill);

@@ -31,9 +31,17 @@ export function EmptyFolder({ folderId, folderName }: EmptyFolderProps): ReactNo
   const isTouch = useMedia("(pointer: coarse)");
   const mayAdd = useMay("add", folderId);
   const target = { parentId: folderId, folderName };
-  if (isLinkPage) return <EmptyNote title={t("This folder is empty")} text={t("Files that are added to it later will appear here.")} />;
+  if (isLinkPage)
+    return (
+      <EmptyNote title={t("This folder is empty")} text={t("Files that are added to it later will appear here.")} />
+    );
   if (!mayAdd)
-    return <EmptyNote title={t("Nothing here yet")} text={t("You have view-only access. Only editors can add files to this folder.")} />;
+    return (
+      <EmptyNote
+        title={t("Nothing here yet")}
+        text={t("You have view-only access. Only editors can add files to this folder.")}
+      />
+    );
   return (
     <EmptyNote
       isDropPlace

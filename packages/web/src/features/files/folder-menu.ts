@@ -43,7 +43,12 @@ export function newItems(parentId: number): readonly MenuItem[] {
  * Opens the menu for the folder's title or for an empty area. `folderId` is undefined in lists that are not a folder.
  */
 export function openFolderMenu(folderId: number | undefined, place: Omit<OpenMenu, "label" | "items">): void {
-  const all = { label: t("Select all"), icon: ListChecks, shortcut: "Ctrl+A", onSelect: () => changeSelection(selectAll) };
+  const all = {
+    label: t("Select all"),
+    icon: ListChecks,
+    shortcut: "Ctrl+A",
+    onSelect: () => changeSelection(selectAll),
+  };
   if (folderId === undefined || isLinkPage) return openMenu({ label: t("This list"), items: [all], ...place });
   const pasting = { label: t("Paste"), icon: ClipboardPaste, shortcut: "Ctrl+V", onSelect: () => void paste(folderId) };
   const mayAdd = may("add", folderId);

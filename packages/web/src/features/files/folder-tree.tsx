@@ -48,7 +48,12 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
   const shownId = isOutside ? undefined : currentId;
   const context: TreeContext = { rootId, currentId: shownId, expanded, setOpen, onChoose, disabledIds };
   return (
-    <ul role="tree" aria-label={t("Folders")} className={styles["tree"]} onKeyDown={(event) => onTreeKey(event, context)}>
+    <ul
+      role="tree"
+      aria-label={t("Folders")}
+      className={styles["tree"]}
+      onKeyDown={(event) => onTreeKey(event, context)}
+    >
       <TreeNode id={rootId} parentId={noParentId} level={1} context={context} />
       {hasShared && <TreeNode id={sharedWithMeId} parentId={noParentId} level={1} context={context} />}
     </ul>

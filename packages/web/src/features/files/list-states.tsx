@@ -48,7 +48,9 @@ export function ListFailure({ failure: given, onRetry }: ListFailureProps): Reac
         {failure.kind === "notFound" && isLinkPage && (
           <Button onClick={() => location.assign(basePath)}>{t("Back to the shared item")}</Button>
         )}
-        {failure.requestId !== "" && <p className={styles["request"]}>{t("Request ID: {id}", { id: failure.requestId })}</p>}
+        {failure.requestId !== "" && (
+          <p className={styles["request"]}>{t("Request ID: {id}", { id: failure.requestId })}</p>
+        )}
       </div>
     </div>
   );

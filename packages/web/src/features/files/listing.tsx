@@ -139,7 +139,9 @@ export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
 function countText(noun: Noun, count: number, isLowerBound: boolean): string {
   switch (noun) {
     case "item":
-      return isLowerBound ? t("More than {count, plural, one {# item} other {# items}}", { count }) : formatItemCount(count);
+      return isLowerBound
+        ? t("More than {count, plural, one {# item} other {# items}}", { count })
+        : formatItemCount(count);
     case "file":
       return isLowerBound
         ? t("More than {count, plural, one {# file} other {# files}}", { count })

@@ -28,7 +28,10 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
   if (warnings.length === 0) return executeMove(moving, targetId);
   openDialog({
     kind: "confirm",
-    title: t("{count, plural, one {Move “{name}” to {folder}?} other {Move # items to {folder}?}}", { ...subjectOf(moving), folder: folderName(targetId) }),
+    title: t("{count, plural, one {Move “{name}” to {folder}?} other {Move # items to {folder}?}}", {
+      ...subjectOf(moving),
+      folder: folderName(targetId),
+    }),
     text: warnings.join("\n\n"),
     verb: t("Move"),
     look: "primary",
@@ -50,7 +53,10 @@ async function warningsOf(moving: readonly DriveEntry[], targetId: number): Prom
     const { effect } = await shares.previewMove(request);
     return describeMove(must(effect, "the answer has the effect"), useChrome.getState().email);
   } catch (thrown) {
-    return [t("Holdfast could not check whether this move changes who has access."), failureText(explainFailure(thrown))];
+    return [
+      t("Holdfast could not check whether this move changes who has access."),
+      failureText(explainFailure(thrown)),
+    ];
   }
 }
 
@@ -63,9 +69,12 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number): Pro
     await (changesOwner(entry) ? moveToOwner(entry, targetId) : move(entry, { parentId: targetId, name: entry.name }));
   };
   await runBulkAction(moving, {
-    done: (subject) => t("{count, plural, one {Moved {name} to {folder}} other {Moved # items to {folder}}}", { ...subject, folder }),
-    doing: (progress) => t("Moving items to {folder}: {doneCount, number} of {count, number} done", { ...progress, folder }),
-    refused: (subject) => t("{count, plural, one {{name} could not be moved} other {# items could not be moved}}", subject),
+    done: (subject) =>
+      t("{count, plural, one {Moved {name} to {folder}} other {Moved # items to {folder}}}", { ...subject, folder }),
+    doing: (progress) =>
+      t("Moving items to {folder}: {doneCount, number} of {count, number} done", { ...progress, folder }),
+    refused: (subject) =>
+      t("{count, plural, one {{name} could not be moved} other {# items could not be moved}}", subject),
     act: moveOne,
     // Undo is not offered if the owner changes, because moving the entry back might only create a copy.
     ...(moving.some(changesOwner) ? {} : { undo: putBack }),

@@ -27,7 +27,10 @@ export async function renameEntry(entry: DriveEntry, name: string): Promise<void
   if (name === "" || name === entry.name) return;
   const hasNewExtension = entry.kind === "file" && extensionOf(entry.name) !== extensionOf(name);
   await runBulkAction([entry], {
-    done: () => (hasNewExtension ? t("Renamed to {name}. The file extension has changed.", { name }) : t("Renamed to {name}", { name })),
+    done: () =>
+      hasNewExtension
+        ? t("Renamed to {name}. The file extension has changed.", { name })
+        : t("Renamed to {name}", { name }),
     refused: (subject) => t("{name} could not be renamed", subject),
     act: () => move(entry, { parentId: entry.parentId, name }),
     undo: putBack,
@@ -37,7 +40,8 @@ export async function renameEntry(entry: DriveEntry, name: string): Promise<void
 /** Moves entries to the trash and offers to undo it. */
 export async function trashEntries(ids: readonly number[]): Promise<void> {
   await runBulkAction(entriesOf(ids), {
-    done: (subject) => t("{count, plural, one {Moved {name} to the trash} other {Moved # items to the trash}}", subject),
+    done: (subject) =>
+      t("{count, plural, one {Moved {name} to the trash} other {Moved # items to the trash}}", subject),
     doing: (progress) => t("Moving items to the trash: {doneCount, number} of {count, number} done", progress),
     refused: notDeletedText,
     act: trash,
@@ -79,13 +83,15 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
   // beginning with the most recently deleted.
   const rank = ({ kind, trashedAtMs }: DriveEntry) => (kind === "folder" ? trashedAtMs : -1);
   let folders: Promise<unknown> = Promise.resolve();
-  const restoredText = (subject: Subject) => t("{count, plural, one {Restored {name}} other {Restored # items}}", subject);
+  const restoredText = (subject: Subject) =>
+    t("{count, plural, one {Restored {name}} other {Restored # items}}", subject);
   await runBulkAction(
     entries.toSorted((one, other) => rank(other) - rank(one)),
     {
       ...(isQuiet ? {} : { done: restoredText }),
       doing: (progress) => t("Restoring items: {doneCount, number} of {count, number} done", progress),
-      refused: (subject) => t("{count, plural, one {{name} could not be restored} other {# items could not be restored}}", subject),
+      refused: (subject) =>
+        t("{count, plural, one {{name} could not be restored} other {# items could not be restored}}", subject),
       act: (entry) => {
         const done = folders.then(() => restore(entry));
         if (entry.kind === "folder") folders = done.catch(handledElsewhere);
@@ -94,16 +100,27 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
     },
   );
   if (relocated.length > 0)
-    showToast(t("{count, plural, one {{name} was restored to My files, because its original folder no longer exists} other {# items were restored to My files, because their original folders no longer exist}}", subjectOf(relocated)));
+    showToast(
+      t(
+        "{count, plural, one {{name} was restored to My files, because its original folder no longer exists} other {# items were restored to My files, because their original folders no longer exist}}",
+        subjectOf(relocated),
+      ),
+    );
   if (renamed.length > 0)
-    showToast(t("{count, plural, one {The item was restored as {name}, because its original name is in use} other {# items were renamed, because their original names are in use}}", subjectOf(renamed)));
+    showToast(
+      t(
+        "{count, plural, one {The item was restored as {name}, because its original name is in use} other {# items were renamed, because their original names are in use}}",
+        subjectOf(renamed),
+      ),
+    );
   noteChange();
 }
 
 /** Permanently deletes entries that are in the trash, and reports the outcome. */
 export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void> {
   await runBulkAction(entries, {
-    done: (subject) => t("{count, plural, one {Deleted {name} permanently} other {Deleted # items permanently}}", subject),
+    done: (subject) =>
+      t("{count, plural, one {Deleted {name} permanently} other {Deleted # items permanently}}", subject),
     doing: (progress) => t("Deleting items permanently: {doneCount, number} of {count, number} done", progress),
     refused: notDeletedText,
     act: (entry) => drive.purgeEntry({ requestId: randomHex(), entryId: BigInt(entry.id), onlyIfTrashed: true }),
@@ -120,7 +137,11 @@ export async function emptyTrash(teamFolderId?: bigint): Promise<void> {
 /** Undoes a move or a rename. `changed` holds the entries as they were before. */
 export async function putBack(changed: readonly DriveEntry[]): Promise<void> {
   await runBulkAction(changed, {
-    refused: (subject) => t("{count, plural, one {The change to {name} could not be undone} other {The changes to # items could not be undone}}", subject),
+    refused: (subject) =>
+      t(
+        "{count, plural, one {The change to {name} could not be undone} other {The changes to # items could not be undone}}",
+        subject,
+      ),
     act: (before) => move(current(before), { parentId: before.parentId, name: before.name }),
   });
 }

@@ -22,8 +22,14 @@ export function setHidden(ids: readonly number[], isHidden: boolean): Promise<vo
     ...setting(isHidden),
     done: (subject) =>
       isHidden
-        ? t("{count, plural, one {{name} is now hidden for you.} other {# items are now hidden for you.}} Nothing was deleted.", subject)
-        : t("{count, plural, one {{name} is back in Shared with me} other {# items are back in Shared with me}}", subject),
+        ? t(
+            "{count, plural, one {{name} is now hidden for you.} other {# items are now hidden for you.}} Nothing was deleted.",
+            subject,
+          )
+        : t(
+            "{count, plural, one {{name} is back in Shared with me} other {# items are back in Shared with me}}",
+            subject,
+          ),
     undo: (entries) => runBulkAction(entries, setting(!isHidden)),
   });
 }

@@ -44,7 +44,10 @@ export async function withSelected(
     ids = await selectedIds(source);
   } catch (thrown) {
     const detail = failureText(explainFailure(thrown));
-    showToast(t("Nothing was changed, because some of the selected items could not be loaded"), { detail, isError: true });
+    showToast(t("Nothing was changed, because some of the selected items could not be loaded"), {
+      detail,
+      isError: true,
+    });
     return;
   }
   const [first, ...others] = ids;

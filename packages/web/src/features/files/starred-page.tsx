@@ -12,7 +12,12 @@ export function StarredPage(): ReactNode {
     label: t("Starred items"),
     orderTitle: t("Recently starred"),
     load,
-    empty: <EmptyNote title={t("No starred items")} text={t("Select a file or folder and choose Star to add it to this list.")} />,
+    empty: (
+      <EmptyNote
+        title={t("No starred items")}
+        text={t("Select a file or folder and choose Star to add it to this list.")}
+      />
+    ),
   });
   return <ListingSheet title={t("Starred")} source={starred} />;
 }

@@ -5,7 +5,8 @@ import { entriesOf, useDrive } from "./drive-store.ts";
 
 /** Removing a star offers an undo, because the entry may be hard to find again. */
 const removal = {
-  done: (subject) => t("{count, plural, one {Removed {name} from Starred} other {Removed # items from Starred}}", subject),
+  done: (subject) =>
+    t("{count, plural, one {Removed {name} from Starred} other {Removed # items from Starred}}", subject),
   undo: (entries) => {
     const ids = entries.map(({ id }) => id);
     return setStars(ids, true);
@@ -19,7 +20,10 @@ export function setStars(ids: readonly number[], isStarred: boolean): Promise<vo
     refused: (subject) =>
       isStarred
         ? t("{count, plural, one {{name} could not be starred} other {# items could not be starred}}", subject)
-        : t("{count, plural, one {{name} could not be removed from Starred} other {# items could not be removed from Starred}}", subject),
+        : t(
+            "{count, plural, one {{name} could not be removed from Starred} other {# items could not be removed from Starred}}",
+            subject,
+          ),
     async act({ id }) {
       await drive.setStar({ entryId: BigInt(id), isStarred });
       useDrive.setState((state) => {

@@ -54,14 +54,18 @@ export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
   return (
     <div className={`${styles["window"]} ${isAimed || !mayAdd ? "" : styles["whole"]}`}>
       <p role="status">
-        {mayAdd ? tRich("Drop to upload to {folder}", { folder }) : tRich("You can’t add items to {folder}", { folder })}
+        {mayAdd
+          ? tRich("Drop to upload to {folder}", { folder })
+          : tRich("You can’t add items to {folder}", { folder })}
       </p>
     </div>
   );
 }
 
 function showRefusal(folderId: number): void {
-  showToast(t("You can’t add items to {folder}", { folder: folderName(folderId) }), { detail: t("Ask the folder’s owner for permission to edit it.") });
+  showToast(t("You can’t add items to {folder}", { folder: folderName(folderId) }), {
+    detail: t("Ask the folder’s owner for permission to edit it."),
+  });
 }
 
 function targetOf({ target, dataTransfer }: DragEvent, openId: number): typeof noDrag {

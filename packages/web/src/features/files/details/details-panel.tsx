@@ -71,7 +71,8 @@ function ManySelected({ count }: { readonly count: number }): ReactNode {
   const sizeBytes = useDrive(({ entries }) =>
     selection.mode === "all" ? undefined : sumOf(selection.ids, (id) => entries.get(id)?.sizeBytes ?? 0),
   );
-  if (count === 0) return <p className={`${styles["body"]} ${styles["muted"]}`}>{t("Select an item to see its details.")}</p>;
+  if (count === 0)
+    return <p className={`${styles["body"]} ${styles["muted"]}`}>{t("Select an item to see its details.")}</p>;
   return (
     <div className={styles["body"]}>
       <h2 className={styles["name"]}>{formatItemCount(count)}</h2>
@@ -175,7 +176,11 @@ function Checksum({ entry: { sha256, sizeBytes } }: { readonly entry: DriveEntry
       </summary>
       <p>{t("{count, plural, one {# byte} other {# bytes}}", { count: sizeBytes })}</p>
       {sha256 === "" ? (
-        <p>{t("No SHA-256 checksum is available for the whole file, because it was uploaded in parts. Each part has its own checksum.")}</p>
+        <p>
+          {t(
+            "No SHA-256 checksum is available for the whole file, because it was uploaded in parts. Each part has its own checksum.",
+          )}
+        </p>
       ) : (
         <p className={styles["hash"]}>
           <code>SHA-256 {sha256}</code>

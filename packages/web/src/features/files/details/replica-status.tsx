@@ -91,12 +91,18 @@ function lastCheckText(verifiedAtMs: number, nowMs: number): string {
   return t("checked {count, plural, one {# day} other {# days}} ago", age(dayMs));
 }
 function explanationOf(replicas: FileReplicas, state: ReplicaState): string {
-  if (state === "inline") return t("This file is so small that every master stores it together with the file’s metadata.");
+  if (state === "inline")
+    return t("This file is so small that every master stores it together with the file’s metadata.");
   if (state === "away" || state === "lost") return unreadableTexts[state].advice;
   const { chunkCount, shortChunkCount, isPacked, nodeCount } = replicas;
   const layout = isPacked
-    ? t("This file is packed with other small files and stored on {nodeCount, plural, one {# node} other {# nodes}}.", { nodeCount })
-    : t("This file is stored as {chunkCount, plural, one {# chunk} other {# chunks}} on {nodeCount, plural, one {# node} other {# nodes}}.", { chunkCount, nodeCount });
+    ? t("This file is packed with other small files and stored on {nodeCount, plural, one {# node} other {# nodes}}.", {
+        nodeCount,
+      })
+    : t(
+        "This file is stored as {chunkCount, plural, one {# chunk} other {# chunks}} on {nodeCount, plural, one {# node} other {# nodes}}.",
+        { chunkCount, nodeCount },
+      );
   if (state === "healthy") return layout;
   const shortage = t(
     "{count, plural, one {# chunk has} other {# chunks have}} too few replicas. You can still open the file, and Holdfast adds the missing replicas automatically when a node has free space.",
@@ -123,7 +129,11 @@ function Nodes({ replicas, nowMs }: { readonly replicas: FileReplicas; readonly 
           )}
         </li>
       ))}
-      {nodeCount > nodes.length && <li>{t("{count, plural, one {and # more node} other {and # more nodes}}", { count: nodeCount - nodes.length })}</li>}
+      {nodeCount > nodes.length && (
+        <li>
+          {t("{count, plural, one {and # more node} other {and # more nodes}}", { count: nodeCount - nodes.length })}
+        </li>
+      )}
     </ul>
   );
 }

@@ -178,7 +178,11 @@ export function ShortcutsDialog(): ReactNode {
   return (
     <Modal
       title={t("Keyboard shortcuts")}
-      text={isLinkPage ? t("These shortcuts work in every file list.") : t("These shortcuts work in every file list. You are using Holdfast {version}.", { version })}
+      text={
+        isLinkPage
+          ? t("These shortcuts work in every file list.")
+          : t("These shortcuts work in every file list. You are using Holdfast {version}.", { version })
+      }
       onClose={closeDialog}
       footer={<Button onClick={closeDialog}>{t("Close")}</Button>}
     >

@@ -49,7 +49,9 @@ export function Editor({ account, entryId, encoding }: EditorProps): ReactNode {
   const failure = failureOf(error);
   if (failure === undefined) return <div className={frameStyles["preview"]} aria-busy />;
   const footer = <Button onClick={closeDialog}>{t("Close")}</Button>;
-  return <Modal title={t("This file can’t be edited here")} text={failure.title} onClose={closeDialog} footer={footer} />;
+  return (
+    <Modal title={t("This file can’t be edited here")} text={failure.title} onClose={closeDialog} footer={footer} />
+  );
 }
 
 type Layout = "write" | "both" | "preview";

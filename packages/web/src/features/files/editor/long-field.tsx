@@ -15,20 +15,6 @@ const theme = EditorView.theme({
   ".cm-textfield, .cm-button": { background: "var(--surface)", color: "var(--text)", fontSize: "13px" },
 });
 
-/** The texts of CodeMirror's search panel, keyed by the library's English originals. */
-const phrases = EditorState.phrases.of({
-  Find: t("Find"),
-  Replace: t("Replace with"),
-  next: t("Next match"),
-  previous: t("Previous match"),
-  all: t("Select all matches"),
-  "match case": t("Match case"),
-  regexp: t("Regular expression"),
-  "by word": t("Whole words"),
-  replace: t("Replace"),
-  "replace all": t("Replace all"),
-  close: t("Close"),
-});
 interface LongFieldProps {
   readonly text: string;
   readonly onChange: (text: string) => void;

@@ -28,17 +28,27 @@ export type SaveOutcome = { readonly kind: "saved"; readonly draft: Draft } | Ob
 /** Reads the whole current version. Errors: notFound, tooLarge, invalidArgument (not valid in the encoding), unavailable. */
 export async function openDraft(entryId: number, encoding: Encoding): Promise<Draft> {
   const entry = await currentEntry(entryId);
-  if (entry === undefined) throw new HoldfastError("notFound", t("The file was deleted, or you no longer have access to it."));
+  if (entry === undefined)
+    throw new HoldfastError("notFound", t("The file was deleted, or you no longer have access to it."));
   const { parentId, name, versionId, sizeBytes } = entry;
   if (sizeBytes > editedBytesMax)
-    throw new HoldfastError("tooLarge", t("The file is larger than {size}. Download it and edit it in another app.", { size: formatSize(editedBytesMax) }));
+    throw new HoldfastError(
+      "tooLarge",
+      t("The file is larger than {size}. Download it and edit it in another app.", {
+        size: formatSize(editedBytesMax),
+      }),
+    );
   const bytes = sizeBytes === 0 ? new Uint8Array() : await readBytes(entry, { lengthBytes: sizeBytes });
-  if (bytes.length !== sizeBytes) throw new HoldfastError("unavailable", t("The file did not load completely. Try again."));
+  if (bytes.length !== sizeBytes)
+    throw new HoldfastError("unavailable", t("The file did not load completely. Try again."));
   const parsed = parseText(bytes, encoding);
   if (parsed === undefined)
     throw new HoldfastError(
       "invalidArgument",
-      t("Parts of the file are not valid {encoding}, so saving it would damage them. Choose another encoding in the viewer.", { encoding: encodingNames[encoding] }),
+      t(
+        "Parts of the file are not valid {encoding}, so saving it would damage them. Choose another encoding in the viewer.",
+        { encoding: encodingNames[encoding] },
+      ),
     );
   return { entryId, parentId, name, versionId, ...parsed };
 }
@@ -76,7 +86,8 @@ export async function saveCopy(draft: Draft): Promise<SaveOutcome> {
   if (bytes === undefined) return { kind: "encoding" };
   const putInto = (parentId: number) => putFile({ parentId, name: draft.name, ifTaken: "keepBoth" }, new Blob([bytes]));
   const stored = await putInto(draft.parentId).catch((thrown: unknown) => {
-    if (isHoldfastError(thrown, "notFound", "denied", "locked", "quotaExceeded", "invalidArgument")) return putInto(ownRootId);
+    if (isHoldfastError(thrown, "notFound", "denied", "locked", "quotaExceeded", "invalidArgument"))
+      return putInto(ownRootId);
     throw thrown;
   });
   return saved(draft, stored);

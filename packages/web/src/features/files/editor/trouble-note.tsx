@@ -18,7 +18,11 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
     const { hasMixedLineEnds, lineEnd } = draft.format;
     const notes = [
       props.isResumed && isChanged ? t("Your unsaved changes were restored.") : "",
-      hasMixedLineEnds ? t("This file has mixed line endings. Saving converts them all to {lineEnd}.", { lineEnd: lineEndNames[lineEnd] }) : "",
+      hasMixedLineEnds
+        ? t("This file has mixed line endings. Saving converts them all to {lineEnd}.", {
+            lineEnd: lineEndNames[lineEnd],
+          })
+        : "",
     ];
     return <p className={styles["note"]}>{notes.join(" ").trim()}</p>;
   }
@@ -57,13 +61,21 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
 function explanationOf(trouble: Trouble, { format }: Draft): string {
   switch (trouble.kind) {
     case "conflict":
-      return t("Your changes were not saved, because someone else has saved this file since you opened it. If you overwrite it, their version stays in the version history.");
+      return t(
+        "Your changes were not saved, because someone else has saved this file since you opened it. If you overwrite it, their version stays in the version history.",
+      );
     case "gone":
-      return t("Your changes were not saved, because the file was deleted or you no longer have access to it. You can save your text as a copy or download it.");
+      return t(
+        "Your changes were not saved, because the file was deleted or you no longer have access to it. You can save your text as a copy or download it.",
+      );
     case "encoding":
-      return t("Your changes were not saved, because the text contains characters that {encoding} doesn’t support.", { encoding: encodingNames[format.encoding] });
+      return t("Your changes were not saved, because the text contains characters that {encoding} doesn’t support.", {
+        encoding: encodingNames[format.encoding],
+      });
     case "failure":
-      return t("Your changes were not saved, but they are still in the editor. {reason}.", { reason: trouble.failure.title.replace(/\.$/, "") });
+      return t("Your changes were not saved, but they are still in the editor. {reason}.", {
+        reason: trouble.failure.title.replace(/\.$/, ""),
+      });
   }
 }
 

@@ -61,7 +61,10 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
     const outcome = await (isCopy ? saveCopy(wanted) : saveDraft(wanted, adopt));
     if (outcome.kind !== "saved") return setTrouble(outcome);
     const { name, parentId, text } = outcome.draft;
-    if (isCopy) showToast(parentId === draft.parentId ? t("Saved as {name}", { name }) : t("Saved as {name} in My files", { name }));
+    if (isCopy)
+      showToast(
+        parentId === draft.parentId ? t("Saved as {name}", { name }) : t("Saved as {name} in My files", { name }),
+      );
     if (closes && typed.current === text) return discard();
     adopt(outcome.draft);
     setSavedText(text);

@@ -22,7 +22,12 @@ export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode
         </span>
       )}
       {entry.hasLink === true && (
-        <span className={styles["shared"]} role="img" aria-label={t("Has a public link")} data-tip={t("Has a public link")}>
+        <span
+          className={styles["shared"]}
+          role="img"
+          aria-label={t("Has a public link")}
+          data-tip={t("Has a public link")}
+        >
           <Link2 size={14} aria-hidden />
         </span>
       )}

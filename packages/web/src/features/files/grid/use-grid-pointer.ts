@@ -61,10 +61,12 @@ export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<H
       // By default, the middle button would start the browser's autoscroll.
       if (event.button === mouseButtons.middle && hit !== undefined && hit.part !== "input") event.preventDefault();
       // An entry can be dragged by its name or thumbnail. A selected entry can be dragged by any part of its row.
-      const isEntry = hit !== undefined && (hit.part !== undefined || isSelected(useSelection.getState().selection, hit.id));
+      const isEntry =
+        hit !== undefined && (hit.part !== undefined || isSelected(useSelection.getState().selection, hit.id));
       const area = event.currentTarget;
       const isScrollBar = event.clientX >= area.getBoundingClientRect().left + area.clientWidth;
-      if (event.button === mouseButtons.left && !isEntry && !isScrollBar && list.source.rows.count !== 0) startBand(event);
+      if (event.button === mouseButtons.left && !isEntry && !isScrollBar && list.source.rows.count !== 0)
+        startBand(event);
     },
     onClick: (event) => click(list, event),
     onAuxClick: (event) => {

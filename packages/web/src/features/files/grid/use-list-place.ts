@@ -50,7 +50,8 @@ export function useListPlace(
     if (arrival === undefined || isOutdated || heightPx === undefined || scroller.current === null) return;
     const { place, fromId } = arrival;
     if (place === undefined) {
-      const path = fromId === undefined ? [] : entriesOf([...(useDrive.getState().ancestors.get(fromId) ?? []), fromId]);
+      const path =
+        fromId === undefined ? [] : entriesOf([...(useDrive.getState().ancestors.get(fromId) ?? []), fromId]);
       const left = path.find(({ parentId }) => parentId === folderId);
       if (left !== undefined) revealEntry(left.id, left.kind === "file");
     } else {

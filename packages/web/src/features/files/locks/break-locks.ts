@@ -53,8 +53,13 @@ export function askToBreakLocks(entryId: number): void {
     title: t("Break the lock on {name}?", { name }),
     text:
       otherHolders.length === 0
-        ? t("You may still have this item open in an app. If you break the lock, you may have to save your changes under another name.")
-        : t("{people} may still have this item open in an app. If you break the lock, they may have to save their changes under another name.", { people: formatList(otherHolders) }),
+        ? t(
+            "You may still have this item open in an app. If you break the lock, you may have to save your changes under another name.",
+          )
+        : t(
+            "{people} may still have this item open in an app. If you break the lock, they may have to save their changes under another name.",
+            { people: formatList(otherHolders) },
+          ),
     verb: t("Break the lock"),
     onConfirm: () => void breakNow().catch(showFailure),
   });

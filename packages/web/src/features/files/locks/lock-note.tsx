@@ -44,7 +44,9 @@ function OneLock({ lock, isInherited }: { readonly lock: Lock; readonly isInheri
       <h3>
         <LockIcon size={16} aria-hidden />
         <span title={lock.holderEmail}>
-          {isOwn(lock) ? t("Locked by you") : tRich("Locked by {name}", { name: <bdi key="name">{lock.holderName}</bdi> })}
+          {isOwn(lock)
+            ? t("Locked by you")
+            : tRich("Locked by {name}", { name: <bdi key="name">{lock.holderName}</bdi> })}
         </span>
       </h3>
       <dl>

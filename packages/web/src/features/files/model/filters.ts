@@ -90,7 +90,11 @@ export const filters: readonly Filter[] = [
         label: t("Last year"),
         conditions: (now) => ({ modifiedFromMs: yearStartMs(now, 1), modifiedBeforeMs: yearStartMs(now, 0) }),
       },
-      { value: "older", label: t("Before last year"), conditions: (now) => ({ modifiedBeforeMs: yearStartMs(now, 1) }) },
+      {
+        value: "older",
+        label: t("Before last year"),
+        conditions: (now) => ({ modifiedBeforeMs: yearStartMs(now, 1) }),
+      },
     ],
   },
   {

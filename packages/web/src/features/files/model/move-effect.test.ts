@@ -19,7 +19,9 @@ test("the description of a move names who gains and who loses access", () => {
 
 test("the description of a transfer names the new owner, and explains when an editor's shares stop working", () => {
   const transfer = { newOwner: { kind: ProfileKind.TEAM, name: "Design" }, formerOwner: me, isTransfer: true };
-  expect(told(transfer)).toEqual([expect.stringMatching(/belong to the team folder Design\. .* keep their .* public links/)]);
+  expect(told(transfer)).toEqual([
+    expect.stringMatching(/belong to the team folder Design\. .* keep their .* public links/),
+  ]);
   expect(told({ ...transfer, carriesAccess: true })[1]).toMatch(/only while you can edit it.*only a manager/);
   expect(told({ ...transfer, formerOwner: jonna, isPartlyCopied: true })[1]).toMatch(/are copied.* Jonna’s trash/);
 });

@@ -18,7 +18,9 @@ export function describeMove(effect: MoveEffect, ownEmail: string): string[] {
   return [
     isTransfer && transferText(effect, ownEmail),
     effect.carriesAccess === true &&
-      t("You don’t manage the destination folder, so these shares and your public links work only while you can edit it, and anyone you made a manager becomes an editor. You can still revoke your links, but only a manager can change the links or the shares. If you move the items back later, you only get a copy."),
+      t(
+        "You don’t manage the destination folder, so these shares and your public links work only while you can edit it, and anyone you made a manager becomes an editor. You can still revoke your links, but only a manager can change the links or the shares. If you move the items back later, you only get a copy.",
+      ),
     isCopy && copyText(effect, ownEmail),
     gaining !== "" && t("This move gives access to {people}.", { people: gaining }),
     effect.isGainingLink && t("Anyone with a public link to the destination folder will get access."),
@@ -31,16 +33,30 @@ function transferText({ newOwner, isPartlyCopied }: MoveEffect, ownEmail: string
   const owner = partyOf(newOwner, ownEmail);
   const ownership =
     isPartlyCopied === true
-      ? t("The items that you own will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.", owner)
-      : t("The moved items will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.", owner);
+      ? t(
+          "The items that you own will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.",
+          owner,
+        )
+      : t(
+          "The moved items will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.",
+          owner,
+        );
   return `${ownership} ${t("They will count towards the new owner’s storage quota, and keep their version history, shares and public links.")}`;
 }
 
 function copyText({ newOwner, formerOwner, isPartlyCopied }: MoveEffect, ownEmail: string): string {
   return [
-    isPartlyCopied === true ? t("Items that you don’t own are copied instead of moved.") : t("The items are copied instead of moved."),
-    t("The copies will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.", partyOf(newOwner, ownEmail)),
-    t("The originals go to {kind, select, you {your trash} other {{name}’s trash}}, with their version history, shares and public links.", partyOf(formerOwner, ownEmail)),
+    isPartlyCopied === true
+      ? t("Items that you don’t own are copied instead of moved.")
+      : t("The items are copied instead of moved."),
+    t(
+      "The copies will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.",
+      partyOf(newOwner, ownEmail),
+    ),
+    t(
+      "The originals go to {kind, select, you {your trash} other {{name}’s trash}}, with their version history, shares and public links.",
+      partyOf(formerOwner, ownEmail),
+    ),
   ].join(" ");
 }
 
@@ -54,6 +70,8 @@ function partyOf(profile: Profile | undefined, ownEmail: string): { kind: "you" 
 function peopleText(profiles: readonly Profile[], totalCount: number, ownEmail: string): string {
   const names = profiles
     .slice(0, namedMax)
-    .map((profile) => (profile.kind === ProfileKind.GROUP ? t("{name} (group)", { name: profile.name }) : nameFor(profile, ownEmail)));
+    .map((profile) =>
+      profile.kind === ProfileKind.GROUP ? t("{name} (group)", { name: profile.name }) : nameFor(profile, ownEmail),
+    );
   return formatShortList(names, totalCount);
 }

@@ -10,15 +10,18 @@ test("a single failure is shown with its reason", () => {
   });
 });
 
-test("many with one reason name some and count the rest", () => {
-  const refusals = ["many failures with the same reason list the first names and count the rest", "b", "c", "d", "e"].map(taken);
+test("many failures with the same reason list the first names and count the rest", () => {
+  const refusals = ["a", "b", "c", "d", "e"].map(taken);
   expect(summarizeRefusals(refusals)).toEqual({
     detail: "a, b, c and 2 more: The name is taken.",
     isShortened: true,
   });
 });
 
-test("different reasons are left to the list", () => {
+test("the summary omits the reasons if they differ", () => {
   const refusals = [taken("a"), { name: "b", reason: "It is gone." }];
-  expect(summarizeRefusals(refusals)).toMatchObject({ detail: "the summary omits the reasons if they differ", isShortened: true });
+  expect(summarizeRefusals(refusals)).toMatchObject({
+    detail: "a and b",
+    isShortened: true,
+  });
 });

@@ -7,7 +7,10 @@ const namesMax = 3;
  * Summarises failed items in one line: the reason for a single item, or the first few names, followed by the reason if
  * all items share it. `isShortened` says whether the line omits names or reasons.
  */
-export function summarizeRefusals(refusals: readonly Refusal[]): { readonly detail: string; readonly isShortened: boolean } {
+export function summarizeRefusals(refusals: readonly Refusal[]): {
+  readonly detail: string;
+  readonly isShortened: boolean;
+} {
   const [reason = "", ...otherReasons] = new Set(refusals.map((refusal) => refusal.reason));
   if (refusals.length === 1) return { detail: reason, isShortened: false };
   const isOneReason = otherReasons.length === 0;

@@ -47,7 +47,11 @@ export function toggle(selection: Selection, id: number): Selection {
  * previous range, and individually selected rows are kept. In mode `all`, deselected rows in the range are selected
  * again.
  */
-export function selectRange(selection: Selection, rangeIds: readonly number[], targetId: number | undefined): Selection {
+export function selectRange(
+  selection: Selection,
+  rangeIds: readonly number[],
+  targetId: number | undefined,
+): Selection {
   const ids = new Set(selection.ids);
   if (selection.mode === "all") {
     for (const id of rangeIds) ids.delete(id);

@@ -17,7 +17,12 @@ export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const audio = useRef<HTMLAudioElement>(null);
   useSource(audio, contentUrl(entry, true));
   if (isUnreadable)
-    return <NotDecoded entry={entry} otherwise={t("Your browser can’t play this audio file. Download it and play it in another app.")} />;
+    return (
+      <NotDecoded
+        entry={entry}
+        otherwise={t("Your browser can’t play this audio file. Download it and play it in another app.")}
+      />
+    );
   const info = [tags.artist, tags.album].filter((detail) => detail !== undefined && detail !== "");
   return (
     <div className={styles["player"]}>

@@ -28,7 +28,12 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
   const { stage, picture, zoom, realScale, zoomBy, toggle, handlers } = useZoom();
   const standIn = useThumbnail(entry);
   if (usesThumbnail && largeState === "none")
-    return <NotDecoded entry={entry} otherwise={t("This image format is not supported. Download the image and open it in another app.")} />;
+    return (
+      <NotDecoded
+        entry={entry}
+        otherwise={t("This image format is not supported. Download the image and open it in another app.")}
+      />
+    );
   const source = !usesThumbnail ? contentUrl(entry, true) : largeState === "ready" ? large : undefined;
   const transform = `translate(${zoom.x}px, ${zoom.y}px) scale(${zoom.scale})`;
   const onUndrawable = () => {
@@ -86,7 +91,9 @@ function ConversionNote({ entry }: { readonly entry: DriveEntry }): ReactNode {
   if (pageCount <= 1 && !isReduced) return null;
   return (
     <p className={styles["shortfall"]} role="status">
-      {pageCount > 1 ? t("Page 1 of {pageCount}. Download the file to see all pages.", { pageCount }) : t("Shown at reduced resolution")}
+      {pageCount > 1
+        ? t("Page 1 of {pageCount}. Download the file to see all pages.", { pageCount })
+        : t("Shown at reduced resolution")}
     </p>
   );
 }

@@ -26,7 +26,8 @@ export function subtitlesOf<File extends Named>(video: Named, beside: readonly F
   const longer = beside.filter((file) => kindOf(file) === "video" && stemOf(file).length > own.length).map(stemOf);
   return beside.flatMap((file) => {
     const stem = stemOf(file);
-    const belongsTo = (videoStem: string) => stem.startsWith(videoStem) && /^([._-]|$)/.test(stem.slice(videoStem.length));
+    const belongsTo = (videoStem: string) =>
+      stem.startsWith(videoStem) && /^([._-]|$)/.test(stem.slice(videoStem.length));
     if (file.kind !== "file" || !/\.(srt|vtt)$/i.test(file.name) || !belongsTo(own) || longer.some(belongsTo))
       return [];
     const rest = stem.slice(stem.startsWith(video.name.toLowerCase()) ? video.name.length : own.length + 1);

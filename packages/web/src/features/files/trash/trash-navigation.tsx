@@ -32,7 +32,11 @@ export function TrashChoice({ managed, team, error }: TrashChoiceProps): ReactNo
     });
   const name = team?.name ?? t("My files");
   return (
-    <Button aria-label={t("Trash of {name}", { name })} aria-haspopup="menu" onClick={(event) => choose(event.currentTarget)}>
+    <Button
+      aria-label={t("Trash of {name}", { name })}
+      aria-haspopup="menu"
+      onClick={(event) => choose(event.currentTarget)}
+    >
       <span className={teamStyles["chosen"]}>{name}</span>
       <ChevronDown size={16} aria-hidden />
     </Button>

@@ -43,7 +43,10 @@ const actions: readonly EntryAction[] = [
     rowLabel: (name) => t("Delete {name} permanently", { name }),
     run: (ids) => {
       const entries = entriesOf(ids);
-      const title = t("{count, plural, one {Delete “{name}” permanently?} other {Delete # items permanently?}}", subjectOf(entries));
+      const title = t(
+        "{count, plural, one {Delete “{name}” permanently?} other {Delete # items permanently?}}",
+        subjectOf(entries),
+      );
       askToDelete(title, () => void purgeEntries(entries));
     },
   },
@@ -78,7 +81,9 @@ function Trash(location: TrashLocation): ReactNode {
   const folder = path.at(-1);
   const teamFolders = useTeamFolders();
   const managed = teamFolders.data?.filter(({ role }) => role === roles.owner) ?? [];
-  const team = managed.find(({ entryId, teamId }) => Number(entryId) === location.teamFolderId || Number(teamId) === folder?.ownerId);
+  const team = managed.find(
+    ({ entryId, teamId }) => Number(entryId) === location.teamFolderId || Number(teamId) === folder?.ownerId,
+  );
   const hasChoice = location.folderId === undefined && (managed.length > 0 || teamFolders.isError);
   const source: RowSource = {
     ...listing,
@@ -147,7 +152,10 @@ function RetentionRule({ days }: { readonly days: number | undefined }): ReactNo
     : t("deleted permanently after {days, plural, one {# day} other {# days}}", { days });
 }
 
-function EmptyTrashButton({ listing, teamFolderId }: { readonly listing: RowSource } & Pick<TrashLocation, "teamFolderId">): ReactNode {
+function EmptyTrashButton({
+  listing,
+  teamFolderId,
+}: { readonly listing: RowSource } & Pick<TrashLocation, "teamFolderId">): ReactNode {
   const count = itemCountOf(listing);
   // Emptying the trash skips items from other people's folders. Only the loaded rows can be checked for such items.
   const skippedCount = loadedIds(listing.rows).filter((id) => !may("purge", id)).length;

@@ -51,5 +51,7 @@ function peopleTexts({ trashedBy, owner }: TrashOrigin, isOfTeam: boolean): stri
 /** Describes the folder that an item was deleted from. The path is empty if that folder no longer exists. */
 function originText({ path, owner }: TrashOrigin): string {
   if (path !== "") return t("from {folder}", { folder: formatFolderPath(path) });
-  return owner === undefined ? t("original folder deleted, will be restored to My files") : t("original folder deleted");
+  return owner === undefined
+    ? t("original folder deleted, will be restored to My files")
+    : t("original folder deleted");
 }

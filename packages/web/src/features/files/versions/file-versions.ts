@@ -64,8 +64,12 @@ export function versionRequest(entryId: number, { versionId }: Pick<Version, "ve
 export async function restoreVersion(entry: DriveEntry, version: Version): Promise<void> {
   try {
     const answer = await drive.restoreVersion(versionRequest(entry.id, version));
-    if (answer.entry?.versionId === BigInt(entry.versionId)) showToast(t("The file already has the content of this version"));
-    else showToast(t("Restored “{name}”", { name: entry.name }), { detail: t("The previous content is still in the version history.") });
+    if (answer.entry?.versionId === BigInt(entry.versionId))
+      showToast(t("The file already has the content of this version"));
+    else
+      showToast(t("Restored “{name}”", { name: entry.name }), {
+        detail: t("The previous content is still in the version history."),
+      });
   } catch (thrown) {
     showFailure(thrown);
   }

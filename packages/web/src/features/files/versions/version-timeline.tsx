@@ -191,22 +191,30 @@ function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] 
 /** Shows how much quota the older versions use, and when they are deleted automatically. */
 function OlderVersionsSummary({ versions }: { readonly versions: readonly Version[] }): ReactNode {
   const older = versions.filter(({ isCurrent }) => !isCurrent);
-  if (older.length === 0) return <p>{t("There are no older versions yet. They will appear here when the file is changed.")}</p>;
+  if (older.length === 0)
+    return <p>{t("There are no older versions yet. They will appear here when the file is changed.")}</p>;
   const bytes = sumOf(older, ({ sizeBytes, isShared }) => (isShared ? 0 : Number(sizeBytes)));
   return (
     <details>
       <summary className={panelStyles["summary"]}>
-        {t("{count, plural, one {# older version} other {# older versions}}, using {size}", { count: older.length, size: formatSize(bytes) })}
+        {t("{count, plural, one {# older version} other {# older versions}}, using {size}", {
+          count: older.length,
+          size: formatSize(bytes),
+        })}
         <ChevronDown size={14} aria-hidden />
       </summary>
       {older.some(({ isVersioned }) => isVersioned === true) && (
         <p>
-          {t("Versions in an S3 bucket with versioning are never deleted automatically. A locked version cannot be deleted by anyone.")}
+          {t(
+            "Versions in an S3 bucket with versioning are never deleted automatically. A locked version cannot be deleted by anyone.",
+          )}
         </p>
       )}
       {older.some(({ isVersioned }) => isVersioned !== true) && (
         <p>
-          {t("Holdfast keeps the last 32 versions, and one version per hour for 30 days. After that, it keeps one per day, then one per week, and finally one every four weeks. If your storage quota is full, older versions are deleted to free up space for uploads. Pinned versions are always kept.")}
+          {t(
+            "Holdfast keeps the last 32 versions, and one version per hour for 30 days. After that, it keeps one per day, then one per week, and finally one every four weeks. If your storage quota is full, older versions are deleted to free up space for uploads. Pinned versions are always kept.",
+          )}
         </p>
       )}
     </details>

@@ -24,8 +24,16 @@ export function Controls({ position, format, send, onText }: ControlsProps): Rea
   const [typed, setTyped] = useState<string>();
   const labels =
     format === "pptx"
-      ? { previous: t("Previous slide"), next: t("Next slide"), field: t("Slide number (1 to {pageCount})", { pageCount }) }
-      : { previous: t("Previous page"), next: t("Next page"), field: t("Page number (1 to {pageCount})", { pageCount }) };
+      ? {
+          previous: t("Previous slide"),
+          next: t("Next slide"),
+          field: t("Slide number (1 to {pageCount})", { pageCount }),
+        }
+      : {
+          previous: t("Previous page"),
+          next: t("Next page"),
+          field: t("Page number (1 to {pageCount})", { pageCount }),
+        };
   const goTo = (to: number) => send({ kind: "goTo", page: Math.max(1, Math.min(pageCount, to)) });
   const onSubmit = submitHandler(() => {
     if (/^\d+$/.test(typed ?? "")) goTo(Number(typed));
@@ -108,7 +116,9 @@ export function PasswordForm({ entry, wasWrong, onSubmit }: PasswordProps): Reac
       <TypeTile entry={entry} className={styles["tile"]} />
       <h2>{t("This file is password-protected")}</h2>
       <p role="status">
-        {wasWrong ? t("The password is incorrect. Try again.") : t("Enter the file’s password. It is not sent to the server.")}
+        {wasWrong
+          ? t("The password is incorrect. Try again.")
+          : t("Enter the file’s password. It is not sent to the server.")}
       </p>
       <div>
         <input

@@ -67,7 +67,9 @@ function OnlyText({ entry, problem, onBack }: FallbackProps & { readonly onBack?
   const { sections = [], isTruncated = false } = data.value ?? {};
   const hasText = sections.some(({ text }) => text.trim() !== "");
   const reason =
-    data.value === undefined ? (data.refusal ?? reasons[problem]) : t("This file can only be previewed as text, but it contains no text.");
+    data.value === undefined
+      ? (data.refusal ?? reasons[problem])
+      : t("This file can only be previewed as text, but it contains no text.");
   if (!hasText && onBack === undefined) return <NotShown entry={entry} reason={reason} />;
   const textNote = isTruncated
     ? t("This preview shows only part of the text, without formatting or images.")

@@ -21,7 +21,12 @@ export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   if (error !== null) return <ListFailure failure={explainFailure(error)} onRetry={refetch} />;
   if (data === undefined) return <Opening entry={entry} />;
   if (data.value === undefined)
-    return <NotShown entry={entry} reason={data.refusal ?? t("The contents of this archive can’t be listed. Download it to open it.")} />;
+    return (
+      <NotShown
+        entry={entry}
+        reason={data.refusal ?? t("The contents of this archive can’t be listed. Download it to open it.")}
+      />
+    );
   const { entries, isTruncated } = data.value;
   return (
     <div className={styles["reading"]} tabIndex={0} role="region" aria-label={entry.name}>

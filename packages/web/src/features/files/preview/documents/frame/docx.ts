@@ -1,6 +1,6 @@
 /** The frame's script for Word files. */
 import { DocxScrollViewer } from "@silurus/ooxml/docx";
-import { desk, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
+import { pageLayout, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
 import { onStart } from "./page-connection.ts";
 
 /** On a wide screen, a page that fills the width would show only a few lines. */

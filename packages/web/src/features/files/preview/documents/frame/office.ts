@@ -80,4 +80,10 @@ export function scrollerIn(container: HTMLElement): HTMLElement {
 }
 
 /** The layout of pages and slides. The bottom padding leaves space for the web app's controls. */
-export const pageLayout = { gap: 12, paddingTop: 4, paddingBottom: 64, pageShadow: "var(--lift)", enableTextSelection: true };
+export const pageLayout = {
+  gap: 12,
+  paddingTop: 4,
+  paddingBottom: 64,
+  pageShadow: "var(--lift)",
+  enableTextSelection: true,
+};

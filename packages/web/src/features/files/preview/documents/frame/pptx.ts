@@ -1,6 +1,6 @@
 /** The frame's script for PowerPoint files. */
 import { PptxScrollViewer } from "@silurus/ooxml/pptx";
-import { desk, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
+import { pageLayout, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
 import { onStart } from "./page-connection.ts";
 
 onStart(async (page, container) => {
