@@ -123,7 +123,7 @@ describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () =
     await page.getByRole("region", { name: "LIST" }).getByText(russian).waitFor();
     await page.getByLabel("Encoding").selectOption("utf-8");
     await press("Edit");
-    await page.getByText("a save would damage them").waitFor();
+    await page.getByText("saving it would damage them").waitFor();
     await page.getByText("Close", { exact: true }).click();
     await press("Edit");
     await type("Да\nнет\n");

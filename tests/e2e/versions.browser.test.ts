@@ -31,7 +31,7 @@ describe.skipIf(mustSkipBrowser("versions"))("version history, folder sizes and 
     await page.getByRole("menuitem", { name: "Version history" }).click();
     const timeline = page.getByRole("region", { name: "Version history" });
     await timeline.getByText("no older versions yet").waitFor();
-    await page.locator("[aria-label=Versions]:focus").waitFor();
+    await page.locator("[aria-label='Version history']:focus").waitFor();
     await store("second");
     const second = timeline.getByRole("listitem").nth(1);
     const choose = async (action: string) => {

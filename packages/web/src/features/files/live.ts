@@ -1,6 +1,5 @@
 import { backOffMs, ignoringInstancesOf, safeInteger } from "@holdfast/base";
 import type { Change } from "@holdfast/proto/master/v1/watch";
-import { isRetryable } from "../../lib/failure.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { randomFraction } from "../../lib/random.ts";
 import { after, delay } from "../../lib/time.ts";
@@ -18,6 +17,7 @@ import {
 import { loadPage } from "./load-folder.ts";
 import { entryFromWire } from "./model/entry.ts";
 import { takeOwnChange } from "./own-changes.ts";
+import { reloadStars } from "./reload-stars.ts";
 import { withAllStale, withFeedFrom } from "./model/folder-pages.ts";
 
 const silenceMaxMs = 15_000;
@@ -25,7 +25,6 @@ const reconnecting = { minMs: 400, maxMs: 8000 };
 const highlightMs = 1200;
 /** Larger batches of changes are not highlighted. */
 const highlightedMax = 100;
-const starsRetryMs = 2000;
 
 /** A message of the change feed, in the form in which tabs forward it to each other. */
 export interface FeedMessage {
@@ -112,30 +111,6 @@ function outdateFolders({ isReset, index }: FeedMessage): void {
       folders.set(id, isReset ? withAllStale({ ...folder, changedAtIndex: index }) : withFeedFrom(folder, index));
     return { folders, changeCount: state.changeCount + 1 };
   });
-}
-
-const stars = { isLoading: false, isOutdated: false };
-
-/**
- * Reloads the ids of the starred entries, one request at a time. A response is discarded if the stars changed while it
- * was in flight.
- */
-async function reloadStars(): Promise<void> {
-  stars.isOutdated = true;
-  if (stars.isLoading) return;
-  stars.isLoading = true;
-  while (stars.isOutdated) {
-    stars.isOutdated = false;
-    try {
-      const { entries, trashedEntryIds } = await drive.listStarred({});
-      const ids = [...entries.flatMap(({ entry }) => entry?.entryId ?? []), ...trashedEntryIds];
-      if (!stars.isOutdated) useDrive.setState({ starredIds: new Set(ids.map((id) => safeInteger(id))) });
-    } catch (thrown) {
-      stars.isOutdated ||= isRetryable(thrown);
-      await delay(starsRetryMs);
-    }
-  }
-  stars.isLoading = false;
 }
 
 function applyChanges(changes: readonly Change[], atIndex: number): void {

@@ -27,7 +27,7 @@ export function openSelectionMenu(list: List, place: Omit<OpenMenu, "label" | "i
       ...action,
       onSelect: () => action.run(ids, list, "pointer"),
     }));
-    openMenu({ label: "Actions", items, ...place });
+    openMenu({ label: t("Actions"), items, ...place });
   });
 }
 

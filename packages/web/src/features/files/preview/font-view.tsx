@@ -40,7 +40,7 @@ export function FontView({ entry }: { readonly entry: DriveEntry }): ReactNode {
               {words}
             </p>
           ))}
-        <p className={styles["letters"]}>
+        <p className={styles["letters"]} translate="no">
           ABCDEFGHIJKLMNOPQRSTUVWXYZ abcdefghijklmnopqrstuvwxyz 0123456789 ÄÖÜ äöüß àéîõñç ﬁ ﬂ &@?!%€£$ “” ‘’ – —
         </p>
       </div>

@@ -1,6 +1,6 @@
 import { Dialog } from "@base-ui/react/dialog";
 import { ArrowLeft, ChevronLeft, ChevronRight } from "lucide-react";
-import { lazy, Suspense, useEffect, useRef, useState, type MouseEvent, type ReactNode, type TouchEvent } from "react";
+import { lazy, Suspense, useEffect, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import { formatDate, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
@@ -18,11 +18,12 @@ import { revealEntry, useSelection } from "../selection-store.ts";
 import { focusTarget } from "../grid/use-list-focus.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { AudioView } from "./audio-view.tsx";
-import { useNeighbours, useSuccessor, type Neighbours } from "./neighbours.ts";
+import { useNeighbours, useSuccessor } from "./neighbours.ts";
 import { NotShown } from "./not-shown.tsx";
 import { PictureView } from "./picture-view.tsx";
 import { PreviewActions, useFullScreen, usePreviewKeys } from "./preview-actions.tsx";
 import styles from "./preview.module.css";
+import { useSwipe } from "./use-swipe.ts";
 import { useTags } from "./use-tags.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
 import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
@@ -247,29 +248,4 @@ export function useEntry(id: number) {
     enabled: knownId.current !== id,
   });
   return { entry, failure: entry === undefined ? failureOf(error) : undefined, retry: refetch };
-}
-
-const swipePx = 60;
-
-/** Handles horizontal swipes with one finger. */
-function useSwipe(
-  { previousId, nextId }: Neighbours,
-  onOpen: (id: number) => void,
-): { readonly onTouchStart: (event: TouchEvent) => void; readonly onTouchEnd: (event: TouchEvent) => void } {
-  const start = useRef<{ readonly x: number; readonly y: number } | undefined>(undefined);
-  return {
-    onTouchStart: (event) => {
-      const [touch] = Array.from(event.touches);
-      start.current =
-        event.touches.length === 1 && touch !== undefined ? { x: touch.clientX, y: touch.clientY } : undefined;
-    },
-    onTouchEnd: (event) => {
-      const [touch] = Array.from(event.changedTouches);
-      const from = start.current;
-      if (touch === undefined || from === undefined) return;
-      const x = touch.clientX - from.x;
-      const id = x > 0 ? previousId : nextId;
-      if (Math.abs(x) > swipePx && Math.abs(x) > 2 * Math.abs(touch.clientY - from.y) && id !== undefined) onOpen(id);
-    },
-  };
 }

@@ -66,7 +66,7 @@ export function TrashPath({ above, name, team }: TrashPathProps): ReactNode {
   const isNarrow = useIsNarrow();
   const parent = above.at(-1);
   return (
-    <nav aria-label="Breadcrumb" className={crumbStyles["nav"]}>
+    <nav aria-label={t("Breadcrumb")} className={crumbStyles["nav"]}>
       <ol className={crumbStyles["list"]}>
         {isNarrow ? (
           <li>

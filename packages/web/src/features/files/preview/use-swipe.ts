@@ -1,0 +1,24 @@
+import { useRef, type TouchEvent } from "react";
+import type { Neighbours } from "./neighbours.ts";
+
+/** A shorter movement is not a swipe. */
+const swipeMinPx = 60;
+
+/** Returns touch handlers that open the previous or next file when the user swipes sideways with one finger. */
+export function useSwipe({ previousId, nextId }: Neighbours, onOpen: (id: number) => void) {
+  const start = useRef<{ readonly x: number; readonly y: number }>(undefined);
+  return {
+    onTouchStart: (event: TouchEvent) => {
+      const [touch, secondTouch] = Array.from(event.touches);
+      start.current = touch && secondTouch === undefined ? { x: touch.clientX, y: touch.clientY } : undefined;
+    },
+    onTouchEnd: (event: TouchEvent) => {
+      const [touch] = Array.from(event.changedTouches);
+      if (touch === undefined || start.current === undefined) return;
+      const [x, y] = [touch.clientX - start.current.x, touch.clientY - start.current.y];
+      const isSideways = Math.abs(x) > swipeMinPx && Math.abs(x) > 2 * Math.abs(y);
+      const id = x > 0 ? previousId : nextId;
+      if (isSideways && id !== undefined) onOpen(id);
+    },
+  };
+}
