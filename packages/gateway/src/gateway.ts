@@ -26,6 +26,7 @@ import type { Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { S3Listener } from "./http/s3-endpoint.ts";
 import type { Messages } from "./messages/messages.ts";
+import type { StoredMailServer } from "./messages/stored-mail-server.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Indexer } from "./search/indexer.ts";
 
@@ -63,6 +64,7 @@ export interface Gateway {
   readonly linkSecrets: LinkSecrets;
   readonly linkVisits: LinkVisits;
   readonly messages: Messages;
+  readonly storedMailServer: StoredMailServer;
 
   readonly statusFeed: StatusFeed;
   readonly outbox: Outbox;

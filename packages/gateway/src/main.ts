@@ -32,6 +32,7 @@ import { linkTo, parsePublicUrl } from "./http/public-address.ts";
 import { parseS3PublicUrl, type S3Listener } from "./http/s3-endpoint.ts";
 import { openTls } from "./http/tls/open-tls.ts";
 import { openMessageTransports } from "./messages/node/message-transports.ts";
+import { createSmtpTransport } from "./messages/smtp-transport.ts";
 import { createHttpHandlers } from "./mounts.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
 import { createOwnMachine } from "./node/own-machine.ts";
@@ -177,6 +178,7 @@ export const program = defineProgram({
       setupLink: setupLinkOf(values, http),
       outboxFile: values.runDirectory === "" ? undefined : createOutboxFile(resolve(values.runDirectory)),
       machine: createOwnMachine(),
+      createMailTransport: createSmtpTransport,
       messageTransports: await openMessageTransports(values, ports.timers),
       signInProvider,
       supervisor: supervisorOf(values),

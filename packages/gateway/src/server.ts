@@ -53,6 +53,7 @@ import type { GatewayConfig } from "./gateway-config.ts";
 import type { Gateway } from "./gateway.ts";
 import { createMessages, type MessageTransport } from "./messages/messages.ts";
 import { NotificationEmails } from "./messages/notification-emails.ts";
+import { StoredMailServer, type CreateMailTransport } from "./messages/stored-mail-server.ts";
 import { Readiness } from "./readiness.ts";
 import { Indexer } from "./search/indexer.ts";
 import { Pace } from "./search/pace.ts";
@@ -75,6 +76,8 @@ export interface GatewayDeps {
   readonly setupLink: SetupLink;
   /** The transports of the configured channels. Messages for other channels go to the outbox. */
   readonly messageTransports?: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
+  /** Connects to the mail server that is stored in the cluster. Undefined in the simulator. */
+  readonly createMailTransport?: CreateMailTransport | undefined;
   /** Undefined if single sign-on is not configured. */
   readonly signInProvider?: SignInProvider | undefined;
   /** Undefined if the outbox is not also written to a file. */
@@ -135,7 +138,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   feed.listen((message) => emails.onChange(message));
   feed.start();
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
-  const secrets = [signIn.linkSecrets, signIn.s3Keys];
+  const secrets = [signIn.linkSecrets, signIn.s3Keys, ...(deps.createMailTransport ? [signIn.storedMailServer] : [])];
   const accounts = runFirstAccounts(
     { ...deps, feed, gatewayName, hasher: deps.passwordHasher, encryptor, secrets },
     { accounts: config.firstAccounts, signal: stopping.signal, onSeeded: () => readiness.accountsSeeded() },
@@ -186,7 +189,8 @@ function createSignIn(
   const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = deps;
   const encryptor = createEncryptor(masters, random);
   const outbox = createOutbox({ ...deps, encryptor, file });
-  const messages = createMessages({ ...deps, transports: deps.messageTransports ?? {}, outbox });
+  const storedMailServer = new StoredMailServer({ ...deps, encryptor });
+  const messages = createMessages({ ...deps, storedMailServer, transports: deps.messageTransports ?? {}, outbox });
   const attempts = createAttempts({ masters, timers, random });
   const uses = new CredentialUses({ masters, clock, random, logger });
   const sessionsDeps = { masters, hasher, attempts, pace, encryptor, messages, cache, uses, readiness, clock, random };
@@ -204,6 +208,7 @@ function createSignIn(
     linkVisits: new LinkVisits(sessionsDeps),
     singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsDeps, signInProvider),
     messages,
+    storedMailServer,
     outbox,
     encryptor,
   };
@@ -271,14 +276,14 @@ function assembleFiles(
 }
 
 /**
- * Creates the first accounts, and then re-encrypts link tokens, S3 secrets and authenticator seeds with the newest key.
+ * Creates the first accounts, and then re-encrypts all stored secrets with the newest key.
  * It never rejects: a failure is logged, and without accounts the gateway does not become ready.
  */
 async function runFirstAccounts(
   deps: FirstAccountsDeps & {
     readonly feed: ChangeFeed;
     readonly encryptor: Encryptor;
-    readonly secrets: readonly (LinkSecrets | S3Keys)[];
+    readonly secrets: readonly (LinkSecrets | S3Keys | StoredMailServer)[];
   },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {

@@ -6,10 +6,10 @@ import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/prot
 import { Semaphore, type Clock, type Random, type Timer, type Timers } from "@holdfast/runtime";
 import { findUser } from "../auth/account-lookup.ts";
 import type { Encryptor } from "../auth/encryptor.ts";
-import { linkTokenIn } from "../auth/link-messages.ts";
 import { tokenSha256 } from "../auth/token.ts";
 import type { Masters } from "../fs/ports.ts";
 import type { MessageTransport } from "../messages/messages.ts";
+import { linkTokenIn } from "../messages/wording.ts";
 
 /**
  * Port that shows the outbox to the machine's operator, because an administrator may need a code from it to sign in.

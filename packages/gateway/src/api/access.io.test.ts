@@ -93,6 +93,10 @@ test("a command that may lose files needs the administrator's password again, ot
   expect([permissionOf(true), permissionOf(false)]).toEqual(["confirmedAdministrator", "administrator"]);
 });
 
+test("changing the mail server requires the administrator's password again", () => {
+  expect(permissionOfMethod("/holdfast.drive.v1.AdminService/SetMailSettings", undefined)).toBe("confirmedAdministrator");
+});
+
 test("giving up files and chunks needs the password again", () => {
   const needs = ["GiveUp", "FreeOrphans"].map((name) =>
     permissionOfMethod(`/holdfast.fsck.v1.FsckService/${name}`, undefined),

@@ -18,7 +18,7 @@ export const activityHandlers: Handlers<typeof ActivityService> = {
       return {
         notifications: notifications.map((notification) => translateSentence(notification, language)),
         wantsEmails,
-        canSendEmails: gateway.messages.isSet("email"),
+        canSendEmails: await gateway.messages.isSet("email"),
       };
     },
   },

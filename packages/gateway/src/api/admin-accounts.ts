@@ -1,9 +1,9 @@
 import { accountClient, dayMs, HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
 import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
 import { requireEmail, requirePassword } from "../auth/credentials.ts";
-import { invitationMessage } from "../auth/link-messages.ts";
 import { normalisedEmail } from "../auth/policy.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
+import { invitationMessage } from "../messages/wording.ts";
 import type { Call } from "./call.ts";
 
 const invitationLifetimeMs = 7 * dayMs;
@@ -35,20 +35,21 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
 /**
  * Handles `InviteUser`. The link is also sent by e-mail. `isSent` is false if the e-mail goes to the outbox instead.
  */
-export async function inviteUser(request: InviteUserRequest, { gateway, caller, execute }: Call) {
+export async function inviteUser(request: InviteUserRequest, { gateway, caller, execute, language }: Call) {
   const { name, isAdmin, quotaBytes } = request;
   requireEmail(request.email);
   const email = normalisedEmail(request.email);
   const page = requirePageUrl(request.pageUrl);
+  const isSent = await gateway.messages.isSet("email");
   const token = newToken(gateway.random);
   const expiresAtMs = gateway.clock.wallMs() + invitationLifetimeMs;
   const secret = { tokenSha256: tokenSha256(token), lifetimeMs: BigInt(invitationLifetimeMs) };
   const done = await execute("inviteUser", { email, name, isAdmin, quotaBytes, ...secret });
   const { userId } = must(done.outcome, "an invitation has an outcome");
   const link = `${page}/invite#${token}`;
-  const message = invitationMessage({ name: name.trim(), invitedBy: caller.email, link });
+  const message = invitationMessage({ name: name.trim(), invitedBy: caller.email, link }, language);
   gateway.messages.send({ ...message, to: email, expiresAtMs }, accountClient(caller.userId));
-  return { userId, link, expiresAtMs: BigInt(expiresAtMs), isSent: gateway.messages.isSet("email") };
+  return { userId, link, expiresAtMs: BigInt(expiresAtMs), isSent };
 }
 
 /** Handles `CreatePasswordLink`. The link can be shown only once, because only its hash is stored. */

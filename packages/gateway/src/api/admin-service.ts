@@ -61,6 +61,22 @@ export const adminHandlers: Handlers<typeof AdminService> = {
   createPasswordLink: { requires: "confirmedAdministrator", handle: createPasswordLink },
 
   sendTestMessage: { requires: "administrator", handle: sendTestMessage },
+  getMailSettings: {
+    requires: "administrator",
+    async handle(_request, { gateway, scope }) {
+      const server = await gateway.storedMailServer.read(scope.signal);
+      const settings = server && { host: server.host, port: server.port, user: server.user, sender: server.sender };
+      return { settings, isOverridden: gateway.messages.hasMailFlags };
+    },
+  },
+  setMailSettings: {
+    // Anyone who controls the mail server can read password reset links.
+    requires: "confirmedAdministrator",
+    async handle({ settings, password }, { gateway, scope, execute }) {
+      const server = settings && (await gateway.storedMailServer.prepare(settings, password, scope.signal));
+      await execute("setMailServer", server === undefined ? {} : { server });
+    },
+  },
   listOutbox: {
     // The texts contain reset links, with which anybody's password can be changed.
     requires: ({ withTexts }) => confirmedIf(withTexts),
@@ -138,7 +154,7 @@ async function sendTestMessage({ address }: SendTestMessageRequest, { gateway, c
     channel,
     to,
     subject: "Test message from Holdfast",
-    text: `This is a test message from Holdfast. ${caller.email} asked for it; there is nothing to do.`,
+    text: `This is a test message from Holdfast, requested by ${caller.email}. You do not need to do anything.`,
     expiresAtMs: gateway.clock.wallMs() + testMessageLifetimeMs,
   });
   return { isKept: outcome === "kept" };

@@ -69,6 +69,10 @@ export class Call {
     return this.#exchange === undefined ? defaultLanguage : languageOf(this.#exchange.request);
   }
 
+  get request(): Exchange["request"] {
+    return this.#http.request;
+  }
+
   get info(): RequestInfo {
     return this.#http.info;
   }

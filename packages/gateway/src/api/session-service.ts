@@ -4,6 +4,7 @@ import { sessionChannelOf } from "../auth/policy.ts";
 import type { StartedSession } from "../auth/session-deps.ts";
 import type { OwnSession } from "../auth/sessions.ts";
 import type { Caller } from "../fs/caller.ts";
+import { getLanguage, languageCookiesAtSignIn, setLanguage } from "./account-language.ts";
 import type { Call, Handlers } from "./call.ts";
 
 /** Handles signing in and out, and the caller's sessions. */
@@ -109,6 +110,8 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
     requires: "person",
     handle: ({ name }, { gateway, caller, scope }) => gateway.sessions.changeName(caller, name, scope),
   },
+  getLanguage: { requires: "person", handle: (_request, call) => getLanguage(call) },
+  setLanguage: { requires: "person", handle: setLanguage },
   changePassword: {
     requires: "person",
     handle: (request, { gateway, caller, scope }) => gateway.sessions.changePassword(caller, request, scope),
@@ -116,10 +119,11 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
 };
 
 /** Returns the response to a successful sign-in. The command line gets the token in it, and a browser gets a cookie. */
-function signedIn(call: Call, started: StartedSession) {
+async function signedIn(call: Call, started: StartedSession) {
   const account = accountOf(started.caller);
   if (started.channel === "cli") return { account, token: started.token };
-  call.setCookies(call.info.cookiesFor(started));
+  const languageCookies = await languageCookiesAtSignIn(call.gateway, started.caller, call);
+  call.setCookies([...call.info.cookiesFor(started), ...languageCookies]);
   return { account, token: "" };
 }
 

@@ -5,10 +5,10 @@ import { IssuePasswordLinkSchema, SetPasswordByLinkSchema, type User } from "@ho
 import type { Clock, Random } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { Messages } from "../messages/messages.ts";
+import { languageOfRecipient, passwordLinkMessage } from "../messages/wording.ts";
 import { findUser } from "./account-lookup.ts";
 import { linkAttempts, type Attempts } from "./attempts.ts";
 import { requireEmail, requirePassword } from "./credentials.ts";
-import { passwordLinkMessage } from "./link-messages.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import { normalisedEmail } from "./policy.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
@@ -67,7 +67,8 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
     });
     await masters.execute({ case: "issuePasswordLink", value }, { ...scope, actor: "sign-in" });
     const expiresAtMs = clock.wallMs() + passwordLinkLifetimeMs;
-    deps.messages.send({ ...passwordLinkMessage(`${deps.pageUrl}/reset#${token}`), to: email, expiresAtMs }, client);
+    const message = passwordLinkMessage(`${deps.pageUrl}/reset#${token}`, languageOfRecipient(user));
+    deps.messages.send({ ...message, to: email, expiresAtMs }, client);
   };
   const userOf = async (token: string, scope: RequestScope): Promise<User> => {
     const user = isTokenShaped(token) && (await findUser(masters, { linkTokenSha256: tokenSha256(token) }, scope));

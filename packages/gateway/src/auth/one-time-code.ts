@@ -1,5 +1,4 @@
 import type { Random } from "@holdfast/runtime";
-import type { Factor } from "./factors.ts";
 
 const codeCount = 1_000_000;
 const uint32Count = 2 ** 32;
@@ -18,13 +17,4 @@ export function newCode(random: Random): string {
 export function typedCode(text: string): string | undefined {
   const digits = text.replaceAll(/[\s-]/g, "");
   return /^[0-9]{6}$/.test(digits) ? digits : undefined;
-}
-
-/** Returns the message that delivers a code. An e-mail also warns that somebody knows the password. */
-export function codeMessage(factor: Factor["kind"], code: string): { readonly subject: string; readonly text: string } {
-  const shown = `${code.slice(0, 3)} ${code.slice(3)}`;
-  const text = `${shown} is your code to sign in to Holdfast. It works for 5 minutes.`;
-  const warning =
-    "Somebody just gave your password. If that was not you, change it. Nobody gets in without this code, so tell it to nobody.";
-  return { subject: `${shown} is your code`, text: factor === "sms" ? text : `${text}\n\n${warning}\n` };
 }

@@ -201,7 +201,7 @@ function sessionsElsewhere(): Sessions {
     attempts: createAttempts({ masters, timers, random }),
     pace: new SignInPace(edge.gateway.config.signInPace, clock, () => false),
     encryptor: createEncryptor(masters, random),
-    messages: { send: () => undefined, sendNow: async () => "sent", isSet: () => true, stop: () => undefined },
+    messages: { send: () => undefined, sendNow: async () => "sent", hasMailFlags: true, isSet: async () => true, stop: () => undefined },
     cache: new SessionCache(clock, edge.gateway.config.sessionCache),
     uses: new CredentialUses({ masters, clock, random, logger: silentLogger }),
     readiness: edge.gateway.readiness,

@@ -17,10 +17,11 @@ import {
 } from "@holdfast/proto/master/v1/sign_in";
 import type { User } from "@holdfast/proto/master/v1/users";
 import type { CommandOptions, RequestScope } from "../fs/ports.ts";
+import { codeMessage, languageOfRecipient } from "../messages/wording.ts";
 import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./attempts.ts";
 import { factorsOf, type Factor } from "./factors.ts";
 import { issueDeviceToken } from "./device-token.ts";
-import { codeMessage, newCode } from "./one-time-code.ts";
+import { newCode } from "./one-time-code.ts";
 import { sessionChannelOf, sessionIdleMs, sessionLifetime, type SessionChannel } from "./policy.ts";
 import { codeMacOf, readProof } from "./proof.ts";
 import { callerOfNewSession, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
@@ -123,7 +124,7 @@ async function issueCode(
   const value = create(IssueCodeSchema, { ticketSha256, way: factor.kind, codeMac });
   const { outcome } = await deps.masters.execute({ case: "issueCode", value }, optionsFor(deps, user, scope));
   const expiresAtMs = deps.clock.wallMs() + codeLifetimeMs;
-  const message = { channel: factor.kind, to: factor.to, ...codeMessage(factor.kind, code), expiresAtMs };
+  const message = { ...codeMessage(factor.kind, code, languageOfRecipient(user)), to: factor.to, expiresAtMs };
   deps.messages.send(message, accountClient(user.userId));
   return Number(outcome?.waitMs ?? 0n);
 }

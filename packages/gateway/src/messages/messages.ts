@@ -9,6 +9,7 @@ import {
 import type { Logger, Metrics } from "@holdfast/observability";
 import { FairSemaphore, linkAbort, type Clock, type LinkedAbort, type Timers } from "@holdfast/runtime";
 import { retryDelayMs } from "./policy.ts";
+import type { StoredMailServer } from "./stored-mail-server.ts";
 
 /** A message to one person. */
 export interface Message {
@@ -36,8 +37,8 @@ export interface MessageTransport {
 export interface Messages {
   /**
    * Queues a message and returns immediately. Temporary failures are retried. It never throws: a message that cannot be
-   * sent is logged, counted and, unless the queue refused it, kept in the outbox. `client` is who caused the message;
-   * clients take turns.
+   * sent is logged, counted and, unless the queue refused it, kept in the outbox. `client` is the account or IP
+   * address that caused the message. Clients take turns, so that one client cannot delay the others.
    */
   send(message: Message, client: ClientId): void;
   /**
@@ -45,15 +46,19 @@ export interface Messages {
    * configured. Errors: unavailable, precondition.
    */
   sendNow(message: Message): Promise<"sent" | "kept">;
-  /** Whether messages of a channel leave the cluster. Otherwise they are kept in the outbox. */
-  isSet(channel: ContactChannel): boolean;
-  /** Gives up messages that are still waiting. */
+  /** Whether the gateway was started with `--smtp-host`, which takes precedence over the stored mail server. */
+  readonly hasMailFlags: boolean;
+  /** Returns whether a channel is configured. If it is not, its messages are kept in the outbox. */
+  isSet(channel: ContactChannel): Promise<boolean>;
+  /** Discards the messages that are still waiting. */
   stop(): void;
 }
 
 export interface MessagesDeps {
-  /** The transports of the configured channels. */
+  /** The transports that were configured with startup flags. */
   readonly transports: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
+  /** Used for e-mail if no startup flags configure a mail server. */
+  readonly storedMailServer?: Pick<StoredMailServer, "findTransport">;
   /** Receives the messages that have no transport, or that could not be sent. */
   readonly outbox: MessageTransport;
   readonly clock: Clock;
@@ -62,13 +67,14 @@ export interface MessagesDeps {
   readonly metrics: Metrics;
 }
 
-/** Beyond this number of waiting messages, the client with the most loses its newest one. */
+/** When more messages than this are waiting, the newest message of the client with the most messages is discarded. */
 export const waitingMessagesMax = 1000;
-/** The number of connections to a mail server. More messages would queue there, without taking turns. */
+/** The most messages that are sent at once. It matches nodemailer's connection pool, whose own queue is not fair. */
 const sendingMax = 5;
 
 /** Implements `Messages` with a bounded queue in memory. */
-export function createMessages({ transports, outbox, clock, timers, logger, metrics }: MessagesDeps): Messages {
+export function createMessages(deps: MessagesDeps): Messages {
+  const { transports, storedMailServer, outbox, clock, timers, logger, metrics } = deps;
   const stopping = new AbortController();
   const waiting = new FairQueue<LinkedAbort>({ perClientMax: waitingMessagesMax, totalMax: waitingMessagesMax });
   const newTurns = () =>
@@ -83,9 +89,15 @@ export function createMessages({ transports, outbox, clock, timers, logger, metr
       })
       .add();
 
-  const transportOf = ({ channel }: Message): MessageTransport => transports[channel] ?? outbox;
+  const findTransport = async (channel: ContactChannel): Promise<MessageTransport | undefined> =>
+    transports[channel] ?? (channel === "email" ? storedMailServer?.findTransport(stopping.signal) : undefined);
+  const sendNow: Messages["sendNow"] = async (message) => {
+    const transport = await findTransport(message.channel);
+    await (transport ?? outbox).send(message);
+    return transport === undefined ? "kept" : "sent";
+  };
   const deliver = async (message: Message, client: ClientId, signal: AbortSignal): Promise<void> => {
-    const send = () => (signal.aborted ? Promise.reject(dropped()) : transportOf(message).send(message));
+    const send = () => (signal.aborted ? Promise.reject(dropped()) : sendNow(message));
     for (let failureCount = 1; ; failureCount++) {
       try {
         await turns[message.channel].run(client, send);
@@ -104,10 +116,10 @@ export function createMessages({ transports, outbox, clock, timers, logger, metr
       const failed = async (thrown: unknown): Promise<void> => {
         count(channel, "failed");
         // The server's answer is not logged, because it can quote the message, which may contain a code.
-        const advice = "`holdfast admin test-message ADDRESS` says what is wrong.";
+        const advice = "`holdfast admin test-message ADDRESS` shows what is wrong.";
         logger.warn("gateway.message_not_sent", { channel, kind: errorKindOf(thrown), advice });
         // A misconfigured mail server must not lock out the administrator who could correct it.
-        if (transportOf(message) !== outbox && clock.wallMs() < message.expiresAtMs) await outbox.send(message);
+        if (clock.wallMs() < message.expiresAtMs && (await findTransport(channel)) !== undefined) await outbox.send(message);
       };
       const place = linkAbort(stopping.signal);
       const evicted = waiting.push(client, place);
@@ -128,13 +140,9 @@ export function createMessages({ transports, outbox, clock, timers, logger, metr
         });
     },
 
-    sendNow: async (message) => {
-      const transport = transportOf(message);
-      await transport.send(message);
-      return transport === outbox ? "kept" : "sent";
-    },
-
-    isSet: (channel) => transports[channel] !== undefined,
+    sendNow,
+    hasMailFlags: transports.email !== undefined,
+    isSet: async (channel) => (await findTransport(channel)) !== undefined,
 
     stop() {
       stopping.abort();
@@ -147,7 +155,7 @@ function dropped(): HoldfastError {
   return new HoldfastError("tooBusy", "Too many messages are waiting, so this one was not sent.");
 }
 
-/** Returns the kind of an error for the log, which must not contain its message. */
+/** Returns the kind of an error for logging. The error's message is not logged, because it can quote a secret. */
 export function errorKindOf(thrown: unknown): ErrorKind {
   return thrown instanceof HoldfastError ? thrown.kind : "internal";
 }

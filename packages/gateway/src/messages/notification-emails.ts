@@ -1,14 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { dayMs, ignoringKinds, isHoldfastError, must, systemClient, toHex } from "@holdfast/base";
+import { dayMs, ignoringKinds, isHoldfastError, systemClient, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { ClaimEmailsSchema, ListDueEmailsRequestSchema, type Notification } from "@holdfast/proto/master/v1/activity";
+import { ClaimEmailsSchema, ListDueEmailsRequestSchema } from "@holdfast/proto/master/v1/activity";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { Masters } from "../fs/ports.ts";
 import { errorKindOf, type Message, type Messages } from "./messages.ts";
+import { languageOfRecipient, notificationMessage } from "./wording.ts";
 
 const retryMs = 30_000;
-const listedMax = 20;
 /** Without a mail server, e-mails go to the outbox, where they must not displace invitations and codes. */
 const dailyKeptMax = 20;
 
@@ -22,13 +22,13 @@ export interface NotificationEmailsDeps {
   readonly gatewayName: string;
   /** The URL of the web app, without a trailing slash. */
   readonly pageUrl: string;
-  /** Ends the work. */
+  /** Aborting the signal stops the sending. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Sends the notification e-mails that are due. Each is first claimed at the masters, so that at most one gateway sends
- * it. They are sent one at a time, which keeps the queue of `Messages` free for sign-in codes.
+ * Sends the notification e-mails that are due. A gateway first claims each e-mail from the masters, so that no
+ * other gateway sends it too. E-mails are sent one at a time, which keeps the queue of `Messages` free for sign-in codes.
  */
 export class NotificationEmails {
   readonly #deps: NotificationEmailsDeps;
@@ -42,7 +42,8 @@ export class NotificationEmails {
   }
 
   /**
-   * Handles a message of the change feed. E-mails may also have become due before the first message, or during a gap.
+   * Handles a message of the change feed. It also checks after the first message and after a reset of the feed,
+   * because e-mails may have become due while the gateway was not listening.
    */
   onChange({ isReset, changes }: WatchResponse): void {
     const isDue = changes.some(({ change }) => change.case === "personalList" && change.value.list === "dueEmails");
@@ -52,7 +53,7 @@ export class NotificationEmails {
     this.#running ??= this.#run();
   }
 
-  /** Settles when the work has ended, after the signal has aborted. */
+  /** Resolves when sending has stopped. Abort the signal first. */
   async stopped(): Promise<void> {
     await this.#running;
   }
@@ -81,15 +82,17 @@ export class NotificationEmails {
     const request = create(ListDueEmailsRequestSchema);
     const { emails, throughNumber } = await masters.queries.listDueEmails(request, { signal });
     if (emails.length === 0) return false;
+    const hasMailServer = await messages.isSet("email");
     const value = create(ClaimEmailsSchema, { userIds: emails.map(({ userId }) => userId), throughNumber });
     const options = { requestId: toHex(random.bytes(16)), signal, actor: `gateway:${gatewayName}` };
     const { outcome } = await masters.execute({ case: "claimEmails", value }, options);
     let isServerDown = false;
-    for (const { userId, address, notifications } of emails) {
+    for (const { userId, address, notifications, ...recipient } of emails) {
       const isClaimed = outcome?.claimedUserIds.includes(userId) === true;
-      if (!isClaimed || notifications.length === 0 || !this.#tryReserveOutboxRoom()) continue;
-      const expiresAtMs = clock.wallMs() + dayMs;
-      const message = { ...notificationMessage(notifications, pageUrl), to: address, expiresAtMs };
+      if (!isClaimed || notifications.length === 0) continue;
+      if (!hasMailServer && !this.#tryReserveOutboxRoom()) continue;
+      const wording = notificationMessage(notifications, pageUrl, languageOfRecipient(recipient));
+      const message = { ...wording, to: address, expiresAtMs: clock.wallMs() + dayMs };
       try {
         if (!isServerDown) await messages.sendNow(message);
       } catch (thrown) {
@@ -103,36 +106,12 @@ export class NotificationEmails {
     return true;
   }
 
-  /** Counts an e-mail against `dailyKeptMax` if it goes to the outbox. Returns false if the limit is reached. */
+  /** Counts an e-mail for the outbox against `dailyKeptMax`. Returns false if the limit has been reached. */
   #tryReserveOutboxRoom(): boolean {
-    const { messages, clock } = this.#deps;
-    if (messages.isSet("email")) return true;
+    const { clock } = this.#deps;
     const kept = this.#keptAtMs.filter((atMs) => clock.wallMs() - atMs < dayMs);
     if (kept.length >= dailyKeptMax) return false;
     this.#keptAtMs = [...kept, clock.wallMs()];
     return true;
   }
-}
-
-/**
- * Returns the plain-text e-mail for one or more notifications. Line breaks in names are removed, to prevent injection.
- */
-export function notificationMessage(
-  notifications: readonly Notification[],
-  pageUrl: string,
-): Pick<Message, "channel" | "subject" | "text"> {
-  const sentenceOf = ({ who, text }: Notification) =>
-    `${who} ${text}`.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]+/gu, " ");
-  const parts = notifications.slice(0, listedMax).map((one) => {
-    if (one.kind === "accessSuspended") return `${sentenceOf(one)}:\n${pageUrl}/security`;
-    const preview = one.folderId === one.entryId ? "" : `?preview=${one.entryId}`;
-    return `${sentenceOf(one)}:\n${pageUrl}/f/${one.folderId}${preview}`;
-  });
-  if (notifications.length > listedMax) parts.push(`There is more:\n${pageUrl}/`);
-  const first = sentenceOf(must(notifications[0], "an e-mail has a notification"));
-  return {
-    channel: "email",
-    subject: notifications.length === 1 ? first : `${first}, and ${notifications.length - 1} more`,
-    text: `${parts.join("\n\n")}\n\nTo get no such e-mails, open the bell at the top of ${pageUrl}/ and turn them off.\n`,
-  };
 }

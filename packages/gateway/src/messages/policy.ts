@@ -1,6 +1,6 @@
 import { isPhoneNumber, type ContactChannel } from "@holdfast/base";
 
-/** Mail servers that use greylisting take a message at the second or third attempt. */
+/** Mail servers that use greylisting accept a message on the second or third attempt. */
 const retryDelaysMs = [30_000, 120_000, 300_000] as const;
 
 /** Returns the delay before a message is retried, or undefined to give up. `failureCount` starts at 1. */
@@ -8,15 +8,15 @@ export function retryDelayMs(failureCount: number): number | undefined {
   return retryDelaysMs[failureCount - 1];
 }
 
-/** Which channel reaches an address; undefined if it is neither an e-mail address nor a telephone number. */
+/** Returns the channel for an address, or undefined if it is neither an e-mail address nor a telephone number. */
 export function channelOf(address: string): ContactChannel | undefined {
   if (isPhoneNumber(address)) return "sms";
   return /^[^\s@]+@[^\s@]+$/.test(address) ? "email" : undefined;
 }
 
 /**
- * Puts address and text into the template of a request's body: `{to}` and `{text}` are replaced, escaped as the content
- * type needs it.
+ * Builds the body of a request to an SMS provider. It replaces `{to}` and `{text}` in the template, and escapes their
+ * values for the content type.
  */
 export function filledTemplate(
   template: string,

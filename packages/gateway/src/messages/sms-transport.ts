@@ -4,9 +4,9 @@ import type { MessageTransport } from "./messages.ts";
 import { filledTemplate } from "./policy.ts";
 
 export interface SmsSettings {
-  /** Receives a POST for each message. */
+  /** The URL that receives a POST request for each message. */
   readonly url: string;
-  /** For example `Authorization` and `Content-Type`; without the latter the body is JSON. */
+  /** Headers such as `Authorization`. If there is no `Content-Type`, the body is sent as JSON. */
   readonly headers: Readonly<Record<string, string>>;
   /** See `filledTemplate`. */
   readonly body: string;
@@ -16,7 +16,7 @@ const timeoutMs = 10_000;
 const answerCharactersMax = 300;
 const tooManyRequests = 429;
 
-/** Sends SMS by calling a provider's web address. */
+/** Sends SMS through a provider's HTTP API. */
 export function createSmsTransport({ url, headers, body }: SmsSettings, timers: Timers): MessageTransport {
   // `fetch` would join two spellings of one header name, so all names are in lower case.
   const given = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
@@ -40,7 +40,7 @@ export function createSmsTransport({ url, headers, body }: SmsSettings, timers: 
         const isTemporary = response.status >= 500 || response.status === tooManyRequests;
         throw new HoldfastError(
           isTemporary ? "unavailable" : "precondition",
-          `The SMS provider ${host} did not take the message (HTTP ${response.status}). It says: ${answer || "nothing"}`,
+          `The SMS provider ${host} rejected the message (HTTP ${response.status}). Its response was: ${answer || "(empty)"}`,
         );
       } catch (thrown) {
         if (thrown instanceof HoldfastError) throw thrown;
@@ -55,7 +55,7 @@ export function createSmsTransport({ url, headers, body }: SmsSettings, timers: 
   };
 }
 
-/** `fetch` says only "fetch failed"; the cause says why. */
+/** Returns the message of the error's cause, because the message of `fetch` itself is only "fetch failed". */
 function reasonOf(thrown: unknown): string {
   const cause = thrown instanceof Error ? (thrown.cause ?? thrown) : thrown;
   return errorMessageOf(cause);

@@ -8,7 +8,7 @@ export interface SmtpSettings {
   readonly port: number;
   /** If a login is set, nothing is sent without TLS. */
   readonly login: { readonly user: string; readonly password: string } | undefined;
-  /** Sender, such as "Holdfast <files@example.org>". */
+  /** The sender, such as "Holdfast <files@example.org>". */
   readonly from: string;
   /** The certificate authority of the server in PEM, or undefined to use the system's authorities. */
   readonly authority: string | undefined;
@@ -16,6 +16,8 @@ export interface SmtpSettings {
 
 const timeoutMs = 10_000;
 const implicitTlsPort = 465;
+/** SMTP reply codes from 500 mean that a retry will not help. */
+const firstPermanentFailureCode = 500;
 
 /** Sends e-mail through a mail server. */
 export function createSmtpTransport({ host, port, login, from, authority }: SmtpSettings): MessageTransport {
@@ -29,7 +31,7 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
     // Otherwise nodemailer sends anonymously if the server offers no login, and the misconfiguration goes unnoticed.
     forceAuth: login !== undefined,
     tls: authority === undefined ? {} : { ca: authority },
-    // Without these a silent server holds a connection for ten minutes.
+    // Without these timeouts, a server that does not respond would hold a connection for ten minutes.
     connectionTimeout: timeoutMs,
     greetingTimeout: timeoutMs,
     socketTimeout: timeoutMs,
@@ -55,18 +57,18 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
   };
 }
 
-/** What nodemailer adds to its errors. */
-type SmtpError = Error & { readonly code?: string; readonly responseCode?: number; readonly response?: string };
+/** An error with the fields that nodemailer adds. */
+type SmtpError = Error & { readonly responseCode?: number; readonly response?: string };
 
 function refusalOf(error: SmtpError, server: string): HoldfastError {
   const { responseCode, response = error.message } = error;
   if (responseCode !== undefined) {
-    const kind = responseCode < 500 ? "unavailable" : "precondition";
-    const message = `The mail server ${server} did not take the message. It says: ${response}`;
+    const kind = responseCode < firstPermanentFailureCode ? "unavailable" : "precondition";
+    const message = `The mail server ${server} rejected the message. Its response was: ${response}`;
     return new HoldfastError(kind, message, { cause: error });
   }
   if (/certificate|altnames/i.test(response)) {
-    const message = `The mail server ${server} has a certificate that is not trusted (${response}). Nothing was sent; name its authority with --smtp-authority-file.`;
+    const message = `The mail server ${server} has a certificate that is not trusted (${response}). Nothing was sent. If it uses a private certificate authority, configure e-mail with the startup flags and add --smtp-authority-file.`;
     return new HoldfastError("precondition", message, { cause: error });
   }
   return new HoldfastError("unavailable", `The mail server ${server} cannot be used: ${response}`, { cause: error });

@@ -35,6 +35,7 @@ export interface SimulatedGatewayDeps {
   readonly searchIndexOf?: (name: string) => GatewayDeps["searchIndex"];
   readonly signInProvider?: SignInProvider;
   readonly messageTransports?: NonNullable<GatewayDeps["messageTransports"]>;
+  readonly createMailTransport?: GatewayDeps["createMailTransport"];
   readonly outboxFile?: OutboxFile;
   /** Default: the cluster was not started by `npm start`. */
   readonly createLocalNodes?: (world: SimWorld, cluster: SimulatedCluster) => LocalNodes;

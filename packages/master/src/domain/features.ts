@@ -1,6 +1,7 @@
 import { assert, featureLevels, must, ok, refused, type Principal } from "@holdfast/base";
 import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
 import { groupsFeature } from "./accounts/groups/feature.ts";
+import { mailServerFeature } from "./accounts/mail-server/feature.ts";
 import { outboxFeature } from "./accounts/outbox/feature.ts";
 import { signInFeature } from "./accounts/sign-in/feature.ts";
 import { suspensionFeature } from "./accounts/suspension/feature.ts";
@@ -96,6 +97,7 @@ const features = [
   ...signInFeature,
   ...appPasswordsFeature,
   ...outboxFeature,
+  ...mailServerFeature,
   ...suspensionFeature,
   ...recordedRowsFeature,
 ];

@@ -3,6 +3,7 @@
  * whichever event makes it, so new events and new fields are recorded without further work.
  */
 import { must } from "@holdfast/base";
+import { mailServerTable } from "./accounts/mail-server/feature.ts";
 import { authenticatorTable } from "./accounts/sign-in/authenticator.ts";
 import { passkeysOfUserTable, passkeyTable } from "./accounts/sign-in/passkeys.ts";
 import { signInTable } from "./accounts/sign-in/state.ts";
@@ -64,6 +65,7 @@ const copiedTables = [
   carriedAccessTable,
   linkPolicyTable,
   retentionLimitTable,
+  mailServerTable,
   backupKeyTable,
   suspensionTable,
   ancestryTable,

@@ -346,6 +346,9 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...suspensionSampleEvents,
   ...rollbackSampleEvents,
   ...syncSampleEvents,
+  { kind: "languageSet", userId: 1, chosenLanguage: "de", browserLanguage: "es" },
+  { kind: "mailServerSet", host: "mail.example.org", port: 587, user: "files", sender: "files@example.org", sealedPassword: Uint8Array.of(1, 2, 3) },
+  { kind: "mailServerRemoved" },
 ];
 
 /** Name of the file with the encoded event. */

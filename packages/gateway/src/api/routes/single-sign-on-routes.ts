@@ -1,6 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Gateway } from "../../gateway.ts";
 import { readBodyText, type Exchange } from "../../http/exchange.ts";
+import { languageCookiesAtSignIn } from "../account-language.ts";
 import { callbackAddress, singleSignOnOf } from "../sign-in-provider.ts";
 
 const logoutTokenBytesMax = 64 * 1024;
@@ -24,7 +25,10 @@ export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): 
     // The provider compares this with the redirect URI, so it must be the public URL and not the one behind a proxy.
     const callbackUrl = new URL(`${callbackAddress(info.address)}${url.search}`);
     const result = await singleSignOnOf(gateway).finish({ ...info, callbackUrl, journey: info.journey ?? "" }, scope);
-    if (result.kind === "signedIn") cookies.push(...info.cookiesFor(result.started));
+    if (result.kind === "signedIn") {
+      cookies.push(...info.cookiesFor(result.started));
+      cookies.push(...(await languageCookiesAtSignIn(gateway, result.started.caller, exchange)));
+    }
     response.setHeader("Set-Cookie", cookies);
     const next = result.kind === "refused" ? `/signin?refused=${result.reason}` : result.next;
     openPage(exchange, next);

@@ -18,7 +18,7 @@ export interface MessageSettings {
   readonly smsBody: string;
 }
 
-/** Opens the transports that are set. Errors: invalidArgument, so that the gateway does not start with wrong settings. */
+/** Opens the configured transports. Errors: invalidArgument, so that the gateway does not start with wrong settings. */
 export async function openMessageTransports(
   settings: MessageSettings,
   timers: Timers,
@@ -32,9 +32,9 @@ export async function openMessageTransports(
 async function openSmtp(settings: MessageSettings): Promise<MessageTransport> {
   const { smtpHost, smtpPort, smtpUser, smtpPasswordFile, smtpAuthorityFile } = settings;
   if ((smtpUser === "") !== (smtpPasswordFile === ""))
-    throw wrongSetting("--smtp-user and --smtp-password-file go together; set both or none.");
+    throw wrongSetting("--smtp-user and --smtp-password-file must be used together. Set both or neither.");
   const from = settings.mailFrom === "" ? smtpUser : settings.mailFrom;
-  if (!from.includes("@")) throw wrongSetting("--smtp-host needs --mail-from, such as files@example.org.");
+  if (!from.includes("@")) throw wrongSetting("--smtp-host requires --mail-from, such as files@example.org.");
   return createSmtpTransport({
     host: smtpHost,
     port: smtpPort,
@@ -47,9 +47,9 @@ async function openSmtp(settings: MessageSettings): Promise<MessageTransport> {
 async function openSms(settings: MessageSettings, timers: Timers): Promise<MessageTransport> {
   const { smsUrl, smsHeadersFile, smsBody } = settings;
   if (!/^https?:\/\//.test(smsUrl) || !URL.canParse(smsUrl))
-    throw wrongSetting(`--sms-url is no web address: "${smsUrl}".`);
+    throw wrongSetting(`--sms-url must be an http or https URL, but it is "${smsUrl}".`);
   for (const part of ["{to}", "{text}"])
-    if (!smsBody.includes(part)) throw wrongSetting(`--sms-body has no ${part}, which is replaced in every message.`);
+    if (!smsBody.includes(part)) throw wrongSetting(`--sms-body must contain the placeholder ${part}.`);
   const headers = smsHeadersFile === "" ? {} : parseHeaders(await readSettingsFile(smsHeadersFile), smsHeadersFile);
   return createSmsTransport({ url: smsUrl, headers, body: smsBody }, timers);
 }
@@ -60,7 +60,7 @@ function parseHeaders(text: string, file: string): Record<string, string> {
     lines.map((line) => {
       const [, name, value] = /^([\w-]+):\s*(.+)$/.exec(line.trim()) ?? [];
       if (name === undefined || value === undefined)
-        throw wrongSetting(`Every line of ${file} has the form "Name: value".`);
+        throw wrongSetting(`Every line of ${file} must have the form "Name: value".`);
       return [name, value];
     }),
   );

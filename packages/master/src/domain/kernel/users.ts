@@ -92,6 +92,25 @@ export const userByEmailTable = defineTable({
   value: record<{ readonly userId: number }>({ userId: uint }),
 });
 
+/** The languages of an account. See `holdfast.master.v1.User`. */
+interface Languages {
+  readonly chosenLanguage: string;
+  readonly browserLanguage: string;
+}
+
+/** The languages of accounts, by user id. */
+export const languageTable = defineTable({
+  name: "language",
+  tag: 0xb9,
+  keyParts: [idPart],
+  value: record<Languages>({ chosenLanguage: text, browserLanguage: text }),
+});
+
+/** Returns the languages of an account. Both are empty until one of them has been set. */
+export function languagesOf(tables: TableReader, userId: number): Languages {
+  return tables.get(languageTable, [userId]) ?? { chosenLanguage: "", browserLanguage: "" };
+}
+
 /** An account with its id. */
 export interface Account {
   readonly userId: number;

@@ -21,7 +21,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { authenticatorTable } from "./authenticator.ts";
 import { passkeyOf, passkeysOf } from "./passkeys.ts";
 import { signInTable } from "./state.ts";
-import { userToWire, withAuthenticatorFlag } from "../users/queries.ts";
+import { userToWire, withAccountSettings } from "../users/queries.ts";
 
 /** Returns a sign-in that waits for its second factor. Errors: `notFound`. */
 export function getSignIn(tables: TableReader, request: GetSignInRequest, read: QueryContext): GetSignInResponse {
@@ -31,7 +31,7 @@ export function getSignIn(tables: TableReader, request: GetSignInRequest, read: 
   if (signIn === undefined || user === undefined || user.isDisabled || signIn.expiresAtMs <= read.nowMs)
     throw absent("signIn");
   return create(GetSignInResponseSchema, {
-    user: withAuthenticatorFlag(tables, userToWire(signIn.userId, user, { withHash: true })),
+    user: withAccountSettings(tables, userToWire(signIn.userId, user, { withHash: true })),
     channel: signIn.channel,
     lifetimeMs: BigInt(signIn.lifetimeMs),
   });

@@ -46,6 +46,7 @@ import {
   evolveIdentityConnected,
   evolveIdentityDisconnected,
 } from "./identities.ts";
+import { decideSetLanguage, evolveLanguageSet } from "./language.ts";
 import {
   decideIssuePasswordLink,
   decideSetPasswordByLink,
@@ -79,6 +80,7 @@ export const usersFeature = [
   }),
   defineCommand("inviteUser", { ...accountCommand, since: "first", decide: decideInviteUser }),
   defineCommand("changeUser", { ...accountCommand, since: "first", decide: decideChangeUser }),
+  defineCommand("setLanguage", { ...accountCommand, since: "isolation", decide: decideSetLanguage }),
   defineCommand("disableUser", { ...accountCommand, since: "first", decide: decideDisableUser }),
   defineCommand("removeUser", { ...accountCommand, since: "first", decide: decideRemoveUser }),
   defineCommand("endAccountShares", {
@@ -138,6 +140,12 @@ export const usersFeature = [
     describe: (event, tables) => `Limits of account ${userName(tables, event.userId)} changed`,
     changes: ({ userId }) => [{ kind: "account", userId }],
     timeline: accountEvent,
+  }),
+  defineEvent("languageSet", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveLanguageSet,
+    describe: (event, tables) => `Language of ${userName(tables, event.userId)} changed`,
   }),
   defineEvent("userDisabled", {
     ...unannounced,

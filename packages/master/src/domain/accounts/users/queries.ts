@@ -31,7 +31,7 @@ import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
-import { accountByEmail, personOf, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { accountByEmail, languagesOf, personOf, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -54,15 +54,17 @@ export function getUser(tables: TableReader, request: GetUserRequest, read: Quer
   const user = userId === undefined ? undefined : personOf(tables, userId);
   if (userId === undefined || user === undefined) throw absent("account");
   return create(GetUserResponseSchema, {
-    user: withAuthenticatorFlag(tables, userToWire(userId, user, { withHash: true })),
+    user: withAccountSettings(tables, userToWire(userId, user, { withHash: true })),
     index: read.index,
     identities: identitiesOf(tables, userId).map((identity) => create(IdentitySchema, identity)),
   });
 }
 
-/** Adds to an account's message whether it has an authenticator app. */
-export function withAuthenticatorFlag(tables: TableReader, user: User): User {
-  return { ...user, hasAuthenticator: tables.get(authenticatorTable, [Number(user.userId)]) !== undefined };
+/** Completes an account's message with the settings that are stored in other tables. */
+export function withAccountSettings(tables: TableReader, user: User): User {
+  const userId = Number(user.userId);
+  const hasAuthenticator = tables.get(authenticatorTable, [userId]) !== undefined;
+  return { ...user, ...languagesOf(tables, userId), hasAuthenticator };
 }
 
 function wantedUserId(tables: TableReader, request: GetUserRequest, read: QueryContext): number | undefined {
@@ -86,7 +88,7 @@ export function* listUsers(
     const userId = idAtEnd(key);
     const user = tables.get(usersTable, [userId]);
     if (user === undefined) continue;
-    const listed = withAuthenticatorFlag(tables, userToWire(userId, user, { withHash: false }));
+    const listed = withAccountSettings(tables, userToWire(userId, user, { withHash: false }));
     users.push({ ...listed, isInvited: !isInUse(tables, userId, user) });
     if (request.withActivity) activities.push(activityOf(tables, userId, user));
     if (users.length % sliceUsers === 0) yield;

@@ -38,6 +38,7 @@ import { cutText } from "./checks.ts";
 import { checkLastAdministrator, hasFiles } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { disconnectIdentities } from "./identities.ts";
+import { forgetLanguages } from "./language.ts";
 import { endLinks } from "./links.ts";
 
 const folderNameBytesMax = 200;
@@ -115,6 +116,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   tables.delete(usersTable, [userId]);
   tables.delete(userByEmailTable, [email]);
   tables.delete(authenticatorTable, [userId]);
+  forgetLanguages(tables, userId);
   forgetStars(tables, userId);
   forgetRecent(tables, userId);
   forgetVacatedNames(tables, userId);

@@ -14,7 +14,7 @@ import { groupTable, membersSet } from "../../kernel/groups.ts";
 import type { NotificationKinds } from "../../kernel/notifications.ts";
 import { invalid, unchanged } from "../../kernel/refusals.ts";
 import { readCounter } from "../../kernel/state.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { languagesOf, usersTable } from "../../kernel/users.ts";
 import { orderedHas, orderedInsert, orderedPage, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
@@ -92,7 +92,7 @@ export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): S
   const emails = [];
   for (const userId of orderedPage(tables, dueEmailsSet, { offset: 0, limit: claimedAtOnceMax }).map(idAtEnd)) {
     const notifications = unsentFor(tables, kinds, userId);
-    emails.push({ userId, address: tables.get(usersTable, [userId])?.email, notifications });
+    emails.push({ userId, address: tables.get(usersTable, [userId])?.email, notifications, ...languagesOf(tables, userId) });
     if (notifications.length > claimedAtOnceMax) yield;
   }
   return messageOf(ListDueEmailsResponseSchema, { emails, throughNumber: readCounter(tables, notificationCounter) });

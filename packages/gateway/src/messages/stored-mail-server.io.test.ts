@@ -1,0 +1,48 @@
+import { AdminService } from "@holdfast/proto/drive/v1/drive";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { clientOf } from "../testing/connect-clients.ts";
+import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import type { SmtpSettings } from "./smtp-transport.ts";
+
+const connections: SmtpSettings[] = [];
+let edge: HttpGateway;
+beforeAll(async () => {
+  edge = await startHttpGateway({
+    createMailTransport: (settings) => ({ send: async () => void connections.push(settings), close: () => undefined }),
+  });
+});
+afterAll(async () => edge.stop());
+
+const settings = { host: "mail.example.org", port: 587, user: "files", sender: "Holdfast <files@example.org>" };
+const adminClient = () => clientOf(edge, AdminService, edge.bearer.Authorization.slice("Bearer ".length));
+const isTestMessageKept = async () => (await adminClient().sendTestMessage({ address: "ann@example.org" })).isKept;
+
+test("a stored mail server is used immediately, until it is removed", async () => {
+  const admin = adminClient();
+  await admin.setMailSettings({ settings, password: "swordfish" });
+  expect(await isTestMessageKept()).toBe(false);
+  expect(connections.at(-1)).toMatchObject({ host: settings.host, login: { user: "files", password: "swordfish" } });
+  const stored = await edge.gateway.storedMailServer.read(edge.scope().signal);
+  expect(Buffer.from(stored?.sealedPassword ?? []).includes("swordfish")).toBe(false);
+  expect((await admin.getMailSettings({})).settings).toEqual({ $typeName: expect.any(String), ...settings });
+  await admin.setMailSettings({});
+  expect(await isTestMessageKept()).toBe(true);
+});
+
+test("the stored password is kept only for the same server and user", async () => {
+  const admin = adminClient();
+  await admin.setMailSettings({ settings, password: "swordfish" });
+  for (const change of [{ host: "evil.example.org" }, { port: 25 }, { user: "other" }])
+    await expect(admin.setMailSettings({ settings: { ...settings, ...change } })).rejects.toThrow("Enter the password");
+  await admin.setMailSettings({ settings: { ...settings, sender: "drive@example.org" } });
+  await isTestMessageKept();
+  expect(connections.at(-1)).toMatchObject({ from: "drive@example.org", login: { password: "swordfish" } });
+});
+
+test.each([{ host: "mail.example.org:25" }, { port: 0 }, { sender: "Bcc: a\r\n <a@example.org>" }])(
+  "refuses the setting %j",
+  async (change) => {
+    const request = { settings: { ...settings, ...change }, password: "swordfish" };
+    await expect(adminClient().setMailSettings(request)).rejects.toThrow("Nothing was changed.");
+  },
+);

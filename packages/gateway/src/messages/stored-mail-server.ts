@@ -1,0 +1,102 @@
+import { create } from "@bufbuild/protobuf";
+import { decodeUtf8, encodeUtf8, HoldfastError, ignoringKinds, ignoringPrecondition, toHex } from "@holdfast/base";
+import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
+import { GetMailServerRequestSchema, MailServerSchema, SetMailServerSchema, type MailServer } from "@holdfast/proto/master/v1/mail";
+import type { Random } from "@holdfast/runtime";
+import type { Encryptor } from "../auth/encryptor.ts";
+import type { Masters } from "../fs/ports.ts";
+import type { MessageTransport } from "./messages.ts";
+import type { SmtpSettings } from "./smtp-transport.ts";
+
+/** Creates the transport for a mail server. */
+export type CreateMailTransport = (settings: SmtpSettings) => MessageTransport;
+
+interface StoredMailServerDeps {
+  readonly masters: Masters;
+  readonly encryptor: Encryptor;
+  readonly random: Random;
+  /** Undefined in the simulator, which sends no e-mail through the stored server. */
+  readonly createMailTransport?: CreateMailTransport | undefined;
+}
+
+/**
+ * The mail server that an administrator has configured in the web app. The masters store it, and the gateway reads it
+ * for every message, so a change applies to all gateways immediately.
+ */
+export class StoredMailServer {
+  readonly #deps: StoredMailServerDeps;
+
+  constructor(deps: StoredMailServerDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns the stored server, or undefined if there is none. */
+  async read(signal: AbortSignal): Promise<MailServer | undefined> {
+    const query = this.#deps.masters.queries.getMailServer(create(GetMailServerRequestSchema), { signal });
+    // Masters of version 0.1.0 do not know this query, and store no mail server.
+    return (await query.catch(ignoringKinds("precondition")))?.server;
+  }
+
+  /**
+   * Converts an administrator's input to the form that the masters store. An empty `password` keeps the stored one, but
+   * only for the same host, port and user, so that nobody can have it sent to another server. Errors: invalidArgument.
+   */
+  async prepare(settings: MailSettings, password: string, signal: AbortSignal): Promise<MailServer> {
+    const server = create(MailServerSchema, {
+      host: settings.host.trim(),
+      port: settings.port,
+      user: settings.user.trim(),
+      sender: settings.sender.trim(),
+    });
+    if (server.user === "") {
+      if (password === "") return server;
+      throw new HoldfastError("invalidArgument", "Enter the user name that belongs to this password. Nothing was changed.");
+    }
+    const purpose = passwordPurpose(server);
+    if (password !== "")
+      return { ...server, sealedPassword: await this.#deps.encryptor.encrypt(purpose, encodeUtf8(password), signal) };
+    const stored = await this.read(signal);
+    if (stored !== undefined && passwordPurpose(stored) === purpose) return { ...server, sealedPassword: stored.sealedPassword };
+    throw new HoldfastError(
+      "invalidArgument",
+      "Enter the password for the mail server. It is required for a new server, port or user name. Nothing was changed.",
+    );
+  }
+
+  /** Returns a transport for the stored server, or undefined if there is none. Each message uses a new connection. */
+  async findTransport(signal: AbortSignal): Promise<MessageTransport | undefined> {
+    const { createMailTransport } = this.#deps;
+    const server = createMailTransport && (await this.read(signal));
+    if (createMailTransport === undefined || server === undefined) return undefined;
+    return {
+      send: async (message) => {
+        const { host, port, user, sender } = server;
+        const login = user === "" ? undefined : { user, password: decodeUtf8(await this.#decrypt(server, signal)) };
+        const transport = createMailTransport({ host, port, login, from: sender, authority: undefined });
+        await transport.send(message).finally(() => transport.close());
+      },
+      close: () => undefined,
+    };
+  }
+
+  /** Encrypts the password with the newest key. A password that no key can decrypt is left for an administrator to replace. */
+  async reencrypt(signal: AbortSignal): Promise<void> {
+    const { masters, encryptor, random } = this.#deps;
+    const server = await this.read(signal);
+    if (server === undefined || server.user === "" || (await encryptor.isCurrent(server.sealedPassword, signal))) return;
+    const password = await this.#decrypt(server, signal).catch(ignoringPrecondition("NoUsableKey"));
+    if (password === undefined) return;
+    const sealedPassword = await encryptor.encrypt(passwordPurpose(server), password, signal);
+    const value = create(SetMailServerSchema, { server: { ...server, sealedPassword }, formerSealedPassword: server.sealedPassword });
+    await masters.execute({ case: "setMailServer", value }, { requestId: toHex(random.bytes(16)), signal, actor: "sealing" });
+  }
+
+  #decrypt(server: MailServer, signal: AbortSignal): Promise<Uint8Array> {
+    return this.#deps.encryptor.decryptStored(passwordPurpose(server), server.sealedPassword, signal);
+  }
+}
+
+/** The purpose ties the encrypted password to one server and user: it cannot be decrypted for any other. */
+function passwordPurpose({ host, port, user }: MailServer): string {
+  return `mail server ${JSON.stringify([host, port, user])}`;
+}

@@ -1,0 +1,90 @@
+/** The wording of e-mails and SMS. Each paragraph is translated separately, and links are added between them. */
+import { must, phrase, type Phrase } from "@holdfast/base";
+import { defaultLanguage, isLanguage, translatePhrase, type Language } from "@holdfast/i18n";
+import type { Notification } from "@holdfast/proto/master/v1/activity";
+import type { User } from "@holdfast/proto/master/v1/users";
+import type { Message } from "./messages.ts";
+import { translateSentence } from "./translate-sentence.ts";
+
+type Wording = Pick<Message, "channel" | "subject" | "text">;
+
+const listedNotificationsMax = 20;
+
+/** Returns the language of messages to a user: their choice, or else the language of their last sign-in. */
+export function languageOfRecipient(user: Pick<User, "chosenLanguage" | "browserLanguage">): Language {
+  return [user.chosenLanguage, user.browserLanguage].find(isLanguage) ?? defaultLanguage;
+}
+
+/** Returns the e-mail that invites a person. `name` is empty if the administrator did not enter one. */
+export function invitationMessage(
+  { name, invitedBy, link }: { readonly name: string; readonly invitedBy: string; readonly link: string },
+  language: Language,
+): Wording {
+  return email(language, phrase("You have been invited to Holdfast"), [
+    name === "" ? phrase("Hello,") : phrase("Hello {name},", { name }),
+    phrase("{invitedBy} has created an account for you on Holdfast, where you can store and share files. Open this link to choose your password:", { invitedBy }),
+    link,
+    phrase("You can use the link once, and it expires in 7 days. If you were not expecting this invitation, you can ignore this e-mail."),
+  ]);
+}
+
+/** Returns the e-mail for a user who has forgotten their password. */
+export function passwordLinkMessage(link: string, language: Language): Wording {
+  return email(language, phrase("Reset your Holdfast password"), [
+    phrase("We received a request to reset the password of your Holdfast account. Open this link to choose a new password:"),
+    link,
+    phrase("You can use the link once, and it expires in 1 hour. If you did not request it, you can ignore this e-mail. Your password has not been changed."),
+  ]);
+}
+
+/** Returns the token in an invitation or a password reset e-mail. Only these have such a link as a whole paragraph. */
+export function linkTokenIn(text: string): string | undefined {
+  return /\n\nhttps?:\/\/\S+\/(?:invite|reset)#([\w-]{43})\n\n/.exec(text)?.[1];
+}
+
+/** Returns the message that delivers a sign-in code. The e-mail also warns that somebody knows the password. */
+export function codeMessage(channel: Message["channel"], digits: string, language: Language): Wording {
+  const code = `${digits.slice(0, 3)} ${digits.slice(3)}`;
+  const subject = phrase("{code} is your Holdfast sign-in code", { code });
+  const text = phrase("{code} is your Holdfast sign-in code. It expires in 5 minutes.", { code });
+  if (channel === "sms") return { channel, subject: translatePhrase(subject, language), text: translatePhrase(text, language) };
+  return email(language, subject, [
+    text,
+    phrase("Do not share this code with anyone. If you are not trying to sign in, somebody else knows your password, and you should change it now."),
+  ]);
+}
+
+/** Returns the e-mail that lists one or more notifications. `pageUrl` is the URL of the web app. */
+export function notificationMessage(notifications: readonly Notification[], pageUrl: string, language: Language): Wording {
+  const sentenceOf = (notification: Notification) => {
+    const { who, text } = translateSentence(notification, language);
+    return asOneLine(`${who} ${text}`);
+  };
+  const first = sentenceOf(must(notifications[0], "an e-mail has a notification"));
+  const count = notifications.length - 1;
+  const subject =
+    count === 0 ? first : phrase("{first} (and {count, plural, one {# more notification} other {# more notifications}})", { first, count });
+  const listed = notifications.slice(0, listedNotificationsMax);
+  const url = `${pageUrl}/`;
+  return email(language, subject, [
+    ...listed.map((notification) => `${sentenceOf(notification)}:\n${pageUrl}${pathOf(notification)}`),
+    ...(listed.length < notifications.length ? [phrase("You can see all your notifications at {url}", { url })] : []),
+    phrase("To turn off these e-mails, go to {url} and click the bell icon at the top of the page.", { url }),
+  ]);
+}
+
+/** Returns the path in the web app that a notification leads to. */
+function pathOf({ kind, folderId, entryId }: Notification): string {
+  if (kind === "accessSuspended") return "/security";
+  return folderId === entryId ? `/f/${folderId}` : `/f/${folderId}?preview=${entryId}`;
+}
+
+/** Replaces line breaks and bidirectional overrides, so that a name cannot add or disguise lines in an e-mail. */
+function asOneLine(text: string): string {
+  return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]+/gu, " ");
+}
+
+function email(language: Language, subject: Phrase | string, paragraphs: readonly (Phrase | string)[]): Wording {
+  const text = paragraphs.map((paragraph) => translatePhrase(paragraph, language)).join("\n\n");
+  return { channel: "email", subject: translatePhrase(subject, language), text: `${text}\n` };
+}

@@ -1,0 +1,89 @@
+import { equalBytes } from "@holdfast/base";
+import { GetMailServerResponseSchema } from "@holdfast/proto/master/v1/mail";
+import { messageOf } from "@holdfast/proto/plain";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { clusterChange, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+import { defineTable, type TableReader } from "../../store/tables.ts";
+import { blob, record, text, uint } from "../../store/value-codec.ts";
+
+type MailServer = Omit<EventOf<"mailServerSet">, "kind">;
+
+/** The mail server. The table has one row, or none if no administrator has configured a server. */
+export const mailServerTable = defineTable({
+  name: "mailServer",
+  tag: 0xb8,
+  keyParts: [],
+  value: record<MailServer>({ host: text, port: uint, user: text, sender: text, sealedPassword: blob }),
+});
+
+const portMax = 65_535;
+const textLengthMax = 320;
+const encryptedBytesMax = 4096;
+/** Matches a host name, an IPv4 address or an IPv6 address. */
+const hostPattern = /^(?:[\w.-]+|[\da-f.]*:[\da-f.]*:[\da-f:.]*)$/i;
+/** Matches "files@example.org" and "Holdfast <files@example.org>". */
+const senderPattern = /^(?:[^\s@<>]+@[^\s@<>]+|[^<>]*<[^\s@<>]+@[^\s@<>]+>)$/;
+
+/** Stores or removes the mail server. Errors: `invalidArgument`. */
+function decideSetMailServer(tables: TableReader, command: CommandOf<"setMailServer">): DecideResult {
+  const { server, formerSealedPassword } = command;
+  const stored = tables.get(mailServerTable, []);
+  if (server === undefined) return stored === undefined ? unchanged : decided({ kind: "mailServerRemoved" });
+  if (formerSealedPassword !== undefined) {
+    // Re-encryption must not undo a change that an administrator has made in the meantime.
+    if (stored === undefined || !equalBytes(stored.sealedPassword, formerSealedPassword)) return unchanged;
+    return decideStore({ ...stored, sealedPassword: server.sealedPassword });
+  }
+  return decideStore(server);
+}
+
+function decideStore({ host, port, user, sender, sealedPassword }: MailServer): DecideResult {
+  if (![host, user, sender].every(isShortLine))
+    return invalid(`The server, user name and sender must each be one line of at most ${textLengthMax} characters.`);
+  if (!hostPattern.test(host)) return invalid("Enter the server as a host name without a port, such as mail.example.org.");
+  if (port < 1 || port > portMax) return invalid(`The port must be a number from 1 to ${portMax}.`);
+  if (!senderPattern.test(sender)) return invalid("The sender must be an e-mail address, such as files@example.org.");
+  if (sealedPassword.length > encryptedBytesMax) return invalid("The password is too long.");
+  return decided({ kind: "mailServerSet", host, port, user, sender, sealedPassword });
+}
+
+function isShortLine(line: string): boolean {
+  return line.length <= textLengthMax && line.isWellFormed() && !/\p{Cc}/u.test(line);
+}
+
+/** The mail server that gateways use for e-mail, unless they were started with their own settings. */
+export const mailServerFeature = [
+  defineCommand("setMailServer", {
+    since: "isolation",
+    onFullDisk: "allow",
+    // The encrypted password is left out, because it differs in a retry.
+    identify: ({ server }) => [server?.host, server?.port, server?.user, server?.sender],
+    access: permittedByGateway,
+    decide: decideSetMailServer,
+  }),
+
+  defineEvent("mailServerSet", {
+    ...unannounced,
+    since: "isolation",
+    evolve: (tables, { kind: _kind, ...server }) => tables.set(mailServerTable, [], server),
+    describe: ({ host, port, sender }) => `Mail server set to ${host}:${port}, with the sender ${sender}`,
+    timeline: clusterChange,
+  }),
+  defineEvent("mailServerRemoved", {
+    ...unannounced,
+    since: "isolation",
+    evolve: (tables) => tables.delete(mailServerTable, []),
+    describe: () => "Mail server removed",
+    timeline: clusterChange,
+  }),
+
+  defineQuery("getMailServer", {
+    access: permittedByGateway,
+    answer: (tables) => messageOf(GetMailServerResponseSchema, { server: tables.get(mailServerTable, []) }),
+    files: "none",
+  }),
+];

@@ -1,0 +1,133 @@
+import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
+import { useState, type InputHTMLAttributes, type ReactNode } from "react";
+import { submitHandler } from "../../../lib/form-text.ts";
+import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
+import { Button } from "../../../ui/button.tsx";
+import { HelpLink } from "../../../ui/help-link.tsx";
+import { showToast } from "../../../ui/toast-store.ts";
+import { useSession } from "../../auth/session.ts";
+import form from "../actions/form.module.css";
+import { Problem } from "../actions/problem.tsx";
+import { admin } from "../admin-client.ts";
+import { ActionForm } from "../parts/admin-sheet.tsx";
+import pages from "../parts/pages.module.css";
+import { Setting } from "./setting.tsx";
+import styles from "./settings.module.css";
+
+const emptyFields = { host: "", port: "587", user: "", password: "", sender: "" };
+type Fields = typeof emptyFields;
+
+/** The section of the Settings page in which an administrator configures and tests the mail server. */
+export function MailSetting(): ReactNode {
+  const { data, error, refetch } = useQuery({ queryKey: ["mailSettings"], queryFn: () => admin.getMailSettings({}) });
+  return (
+    <Setting
+      title="E-mail"
+      text={
+        <>
+          Holdfast sends invitations, sign-in codes, password reset links and notifications through this SMTP server.
+          Changes apply to all gateways immediately. <HelpLink page="administration/set-up-email">Learn more</HelpLink>
+        </>
+      }
+    >
+      <Problem text={problemOf(error)} />
+      {data?.isOverridden === true && (
+        <p className={pages["small"]}>
+          This gateway was started with <code>--smtp-host</code>, which takes precedence. It ignores the settings below
+          until you restart it without that flag.
+        </p>
+      )}
+      <ActionForm>
+        {/* The key resets the fields when the stored settings change. */}
+        {data !== undefined && <ServerForm key={JSON.stringify(fieldsOf(data.settings))} stored={data.settings} onSaved={refetch} />}
+      </ActionForm>
+      <ActionForm>
+        <TestMessage />
+      </ActionForm>
+    </Setting>
+  );
+}
+
+function fieldsOf(stored: MailSettings | undefined): Fields {
+  if (stored === undefined) return emptyFields;
+  return { host: stored.host, port: String(stored.port), user: stored.user, password: "", sender: stored.sender };
+}
+
+interface ServerFormProps {
+  readonly stored: MailSettings | undefined;
+  readonly onSaved: () => Promise<unknown>;
+}
+
+function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
+  const [fields, setFields] = useState(fieldsOf(stored));
+  const { host, port, user, password, sender } = fields;
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: (action: "save" | "remove") =>
+      admin.setMailSettings(action === "save" ? { settings: { host, port: Number(port), user, sender }, password } : {}),
+    async onSuccess(_response, action) {
+      showToast(action === "save" ? "The mail server was saved" : "The mail server was removed");
+      setFields((current) => ({ ...current, password: "" }));
+      await onSaved();
+    },
+  });
+  const bind = (name: keyof Fields): InputHTMLAttributes<HTMLInputElement> => ({
+    value: fields[name],
+    onChange: (event) => setFields({ ...fields, [name]: event.target.value }),
+  });
+  const keepsPassword = user !== "" && host === stored?.host && Number(port) === stored.port && user === stored.user;
+  return (
+    <form className={pages["stack"]} onSubmit={submitHandler(() => isPending || mutate("save"))}>
+      <div className={styles["fields"]}>
+        <TextField label="SMTP server" placeholder="mail.example.org" required {...bind("host")} />
+        <TextField label="Port" type="number" min={1} max={65_535} required {...bind("port")} />
+        <TextField label="Sender address" placeholder="files@example.org" required {...bind("sender")} />
+        <TextField label="SMTP user name" placeholder="Optional" {...bind("user")} />
+        <TextField
+          label="SMTP password"
+          type="password"
+          autoComplete="new-password"
+          placeholder={keepsPassword ? "Unchanged" : ""}
+          {...bind("password")}
+        />
+      </div>
+      <Problem text={problemOf(error)} />
+      <div className={styles["buttons"]}>
+        <Button type="submit">{isPending ? "Saving…" : "Save mail server"}</Button>
+        {stored !== undefined && <Button onClick={() => mutate("remove")}>Remove mail server</Button>}
+      </div>
+    </form>
+  );
+}
+
+function TestMessage(): ReactNode {
+  const [address, setAddress] = useState(useSession.getState().signedIn?.email ?? "");
+  const { mutate, data, error, isPending } = useMutation({ mutationFn: () => admin.sendTestMessage({ address }) });
+  return (
+    <>
+      <form className={styles["send"]} onSubmit={submitHandler(() => isPending || mutate())}>
+        <TextField
+          label="Recipient (e-mail address or phone number)"
+          required
+          value={address}
+          onChange={(event) => setAddress(event.target.value)}
+        />
+        <Button type="submit">{isPending ? "Sending…" : "Send a test message"}</Button>
+      </form>
+      {/* `problemOf` would replace the mail server's response with a general message about being offline. */}
+      <Problem text={error?.message ?? ""} />
+      <p className={pages["small"]} role="status">
+        {data?.isKept === true && "No server is set up for this message, so it was placed in the outbox on the People page."}
+        {data?.isKept === false && "The test message was sent."}
+      </p>
+    </>
+  );
+}
+
+function TextField({ label, ...input }: { readonly label: string } & InputHTMLAttributes<HTMLInputElement>): ReactNode {
+  return (
+    <label className={form["field"]}>
+      {label}
+      <input className={form["input"]} autoComplete="off" {...input} />
+    </label>
+  );
+}
