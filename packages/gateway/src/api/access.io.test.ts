@@ -94,7 +94,9 @@ test("a command that may lose files needs the administrator's password again, ot
 });
 
 test("changing the mail server requires the administrator's password again", () => {
-  expect(permissionOfMethod("/holdfast.drive.v1.AdminService/SetMailSettings", undefined)).toBe("confirmedAdministrator");
+  expect(permissionOfMethod("/holdfast.drive.v1.AdminService/SetMailSettings", undefined)).toBe(
+    "confirmedAdministrator",
+  );
 });
 
 test("giving up files and chunks needs the password again", () => {

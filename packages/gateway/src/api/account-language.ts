@@ -1,6 +1,14 @@
 /** The language of an account is stored by the masters. A cookie applies it to the browser. */
 import { dayMs, HoldfastError, ignoreHoldfastError, secondMs } from "@holdfast/base";
-import { chooseLanguage, defaultLanguage, isLanguage, languageCookie, languageInCookie, languages, type Language } from "@holdfast/i18n";
+import {
+  chooseLanguage,
+  defaultLanguage,
+  isLanguage,
+  languageCookie,
+  languageInCookie,
+  languages,
+  type Language,
+} from "@holdfast/i18n";
 import type { SetLanguageRequest } from "@holdfast/proto/drive/v1/drive";
 import { findUser } from "../auth/account-lookup.ts";
 import type { Caller } from "../fs/caller.ts";
@@ -22,7 +30,10 @@ export async function getLanguage({ gateway, caller, scope }: Call) {
 export async function setLanguage({ language }: SetLanguageRequest, call: Call): Promise<void> {
   const chosen = isLanguage(language) ? language : undefined;
   if (chosen === undefined && language !== "")
-    throw new HoldfastError("invalidArgument", `The language must be empty or one of ${languages.join(", ")}. Nothing was changed.`);
+    throw new HoldfastError(
+      "invalidArgument",
+      `The language must be empty or one of ${languages.join(", ")}. Nothing was changed.`,
+    );
   await call.execute("setLanguage", { chosenLanguage: language });
   call.addCookie(cookieFor(chosen));
 }

@@ -44,7 +44,8 @@ test("activity is translated, and then names the reader in the third person", as
 
 test("an account remembers its browser's language for e-mails, and applies its own choice at sign-in", async () => {
   const signIn = () => post("drive.v1.SessionService/SignIn", { ...ada, channel: "browser" }, german);
-  const languageCookieOf = ({ headers }: Response) => headers.getSetCookie().find((cookie) => cookie.includes("language"));
+  const languageCookieOf = ({ headers }: Response) =>
+    headers.getSetCookie().find((cookie) => cookie.includes("language"));
   const emailLanguage = async () =>
     languageOfRecipient(must(await findUser(edge.gateway.masters, { email: ada.email }, edge.scope()), "Ada exists"));
   expect(languageCookieOf(await signIn())).toBeUndefined();

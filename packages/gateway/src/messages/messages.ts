@@ -119,7 +119,8 @@ export function createMessages(deps: MessagesDeps): Messages {
         const advice = "`holdfast admin test-message ADDRESS` shows what is wrong.";
         logger.warn("gateway.message_not_sent", { channel, kind: errorKindOf(thrown), advice });
         // A misconfigured mail server must not lock out the administrator who could correct it.
-        if (clock.wallMs() < message.expiresAtMs && (await findTransport(channel)) !== undefined) await outbox.send(message);
+        if (clock.wallMs() < message.expiresAtMs && (await findTransport(channel)) !== undefined)
+          await outbox.send(message);
       };
       const place = linkAbort(stopping.signal);
       const evicted = waiting.push(client, place);

@@ -1,7 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8, HoldfastError, ignoringKinds, ignoringPrecondition, toHex } from "@holdfast/base";
 import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
-import { GetMailServerRequestSchema, MailServerSchema, SetMailServerSchema, type MailServer } from "@holdfast/proto/master/v1/mail";
+import {
+  GetMailServerRequestSchema,
+  MailServerSchema,
+  SetMailServerSchema,
+  type MailServer,
+} from "@holdfast/proto/master/v1/mail";
 import type { Random } from "@holdfast/runtime";
 import type { Encryptor } from "../auth/encryptor.ts";
 import type { Masters } from "../fs/ports.ts";
@@ -50,13 +55,17 @@ export class StoredMailServer {
     });
     if (server.user === "") {
       if (password === "") return server;
-      throw new HoldfastError("invalidArgument", "Enter the user name that belongs to this password. Nothing was changed.");
+      throw new HoldfastError(
+        "invalidArgument",
+        "Enter the user name that belongs to this password. Nothing was changed.",
+      );
     }
     const purpose = passwordPurpose(server);
     if (password !== "")
       return { ...server, sealedPassword: await this.#deps.encryptor.encrypt(purpose, encodeUtf8(password), signal) };
     const stored = await this.read(signal);
-    if (stored !== undefined && passwordPurpose(stored) === purpose) return { ...server, sealedPassword: stored.sealedPassword };
+    if (stored !== undefined && passwordPurpose(stored) === purpose)
+      return { ...server, sealedPassword: stored.sealedPassword };
     throw new HoldfastError(
       "invalidArgument",
       "Enter the password for the mail server. It is required for a new server, port or user name. Nothing was changed.",
@@ -83,12 +92,19 @@ export class StoredMailServer {
   async reencrypt(signal: AbortSignal): Promise<void> {
     const { masters, encryptor, random } = this.#deps;
     const server = await this.read(signal);
-    if (server === undefined || server.user === "" || (await encryptor.isCurrent(server.sealedPassword, signal))) return;
+    if (server === undefined || server.user === "" || (await encryptor.isCurrent(server.sealedPassword, signal)))
+      return;
     const password = await this.#decrypt(server, signal).catch(ignoringPrecondition("NoUsableKey"));
     if (password === undefined) return;
     const sealedPassword = await encryptor.encrypt(passwordPurpose(server), password, signal);
-    const value = create(SetMailServerSchema, { server: { ...server, sealedPassword }, formerSealedPassword: server.sealedPassword });
-    await masters.execute({ case: "setMailServer", value }, { requestId: toHex(random.bytes(16)), signal, actor: "sealing" });
+    const value = create(SetMailServerSchema, {
+      server: { ...server, sealedPassword },
+      formerSealedPassword: server.sealedPassword,
+    });
+    await masters.execute(
+      { case: "setMailServer", value },
+      { requestId: toHex(random.bytes(16)), signal, actor: "sealing" },
+    );
   }
 
   #decrypt(server: MailServer, signal: AbortSignal): Promise<Uint8Array> {

@@ -22,18 +22,27 @@ export function invitationMessage(
 ): Wording {
   return email(language, phrase("You have been invited to Holdfast"), [
     name === "" ? phrase("Hello,") : phrase("Hello {name},", { name }),
-    phrase("{invitedBy} has created an account for you on Holdfast, where you can store and share files. Open this link to choose your password:", { invitedBy }),
+    phrase(
+      "{invitedBy} has created an account for you on Holdfast, where you can store and share files. Open this link to choose your password:",
+      { invitedBy },
+    ),
     link,
-    phrase("You can use the link once, and it expires in 7 days. If you were not expecting this invitation, you can ignore this e-mail."),
+    phrase(
+      "You can use the link once, and it expires in 7 days. If you were not expecting this invitation, you can ignore this e-mail.",
+    ),
   ]);
 }
 
 /** Returns the e-mail for a user who has forgotten their password. */
 export function passwordLinkMessage(link: string, language: Language): Wording {
   return email(language, phrase("Reset your Holdfast password"), [
-    phrase("We received a request to reset the password of your Holdfast account. Open this link to choose a new password:"),
+    phrase(
+      "We received a request to reset the password of your Holdfast account. Open this link to choose a new password:",
+    ),
     link,
-    phrase("You can use the link once, and it expires in 1 hour. If you did not request it, you can ignore this e-mail. Your password has not been changed."),
+    phrase(
+      "You can use the link once, and it expires in 1 hour. If you did not request it, you can ignore this e-mail. Your password has not been changed.",
+    ),
   ]);
 }
 
@@ -47,15 +56,22 @@ export function codeMessage(channel: Message["channel"], digits: string, languag
   const code = `${digits.slice(0, 3)} ${digits.slice(3)}`;
   const subject = phrase("{code} is your Holdfast sign-in code", { code });
   const text = phrase("{code} is your Holdfast sign-in code. It expires in 5 minutes.", { code });
-  if (channel === "sms") return { channel, subject: translatePhrase(subject, language), text: translatePhrase(text, language) };
+  if (channel === "sms")
+    return { channel, subject: translatePhrase(subject, language), text: translatePhrase(text, language) };
   return email(language, subject, [
     text,
-    phrase("Do not share this code with anyone. If you are not trying to sign in, somebody else knows your password, and you should change it now."),
+    phrase(
+      "Do not share this code with anyone. If you are not trying to sign in, somebody else knows your password, and you should change it now.",
+    ),
   ]);
 }
 
 /** Returns the e-mail that lists one or more notifications. `pageUrl` is the URL of the web app. */
-export function notificationMessage(notifications: readonly Notification[], pageUrl: string, language: Language): Wording {
+export function notificationMessage(
+  notifications: readonly Notification[],
+  pageUrl: string,
+  language: Language,
+): Wording {
   const sentenceOf = (notification: Notification) => {
     const { who, text } = translateSentence(notification, language);
     return asOneLine(`${who} ${text}`);
@@ -63,7 +79,12 @@ export function notificationMessage(notifications: readonly Notification[], page
   const first = sentenceOf(must(notifications[0], "an e-mail has a notification"));
   const count = notifications.length - 1;
   const subject =
-    count === 0 ? first : phrase("{first} (and {count, plural, one {# more notification} other {# more notifications}})", { first, count });
+    count === 0
+      ? first
+      : phrase("{first} (and {count, plural, one {# more notification} other {# more notifications}})", {
+          first,
+          count,
+        });
   const listed = notifications.slice(0, listedNotificationsMax);
   const url = `${pageUrl}/`;
   return email(language, subject, [

@@ -347,7 +347,14 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...rollbackSampleEvents,
   ...syncSampleEvents,
   { kind: "languageSet", userId: 1, chosenLanguage: "de", browserLanguage: "es" },
-  { kind: "mailServerSet", host: "mail.example.org", port: 587, user: "files", sender: "files@example.org", sealedPassword: Uint8Array.of(1, 2, 3) },
+  {
+    kind: "mailServerSet",
+    host: "mail.example.org",
+    port: 587,
+    user: "files",
+    sender: "files@example.org",
+    sealedPassword: Uint8Array.of(1, 2, 3),
+  },
   { kind: "mailServerRemoved" },
 ];
 

@@ -8,6 +8,7 @@ import { useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { PasswordInput } from "../../ui/password-input.tsx";
+import { applyAccountLanguage } from "./apply-language.ts";
 import { AuthCard, AuthFailure } from "./auth-card.tsx";
 import styles from "./auth.module.css";
 import { CodeStep } from "./code-step.tsx";
@@ -38,6 +39,7 @@ export function SignInPage(): ReactNode {
     forgetSession();
     await loadSession();
     await navigate({ to: next, replace: true });
+    applyAccountLanguage();
   };
   const { mutate, isPending } = useMutation({
     onMutate: () => setFailure(undefined),

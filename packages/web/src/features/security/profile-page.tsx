@@ -8,6 +8,7 @@ import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { changeName, useSession, type SignedIn } from "../auth/session.ts";
 import { Field } from "./field.tsx";
+import { LanguageForm } from "./language-form.tsx";
 import styles from "./profile-page.module.css";
 
 /** `/profile`: shows the user's name and e-mail address, and lets them change the name. */
@@ -50,6 +51,7 @@ function Profile({ account }: { readonly account: SignedIn }): ReactNode {
           {isPending ? "Saving…" : "Save"}
         </Button>
       </form>
+      <LanguageForm />
       <p className={styles["more"]}>
         Your password, devices and app passwords are under <Link to="/security">Security</Link>.
       </p>

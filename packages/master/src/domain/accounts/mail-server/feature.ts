@@ -44,7 +44,8 @@ function decideSetMailServer(tables: TableReader, command: CommandOf<"setMailSer
 function decideStore({ host, port, user, sender, sealedPassword }: MailServer): DecideResult {
   if (![host, user, sender].every(isShortLine))
     return invalid(`The server, user name and sender must each be one line of at most ${textLengthMax} characters.`);
-  if (!hostPattern.test(host)) return invalid("Enter the server as a host name without a port, such as mail.example.org.");
+  if (!hostPattern.test(host))
+    return invalid("Enter the server as a host name without a port, such as mail.example.org.");
   if (port < 1 || port > portMax) return invalid(`The port must be a number from 1 to ${portMax}.`);
   if (!senderPattern.test(sender)) return invalid("The sender must be an e-mail address, such as files@example.org.");
   if (sealedPassword.length > encryptedBytesMax) return invalid("The password is too long.");

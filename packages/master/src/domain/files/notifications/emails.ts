@@ -92,7 +92,12 @@ export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): S
   const emails = [];
   for (const userId of orderedPage(tables, dueEmailsSet, { offset: 0, limit: claimedAtOnceMax }).map(idAtEnd)) {
     const notifications = unsentFor(tables, kinds, userId);
-    emails.push({ userId, address: tables.get(usersTable, [userId])?.email, notifications, ...languagesOf(tables, userId) });
+    emails.push({
+      userId,
+      address: tables.get(usersTable, [userId])?.email,
+      notifications,
+      ...languagesOf(tables, userId),
+    });
     if (notifications.length > claimedAtOnceMax) yield;
   }
   return messageOf(ListDueEmailsResponseSchema, { emails, throughNumber: readCounter(tables, notificationCounter) });

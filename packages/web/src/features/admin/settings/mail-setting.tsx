@@ -39,7 +39,9 @@ export function MailSetting(): ReactNode {
       )}
       <ActionForm>
         {/* The key resets the fields when the stored settings change. */}
-        {data !== undefined && <ServerForm key={JSON.stringify(fieldsOf(data.settings))} stored={data.settings} onSaved={refetch} />}
+        {data !== undefined && (
+          <ServerForm key={JSON.stringify(fieldsOf(data.settings))} stored={data.settings} onSaved={refetch} />
+        )}
       </ActionForm>
       <ActionForm>
         <TestMessage />
@@ -63,7 +65,9 @@ function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
   const { host, port, user, password, sender } = fields;
   const { mutate, error, isPending } = useMutation({
     mutationFn: (action: "save" | "remove") =>
-      admin.setMailSettings(action === "save" ? { settings: { host, port: Number(port), user, sender }, password } : {}),
+      admin.setMailSettings(
+        action === "save" ? { settings: { host, port: Number(port), user, sender }, password } : {},
+      ),
     async onSuccess(_response, action) {
       showToast(action === "save" ? "The mail server was saved" : "The mail server was removed");
       setFields((current) => ({ ...current, password: "" }));
@@ -116,7 +120,8 @@ function TestMessage(): ReactNode {
       {/* `problemOf` would replace the mail server's response with a general message about being offline. */}
       <Problem text={error?.message ?? ""} />
       <p className={pages["small"]} role="status">
-        {data?.isKept === true && "No server is set up for this message, so it was placed in the outbox on the People page."}
+        {data?.isKept === true &&
+          "No server is set up for this message, so it was placed in the outbox on the People page."}
         {data?.isKept === false && "The test message was sent."}
       </p>
     </>

@@ -1,23 +1,17 @@
 import { formatBytes, listFewWords } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
-import type { FormEvent, ReactNode } from "react";
-import { formText } from "../../../lib/form-text.ts";
+import type { ReactNode } from "react";
 import { formatDuration, formatItems } from "../../../lib/format.ts";
-import { problemOf, useMutation } from "../../../lib/query.ts";
 import { nowMs } from "../../../lib/time.ts";
-import { Button } from "../../../ui/button.tsx";
-import form from "../actions/form.module.css";
-import { Problem } from "../actions/problem.tsx";
-import { admin } from "../admin-client.ts";
 import { scrubOf } from "../model/scrub.ts";
 import { backupText } from "../model/state-words.ts";
-import { ActionForm, AdminSheet } from "../parts/admin-sheet.tsx";
+import { AdminSheet } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { notKnown, Properties, type Property } from "../parts/properties.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { ReplicationSetting, TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable.tsx";
+import { MailSetting } from "./mail-setting.tsx";
 import { Setting } from "./setting.tsx";
-import styles from "./settings.module.css";
 
 const machinesShownMax = 12;
 
@@ -44,8 +38,9 @@ export function SettingsPage(): ReactNode {
       >
         <ByMachine machines={supervised} textOf={(condition) => backupText(condition, nowMs())} />
       </Setting>
+      <MailSetting />
       <Setting
-        title="E-mail, SMS and single sign-on"
+        title="Gateway startup flags"
         text={
           <>
             Given to each gateway at its start, such as <code>--smtp-host</code>. See
@@ -59,9 +54,6 @@ export function SettingsPage(): ReactNode {
             gatewayFeatures.length === 0 ? "None is set up." : `Set up: ${gatewayFeatures.join(", ")}.`
           }
         />
-        <ActionForm>
-          <TestMessage />
-        </ActionForm>
       </Setting>
       <StartSettings />
       <Version />
@@ -87,32 +79,6 @@ function ByMachine({ machines, textOf }: ByMachineProps): ReactNode {
     <Properties
       lines={[...lines, moreCount > 0 && [`${formatItems(moreCount, "more machine")}`, "See their pages."]]}
     />
-  );
-}
-
-function TestMessage(): ReactNode {
-  const { mutate, data, error, isPending } = useMutation({
-    mutationFn: (address: string) => admin.sendTestMessage({ address }),
-  });
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    if (!isPending) mutate(formText(new FormData(event.currentTarget), "address"));
-  };
-  return (
-    <>
-      <form className={styles["send"]} onSubmit={submit}>
-        <label className={form["field"]}>
-          E-mail address or telephone number
-          <input name="address" className={form["input"]} required />
-        </label>
-        <Button type="submit">{isPending ? "Sending…" : "Send a test"}</Button>
-      </form>
-      <Problem text={problemOf(error)} />
-      <p className={pages["small"]} role="status">
-        {data !== undefined &&
-          (data.isKept ? "Nothing is set up for it, so it is in the outbox under People." : "It was sent.")}
-      </p>
-    </>
   );
 }
 
