@@ -1,4 +1,5 @@
-import { HoldfastError } from "@holdfast/base";
+import { decodePhrase, HoldfastError } from "@holdfast/base";
+import { translatePhrase } from "@holdfast/i18n";
 import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
 import type { Handlers } from "./call.ts";
 import { callbackAddress, singleSignOnOf } from "./sign-in-provider.ts";
@@ -46,7 +47,16 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
     requires: "person",
     handle: ({ appPasswordId }, { gateway, caller, scope }) => gateway.appPasswords.end(caller, appPasswordId, scope),
   },
-  listSuspended: { requires: "person", handle: (_request, { query }) => query("listSuspended", {}) },
+  listSuspended: {
+    requires: "person",
+    handle: async (_request, { query, language }) => ({
+      credentials: (await query("listSuspended", {})).credentials.map((credential) => ({
+        ...credential,
+        detail: translatePhrase(decodePhrase(credential.detailPhraseJson) ?? credential.detail, language),
+        detailPhraseJson: "",
+      })),
+    }),
+  },
   confirmSuspended: {
     requires: "confirmedPerson",
     async handle(request, { requester, scope, query }) {

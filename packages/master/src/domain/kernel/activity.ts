@@ -1,5 +1,5 @@
 /** The types with which an event declares the activity that users see. `files/activity` stores and lists it (ADR 49). */
-import type { Phrase } from "@holdfast/base";
+import { type Phrase } from "@holdfast/base";
 import type { TableReader } from "../store/tables.ts";
 
 /** The part of an event's declaration that records one kind of activity. */
@@ -9,9 +9,9 @@ export interface ActivityRule<E> {
   readonly action: (event: E, tables: TableReader) => Action | undefined;
 }
 
-/** One thing that was done to a file or folder. `actionOn` builds it for an entry that exists. */
+/** An action on a file or folder. `actionOn` builds the action for an entry that exists. */
 export interface Action {
-  /** The account or team folder in whose activity it is stored. */
+  /** The account or team folder that stores the action in its activity. */
   readonly ownerId: number;
   readonly entryId: number;
   readonly name: string;
@@ -19,20 +19,20 @@ export interface Action {
   readonly isFolder: boolean;
   /** Whether the entry has shares of its own, or is about to get one. */
   readonly isShared: boolean;
-  /** The folder in which it happened, or the target of a move. Undefined for a root folder. */
+  /** The folder in which the action happened, or the target of a move. Undefined for a root folder. */
   readonly folder: ActionFolder | undefined;
-  /** The folder that a move left. */
+  /** The folder that the entry was moved out of. */
   readonly source?: ActionFolder | undefined;
   /** The other person or group that is involved, and the role that they get. */
   readonly granteeId?: number;
   readonly role?: number;
-  /** Who did it, if that is not the actor of the batch. */
+  /** The account that performed the action, if it differs from the actor of the batch. */
   readonly actorId?: number;
-  /** The name that a link's visitor gave. A visitor's actions are recorded only if they have it, even if it is empty. */
+  /** The name that a link's visitor entered, which can be empty. A visitor's action is recorded only if this is set. */
   readonly sender?: string;
 }
 
-/** What activity needs to know about a folder. A `LocatedEntry` has these fields. */
+/** The fields of a folder that are needed to record activity. A `LocatedEntry` has these fields. */
 export interface ActionFolder {
   readonly entryId: number;
   readonly entry: { readonly isTransient?: boolean | undefined };

@@ -4,27 +4,30 @@ import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
 import { accessEpochField, type Credential } from "./suspension.ts";
 
-/** A password for a program. See `holdfast.master.v1.AppPassword`. */
+/** A password that an app uses instead of the account's password. See `holdfast.master.v1.AppPassword`. */
 export interface AppPasswordRecord extends Credential {
   readonly userId: number;
   readonly name: string;
   readonly isReadOnly: boolean;
   readonly folderId: number;
   readonly createdAtMs: number;
-  /** 0 = never. */
+  /** The expiry time, or 0 if the app password never expires. */
   readonly expiresAtMs: number;
   readonly lastUsedAtMs: number;
   readonly lastAddress: string;
   readonly mayDeletePermanently: boolean;
   readonly bypassesTrash?: boolean | undefined;
   readonly mayLockObjects: boolean;
-  /** The id floor of the epoch in which it was created. Undefined before the first recovery at feature level 10. */
+  /**
+   * The `idFloor` of the last recovery before the app password was created. Undefined if there had been no recovery at
+   * feature level 10.
+   */
   readonly idFloor?: number | undefined;
   /** A `holdfast.events.v1.FirstSyncState`. Undefined until a gateway has seen a desktop sync client use it. */
   readonly firstSync?: number | undefined;
 }
 
-/** App passwords, also expired ones; key: SHA-256 of the password, or see `s3KeyTable`. */
+/** All app passwords, including expired ones. The key is the SHA-256 of the password. S3 keys also have a row here. */
 export const appPasswordTable = defineTable({
   name: "appPassword",
   tag: 0x59,
@@ -53,12 +56,12 @@ export function isAppPasswordValid(tables: TableReader, tokenSha256: Uint8Array,
   return password !== undefined && (password.expiresAtMs === 0 || password.expiresAtMs > nowMs);
 }
 
-/** An account's app passwords, newest first; keys: time, password hash. */
+/** Returns the set of an account's app passwords, newest first. Each key is a creation time and a password hash. */
 export function appPasswordsSet(userId: number): OrderedSet {
   return { family: orderedFamily.appPasswords, group: userId };
 }
 
-/** What an app password that is an S3 key has besides; key: that of its row in `appPasswordTable`. */
+/** The additional fields of an S3 key. The key is the same as that of its row in `appPasswordTable`. */
 export const s3KeyTable = defineTable({
   name: "s3Key",
   tag: 0x4f,
@@ -69,5 +72,5 @@ export const s3KeyTable = defineTable({
   }),
 });
 
-/** The keys of `s3KeyTable`. */
+/** The set of all keys in `s3KeyTable`. */
 export const s3KeysSet: OrderedSet = { family: orderedFamily.s3Keys, group: 0 };

@@ -17,7 +17,10 @@ export type WrittenChunk = CommandOf<"commitFile">["chunks"][number];
 /** The outcome of a command. Only the fields that the command documents are set. */
 export type CommandOutcome = Partial<PlainOf<WireOutcome>>;
 
-/** What administrators request: the cases of `holdfast.fleet.v1.FleetCommand` as plain data, explained in the proto. */
+/**
+ * An administrator's request: a case of `holdfast.fleet.v1.FleetCommand` as plain data. The proto file documents the
+ * fields.
+ */
 export type AdminCommand = PlainOf<Exclude<WireCommand["command"], { case: undefined }>>;
 
 /** The fields of one kind of administrator's request. */

@@ -2,7 +2,7 @@ import { type ErrorKind, type ErrorReason, type Phrase, type Result } from "@hol
 import type { CommandOutcome } from "./commands.ts";
 import type { DomainEvent } from "./events.ts";
 
-/** Why a command is not carried out. The caller sees the kind and the message, which must not contain secrets. */
+/** The reason why a command is refused. The caller sees the message, so it must not contain secrets. */
 export interface Refusal {
   readonly kind: ErrorKind;
   /** The English text. */
@@ -12,17 +12,19 @@ export interface Refusal {
   /** The message without "Nothing was changed.", for use in the error of a query. */
   readonly explanation?: Phrase | string;
   readonly reason?: ErrorReason | undefined;
-  /** Set if the message states this account's quota or limits, which nobody else is told. */
+  /**
+   * Set if the message states the quota or limits of this account. `refusalFor` hides that message from everyone else.
+   */
   readonly accountId?: number;
 }
 
-/** The result of an accepted command. It has no events if everything is already as requested. */
+/** The result of an accepted command. It has no events if the tables are already in the requested state. */
 export interface Decision {
   readonly events: readonly DomainEvent[];
   readonly outcome: CommandOutcome;
 }
 
-/** What a decision may know besides the tables; the same context and tables give the same decision. */
+/** The inputs of a decision other than the tables. The same context and tables always give the same decision. */
 export interface DecideContext {
   /** The leader time of the batch. It is never less than that of an earlier batch. */
   readonly atMs: number;
@@ -32,22 +34,22 @@ export interface DecideContext {
   readonly actor: string;
   /** See `ExecuteRequest.comparison`. */
   readonly comparison?: CommandOutcome["comparison"];
-  /** Whether the leader can move staged content on to the nodes now. Default false. */
+  /** Whether the leader is currently able to move staged content to the nodes. The default is false. */
   readonly mayStage?: boolean | undefined;
-  /** The number of replicas that must be durable before a write counts. */
+  /** The number of replicas that must be durable before a write succeeds. */
   readonly writeCopiesMin: number;
   /**
-   * What the leader currently observes of the nodes, by node id. Nodes that have not reported in its term are absent.
+   * The current state of the nodes, by node id. A node is missing if it has not reported to the leader in this term.
    */
   readonly nodes: ReadonlyMap<number, ObservedNode>;
 }
 
-/** A node as the leader's heartbeats show it. */
+/** The state of a node, according to the heartbeats that the leader has received. */
 export interface ObservedNode {
   readonly nodeId: number;
   /** Whether this leader has verified that the node has every replica that the tables expect of it. */
   readonly isCompared?: boolean;
-  /** It is "unknown" until the node has reported in this term. */
+  /** The liveness is "unknown" until the node has reported in this term. */
   readonly liveness: "unknown" | "live" | "suspect" | "dead";
   readonly usedBytes: number;
   /** If several nodes share a disk, this is the node's part of its free space (see `shareDisks`). */
@@ -64,7 +66,7 @@ export interface ObservedNode {
   readonly isLowOnSpace?: boolean;
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
-  /** Why the node is used only when no other node can be. Healthy nodes have no warning. */
+  /** The reason why the node is used only when no other node is available. Healthy nodes have no warning. */
   readonly warning?: { readonly isGray: boolean; readonly reason: string };
 }
 

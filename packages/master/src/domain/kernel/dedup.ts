@@ -6,11 +6,11 @@ import type { EvolveContext } from "./evolve-context.ts";
 import { addToCounter, readCounter } from "./state.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 
-/** Maximum number of stored outcomes, give or take those of one batch. */
+/** The maximum number of stored outcomes. The table can exceed it by the outcomes of one batch. */
 export const dedupOutcomesMax = 100_000;
 /**
- * Below `dedupOutcomesMax`, outcomes are kept at least this long, so that a retry within this time gets the first
- * answer.
+ * Outcomes are kept at least this long, unless there are more than `dedupOutcomesMax`. A retry within this time gets
+ * the same answer as the first request.
  */
 export const dedupAgeMsMax = dayMs;
 /**
@@ -18,7 +18,9 @@ export const dedupAgeMsMax = dayMs;
  * retry execute twice.
  */
 export const dedupOutcomesMin = 10_000;
-/** Maximum number of outcomes deleted for each new one. More than one, so that the table shrinks when it is too large. */
+/**
+ * The most outcomes that are deleted for each new outcome. It is greater than 1, so that an oversized table shrinks.
+ */
 const prunedMax = 4;
 
 /** The outcome of a request. */
@@ -29,7 +31,7 @@ export interface DedupRecord {
   readonly outcome: Uint8Array;
 }
 
-/** Outcomes; key: request id. */
+/** The outcomes of recent requests, by request id. */
 export const dedupTable = defineTable({
   name: "dedup",
   tag: 0x10,
@@ -40,11 +42,11 @@ export const dedupTable = defineTable({
 interface RingRecord {
   readonly requestId: string;
   readonly atMs: number;
-  /** The other requests of the batch, separated by spaces. They take the next numbers. */
+  /** The ids of the batch's other requests, separated by spaces. They use up the sequence numbers after this row's. */
   readonly furtherIds?: string | undefined;
 }
 
-/** Request ids in the order of their arrival; key: a running number. */
+/** Request ids in the order in which they arrived. The key is a sequence number. */
 export const dedupRingTable = defineTable({
   name: "dedupRing",
   tag: 0x11,
@@ -52,7 +54,7 @@ export const dedupRingTable = defineTable({
   value: record<RingRecord>({ requestId: text, atMs: uint, furtherIds: later(optionalText) }),
 });
 
-/** The stored outcome of a request, if it was not deleted yet. */
+/** Returns the stored outcome of a request, or undefined if there is none. */
 export function findOutcome(tables: TableReader, requestId: string): DedupRecord | undefined {
   return tables.get(dedupTable, [requestId]);
 }
@@ -73,7 +75,7 @@ export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveCo
 }
 
 /**
- * Deletes about `countMax` of the oldest outcomes, if they are too old or too many. `next` is the next running number.
+ * Deletes about `countMax` of the oldest outcomes, if they are too old or too many. `next` is the next sequence number.
  */
 function prune(tables: Tables, next: number, atMs: number, countMax: number): void {
   const first = readCounter(tables, "dedup:first");
@@ -81,7 +83,7 @@ function prune(tables: Tables, next: number, atMs: number, countMax: number): vo
   while (at < next && at - first < countMax) {
     const oldest = tables.get(dedupRingTable, [at]);
     const furtherIds = oldest?.furtherIds?.split(" ") ?? [];
-    // This is counted from the row's last request, because all of its requests are deleted together.
+    // Count from the row's last request, because all requests of a row are deleted together.
     const keptCount = next - at - furtherIds.length;
     const isOld = oldest !== undefined && keptCount > dedupOutcomesMin && oldest.atMs + dedupAgeMsMax < atMs;
     if (oldest !== undefined && !isOld && keptCount <= dedupOutcomesMax) break;

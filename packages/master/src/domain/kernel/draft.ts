@@ -3,7 +3,7 @@ import type { TableReader } from "../store/tables.ts";
 import type { DomainEvent } from "./events.ts";
 import type { MayDraft } from "./feature.ts";
 
-/** A decision under construction, whose later events depend on its earlier ones. */
+/** A decision that is built in steps, because its later events depend on the effects of its earlier events. */
 export interface Draft {
   /** The tables as they will be after `events`, except for times and revisions. */
   readonly tables: TableReader;

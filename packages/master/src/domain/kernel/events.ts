@@ -9,14 +9,17 @@ export type EventKind = DomainEvent["kind"];
 /** The event of a given kind. */
 export type EventOf<K extends EventKind> = Extract<DomainEvent, { readonly kind: K }>;
 
-/** The events that one command led to, as one log entry holds them. */
+/** The events that result from a command. One log entry holds one batch. */
 export interface EventBatch {
-  /** Empty when no retry will ask for the outcome. */
+  /** Empty if the outcome does not need to be stored for retries. */
   readonly requestId: string;
   readonly actor: string;
   /** The leader time, which never decreases within the log. Durations and expiry are measured with it. */
   readonly atMs: number;
-  /** The date that users see. It is set only if `atMs` is ahead of it, because most masters' clocks were once wrong. */
+  /**
+   * The date that users see. It is set only if it is earlier than `atMs`, which happens after most masters' clocks have
+   * run ahead.
+   */
   readonly datedAtMs?: number;
   readonly events: readonly DomainEvent[];
   /** The encoded `CommandOutcome`, which is stored under `requestId`. */

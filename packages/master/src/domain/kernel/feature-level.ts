@@ -1,4 +1,4 @@
-import { featureLevels } from "@holdfast/base";
+import { featureLevels, phrase } from "@holdfast/base";
 import type { EventOf } from "./events.ts";
 import { refuse, type Refused } from "./refusals.ts";
 import { readCounter, setCounter } from "./state.ts";
@@ -9,7 +9,7 @@ export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "@holdfast
 const counter = "featureLevel";
 const isolationCounter = "featureLevel:10:lastEntryId";
 
-/** The level that the cluster has reached. */
+/** Returns the feature level that the cluster has reached. */
 export function readLevel(tables: TableReader): number {
   return readCounter(tables, counter);
 }
@@ -24,18 +24,21 @@ export function hasLevel(tables: TableReader, level: number): boolean {
   return readLevel(tables) >= level;
 }
 
-/** Refuses a command that needs a level which the cluster has not reached. Returns undefined otherwise. */
+/** Refuses a command that requires a feature level that the cluster has not reached. Returns undefined otherwise. */
 export function checkFeatureLevel(tables: TableReader, level: number): Refused | undefined {
   if (hasLevel(tables, level)) return undefined;
-  return refuse("precondition", "This works once every machine of the cluster has been upgraded.");
+  return refuse("precondition", phrase("This feature is not available until an administrator has upgraded every machine in the cluster."));
 }
 
-/** The last entry id that was issued below feature level 10, or 0 until then. Indexes of that level lack these entries at first. */
+/**
+ * Returns the last entry id that was issued before feature level 10, or 0 if the cluster has not reached that level.
+ * The indexes that level 10 added do not initially contain these entries.
+ */
 export function lastEntryIdBeforeIsolation(tables: TableReader): number {
   return readCounter(tables, isolationCounter);
 }
 
-/** Stores the level. */
+/** Stores the new feature level. */
 export function evolveFeatureLevelRaised(tables: Tables, { level }: EventOf<"featureLevelRaised">): void {
   if (level >= featureLevels.isolation && !hasLevel(tables, featureLevels.isolation))
     setCounter(tables, isolationCounter, readCounter(tables, "id:entry"));

@@ -12,16 +12,18 @@ import type { DomainEvent, EventKind, EventOf } from "./events.ts";
 import type { EvolveContext } from "./evolve-context.ts";
 import type { NotificationRule } from "./notifications.ts";
 
-/** The feature level from which something may be used (ADR 26). "first" means that every supported release knows it. */
+/**
+ * The first feature level that supports a command or event (ADR 26). "first" means that every supported release does.
+ */
 export type Since = "first" | keyof typeof featureLevels;
 
 /**
- * Something that a request names, with the access that it needs to it. The dispatcher calls it with the principal; a
- * refusal ends the request. `kernel/resources.ts` and `files/tree/access.ts` have them.
+ * Looks up an object that a request refers to, and checks that the principal has the required access. If it returns a
+ * refusal, the request ends. Resources are defined in `kernel/resources.ts` and `files/tree/access.ts`.
  */
 export type Resource<T> = (tables: TableReader, principal: Principal) => Result<T, Refusal>;
 
-/** Resources by the names under which `decide` or `answer` gets them. They are resolved in this order. */
+/** Named resources, which are resolved in order. `decide` or `answer` receives each result under the same name. */
 export type Resources = Readonly<Record<string, Resource<unknown>>>;
 
 /**
@@ -32,7 +34,7 @@ export type Granted<R extends Resources> = string extends keyof R
   ? never
   : { readonly [K in keyof R]: R[K] extends Resource<infer T> ? T : never };
 
-/** The context of a decision whose later events depend on its earlier ones. See `createDraft`. */
+/** The context that a decision needs in order to call `createDraft`. */
 export interface MayDraft {
   readonly evolve: (tables: Tables, event: DomainEvent, context: EvolveContext) => void;
 }
@@ -55,10 +57,10 @@ export interface SparesFolders {
  */
 export type RequestIdentity = readonly unknown[] | { readonly aspects: readonly (readonly unknown[] | undefined)[] };
 
-/** Use "allow" for commands that free space, that are needed in order to free space, or that revoke access. */
+/** Use "allow" for commands that free up space, that users need in order to free up space, or that revoke access. */
 type OnFullDisk = "allow" | "refuse";
 
-/** Everything that the master has to know about a command. */
+/** The declaration of a command. */
 export interface CommandRules<C, R extends Resources> {
   readonly since: Since;
   /** Whether the command is accepted while the disk of the leading master is nearly full. */
@@ -66,8 +68,8 @@ export interface CommandRules<C, R extends Resources> {
   readonly identify: (command: C) => RequestIdentity;
   readonly access: (command: C, tables: TableReader) => R;
   /**
-   * Receives the resources that `access` named. It does not get the principal, so it cannot bypass the shared access
-   * rules.
+   * Decides the command. It receives the resources that `access` returned but not the principal, so it cannot bypass
+   * the shared access rules.
    */
   readonly decide: (
     tables: TableReader,
@@ -97,7 +99,10 @@ export type FeedChange =
   | { readonly kind: "sessionGone"; readonly tokenSha256: Uint8Array }
   | { readonly kind: "placement" };
 
-/** The entry whose recovery record is out of date (0 = none), or the account that emptied its trash (ADR 34). */
+/**
+ * A change for the recovery records (ADR 34): an entry with an outdated record (0 for none), or an account that emptied
+ * its trash.
+ */
 export type JournalChange = { readonly entryId: number } | { readonly emptiedOwnerId: number };
 
 /** A line in the recent activity of an account. */
@@ -110,7 +115,7 @@ export interface Incident {
 /** The kinds by which administrators filter the timeline. */
 export const timelineKinds = ["failure", "election", "repair", "change", "account"] as const;
 
-/** What the timeline needs to know about an event besides its summary. */
+/** The information that the timeline shows about an event in addition to its summary. */
 export interface TimelineInfo {
   readonly kind: (typeof timelineKinds)[number];
   /** The default is "info". "ok" means that a problem has been resolved. */
@@ -127,44 +132,48 @@ export interface TimelineInfo {
 }
 
 /**
- * Everything that the master has to know about an event. `changesAccess`, `activity` and `notifications` read the
- * tables as they are before the event. The other keys that describe it read them as they are afterwards.
+ * The declaration of an event. `changesAccess`, `activity` and `notifications` read the tables as they are before the
+ * event. The other functions that describe the event read the tables as they are afterwards.
  */
 export interface EventRules<E> {
   /** A decision that contains the event is refused below this feature level. */
   readonly since: Since;
   /** Applies the event to the tables. It cannot refuse. */
   readonly evolve: (tables: Tables, event: E, context: EvolveContext) => void;
-  /** One line for administrators in plain words: names instead of ids, durations instead of times, and no secrets. */
+  /**
+   * Describes the event for administrators in one line. Use names instead of ids and durations instead of times, and
+   * include no secrets.
+   */
   readonly describe: (event: E, tables: TableReader) => string;
   /**
-   * What the web app and the gateways' caches are told. A reported move is also checked against running folder copies.
+   * The changes that are reported to the web app and to the gateways' caches. A reported move is also checked against
+   * running folder copies.
    */
   readonly changes: "none" | ((event: E, tables: TableReader) => readonly FeedChange[]);
   /**
-   * Locks refuse every event that `changes` an entry. Set this to exempt an event that changes neither names nor
-   * content.
+   * A lock normally refuses every event that reports the locked entry in `changes`. Set this to exempt an event that
+   * changes neither names nor content.
    */
   readonly passesLocks?: true;
   /**
-   * Set this for an event that stores more about its entry. It is refused when the owner has reached the metadata
-   * limit.
+   * Set this for an event that adds metadata to an entry. The event is then refused if the owner has reached the
+   * metadata limit.
    */
   readonly addsMetadata?: true;
   /**
-   * Set this for an event that may change who can share or edit something. It starts the reviews of links and carried
-   * shares.
+   * Set this for an event that may change who can share or edit an entry. Links and carried shares are then reviewed
+   * after the event.
    */
   readonly changesAccess?: true | ((event: E, tables: TableReader) => boolean);
   /** Required for events that move or delete entries, which a restore would otherwise undo. */
   readonly journal: "none" | ((event: E, tables: TableReader) => JournalChange);
-  /** The line in an account's recent activity. The web app needs a sentence for every event that has one. */
+  /** The line in an account's recent activity. If you set this, also add a sentence for the event to the web app. */
   readonly incident: "none" | ((event: E) => Incident);
   /** How the event appears in the administrators' default timeline. Returning undefined hides this occurrence. */
   readonly timeline: "none" | ((event: E, tables: TableReader) => TimelineInfo | undefined);
-  /** What users see in the activity of a file or folder. The rules are applied in this order. */
+  /** The rules that record the event in the activity of a file or folder. They are applied in this order. */
   readonly activity: readonly ActivityRule<E>[];
-  /** Who is notified, in the web app and by e-mail. `changes` must report the event to the recipients' web apps. */
+  /** The rules that notify users, in the web app and by e-mail. `changes` must report the event to the recipients. */
   readonly notifications: readonly NotificationRule<E>[];
 }
 
@@ -181,7 +190,7 @@ export function clusterChange(): TimelineInfo {
 /** The defaults for an event about files and folders. It still has to declare its `activity`. */
 export const aboutFiles = { incident: "none", timeline: "none", notifications: [] } as const;
 
-/** The defaults for an event that changes what open pages show of an entry, without moving or deleting it. */
+/** The defaults for an event that changes how the web app shows an entry, without moving or deleting the entry. */
 export const aboutEntry = {
   ...aboutFiles,
   changes: ({ entryId }: { readonly entryId: number }) => [{ kind: "entry", entryId } as const],
@@ -199,69 +208,69 @@ type QueryMethods = (typeof QueryService)["method"];
 /** Returns the live nodes among the given ones, best first, with their addresses. */
 export type RankPlaces = (tables: TableReader, nodeIds: readonly number[]) => readonly PlainOf<ChunkPlace>[];
 
-/** What a query may know besides the tables. */
+/** The inputs of a query other than the tables. */
 export interface QueryContext {
-  /** The log index that the tables show. */
+  /** The index of the last log entry that has been applied to the tables. */
   readonly index: bigint;
-  /** Leader time. */
+  /** The current leader time. */
   readonly nowMs: number;
   readonly rankPlaces: RankPlaces;
-  /** Bytes of files that the cluster can still store. */
+  /** Returns how many more bytes of file content the cluster can store. */
   readonly freeBytes: (tables: TableReader) => number;
 }
 
-/** The message of an entry or of a version. Folders have the version 0. */
+/** The protobuf message of an entry or a version. For a folder, `versionId` is 0. */
 export interface FileMessage {
   readonly versionId: bigint;
   unreadable: Unreadable;
 }
 
-/** Everything that the master has to know about a query. */
+/** The declaration of a query. */
 export interface QueryRules<Q, A, R extends Resources> {
   readonly access: (request: Q) => R;
   /**
-   * Throws a `HoldfastError` to refuse. A long answer is a generator that yields whenever other work should get a turn;
-   * it then reads a snapshot, so that every answer shows one moment.
+   * Answers the query, or throws a `HoldfastError` to refuse it. For a long computation, return a generator that yields
+   * regularly so that other work can run. A generator reads from a snapshot, so its answer is still consistent.
    */
   readonly answer: (tables: TableReader, request: Q, context: QueryContext & Granted<R>) => A | Slices<A>;
-  /** The files in an answer that are to be marked if they can't be read. */
+  /** Returns the files in an answer, so that the master can mark the unreadable ones. */
   readonly files: "none" | ((answer: A) => readonly (FileMessage | undefined)[]);
 }
 
 /** A long computation that yields between its slices. */
 export type Slices<T> = Generator<undefined, T, undefined>;
 
-/** Background work of the leader that a pure function finds and decides. */
+/** The declaration of a background task on the leader. A pure function finds the work and returns its events. */
 export interface ControllerRules {
   /** How often the controller checks for work, in milliseconds or as the name of a setting of the preset. */
   readonly interval: number | "purgeIntervalMs" | "expiryIntervalMs";
   /** Returns the next batch of work, which must be bounded. It has no events when nothing is left. */
   readonly decide: (tables: TableReader, context: ControllerContext) => Decision;
   /**
-   * `decide` runs again when the tables have changed, and at the leader time that this returns: the earliest at which
-   * the current tables will have work, or Infinity. Use "never" if the passing of time creates no work.
+   * Returns the earliest leader time at which there will be work, or Infinity. `decide` runs again at that time, and
+   * whenever the tables change. Use "never" if work only results from changes to the tables.
    */
   readonly dueAtMs: "never" | ((tables: TableReader) => number);
   /**
-   * For a controller that continues a user's work: the user to whom an action is attributed, or undefined to record
-   * nothing. By default, activity names the cluster.
+   * Returns the user to whom an action is attributed, or undefined to record no activity. Set this for a controller
+   * that continues a user's work. By default, the activity is attributed to the cluster.
    */
   readonly actsFor?: (tables: TableReader, event: DomainEvent, action: Action) => number | undefined;
 }
 
 export interface ControllerContext extends MayDraft, ReadsDeclarations {
-  /** Leader time. */
+  /** The current leader time. */
   readonly atMs: number;
   /** Whether the leader's disk is nearly full. */
   readonly isDiskLow: boolean;
 }
 
-/** The limit for one batch of a controller, counting its events and the chunks that they turn into garbage. */
+/** The size limit for a controller's batch. Each event counts as 1, and so does each chunk that becomes garbage. */
 export const batchCostMax = 200;
 
 /**
- * The rules with their specific types erased after the compiler has checked them. `features.ts` applies each only to
- * its own kind.
+ * The declarations without their specific types, which the `define…` functions have already checked. `features.ts`
+ * applies each declaration only to its own kind.
  */
 export interface RulesByRole {
   readonly command: CommandRules<DomainCommand, Record<never, never>>;
@@ -270,7 +279,7 @@ export interface RulesByRole {
   readonly controller: ControllerRules;
 }
 
-/** One item of a feature. A feature is a list of these, in the `feature.ts` of its folder. */
+/** A command, event, query or controller. A feature is a list of declarations, in the `feature.ts` of its folder. */
 export interface Declaration<R extends keyof RulesByRole = keyof RulesByRole, K extends string = string> {
   readonly role: R;
   readonly kind: K;
@@ -298,17 +307,20 @@ export function defineQuery<K extends keyof QueryMethods, R extends Resources>(
   return { role: "query", kind, rules: rules as unknown as RulesByRole["query"] };
 }
 
-/** Declares a controller. Its name is in logs, metrics and the actor of its events. */
+/** Declares a controller. Its name appears in logs and metrics, and in the actor of its events. */
 export function defineController(name: string, rules: ControllerRules): Declaration<"controller"> {
   return { role: "controller", kind: name, rules };
 }
 
-/** The kinds that declarations have for a role. */
+/** The names of all declarations in `D` that have the role `R`. */
 export type KindsOf<D, R extends keyof RulesByRole> = D extends Declaration<R, infer K> ? K : never;
 
 type Undeclared<D> = Exclude<DomainCommand["kind"], KindsOf<D, "command">> | Exclude<EventKind, KindsOf<D, "event">>;
 
-/** Returns the declarations unchanged. If a command or event of the protocol has none, a type error names it. */
+/**
+ * Returns the declarations unchanged. If a command or event of the protocol is not declared, the compiler reports its
+ * name.
+ */
 export function complete<D extends Declaration>(
   declarations: readonly D[] & ([Undeclared<D>] extends [never] ? unknown : { readonly undeclared: Undeclared<D> }),
 ): readonly D[] {

@@ -14,7 +14,7 @@ export interface GroupRecord {
   readonly isFromProvider?: boolean | undefined;
 }
 
-/** Groups; key: group id. The ids are of the kind "user", so that one number names any grantee. */
+/** Groups by id. Groups and users share one sequence of ids, so a single number identifies any grantee. */
 export const groupTable = defineTable({
   name: "group",
   tag: 0x1a,
@@ -22,21 +22,23 @@ export const groupTable = defineTable({
   value: record<GroupRecord>({ name: text, isFromProvider: later(optionalFlag) }),
 });
 
-/** All groups; keys by `idKey`. */
+/** The set of all groups. Its keys are created with `idKey`. */
 export const groupsSet: OrderedSet = { family: orderedFamily.groups, group: 0 };
 
-/** The people in a group; keys by `idKey`. */
+/** Returns the set of a group's members. Its keys are created with `idKey`. */
 export function membersSet(groupId: number): OrderedSet {
   return { family: orderedFamily.groupMembers, group: groupId };
 }
 
 export interface Membership {
   readonly groupId: number;
-  /** Leader time. */
+  /** The leader time at which the user joined the group. */
   readonly sinceMs: number;
 }
 
-/** The groups of a person; key: user id. It is one row, because every access to somebody else's entry reads it. */
+/**
+ * Each user's groups, by user id. They are stored in one row, because every access to another user's entry reads them.
+ */
 export const membershipsTable = defineTable({
   name: "memberships",
   tag: 0x1b,
@@ -46,7 +48,7 @@ export const membershipsTable = defineTable({
   }),
 });
 
-/** The groups of a person, in the order of joining. */
+/** Returns a user's groups, in the order in which the user joined them. */
 export function membershipsOf(tables: TableReader, userId: number): readonly Membership[] {
   return tables.get(membershipsTable, [userId])?.memberships ?? [];
 }
@@ -56,7 +58,7 @@ export function idsIn(tables: TableReader, set: OrderedSet): readonly number[] {
   return orderedIds(tables, set, { offset: 0, limit: Infinity });
 }
 
-/** The ids of all groups, by their names in lower case. */
+/** Returns the ids of all groups, by their names in lower case. */
 export function groupIdsByName(tables: TableReader): ReadonlyMap<string, number> {
   return new Map(idsIn(tables, groupsSet).map((id) => [tables.get(groupTable, [id])?.name.toLowerCase() ?? "", id]));
 }
@@ -67,12 +69,12 @@ export function teamIdNamed(tables: TableReader, name: string): number | undefin
   return idsIn(tables, teamsSet).find((teamId) => teamOf(tables, teamId)?.name.toLowerCase() === wanted);
 }
 
-/** The members of a group, or the person with this id. */
+/** Returns the members of a group. If the id does not belong to a group, it returns only that id. */
 export function peopleOf(tables: TableReader, granteeId: number): readonly number[] {
   return tables.get(groupTable, [granteeId]) === undefined ? [granteeId] : idsIn(tables, membersSet(granteeId));
 }
 
-/** What everybody with an account may know about a person, a group or a team folder. Undefined if it was removed. */
+/** Returns the details of a user, group or team folder that all users may see, or undefined if it has been deleted. */
 export function profileOf(tables: TableReader, id: number): PlainOf<Profile> | undefined {
   const user = tables.get(usersTable, [id]);
   if (user !== undefined) {
@@ -89,5 +91,5 @@ export function profileOf(tables: TableReader, id: number): PlainOf<Profile> | u
 /** Names a person by their e-mail address, and a group or team folder by its name. */
 export function profileName(tables: TableReader, id: number): string {
   const profile = profileOf(tables, id);
-  return profile === undefined ? "somebody who was removed" : profile.email || profile.name;
+  return profile === undefined ? "a deleted account or group" : profile.email || profile.name;
 }

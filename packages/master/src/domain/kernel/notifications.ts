@@ -1,5 +1,5 @@
 /** The types with which an event declares whom it notifies. `files/notifications` stores and sends them (ADR 49). */
-import type { Phrase } from "@holdfast/base";
+import { type Phrase } from "@holdfast/base";
 import type { TableReader } from "../store/tables.ts";
 
 /** The part of an event's declaration that sends one kind of notification. */
@@ -14,29 +14,35 @@ export interface NotificationRule<E> {
 
 /** A notification before it is put into the inboxes of its recipients. */
 export interface Notice {
-  /** People and groups. Keep the list short, because each recipient adds rows to the batch. */
+  /** The users and groups to notify. Keep the list short, because each recipient adds rows to the batch. */
   readonly recipientIds: readonly number[];
   readonly entryId: number;
-  /** Who did it, if that is not the actor of the batch. */
+  /** The account that performed the action, if it differs from the actor of the batch. */
   readonly actorId?: number;
-  /** The name that a link's visitor gave. */
+  /** The name that a link's visitor entered. */
   readonly sender?: string;
   readonly role?: number;
 }
 
-/** A kind of notification. Everything but `sentence`, `roleMin` and `target` shapes stored rows, so it must never change. */
+/**
+ * A kind of notification. Only `sentence`, `roleMin` and `target` may ever change, because the other fields affect
+ * stored rows.
+ */
 export interface NotificationKind {
   /** The API reports it as `Notification.kind`. */
   readonly name: string;
   /** The sentence without its subject and full stop. Undefined hides the notification from this reader. */
   readonly sentence: (notice: ShownNotice, tables: TableReader) => Phrase | undefined;
-  /** The role that the reader must still have on the entry. By default, it is enough that they can read it. */
+  /** The role that the reader must still have on the entry. By default, read access is sufficient. */
   readonly roleMin?: number;
-  /** For an entry that the reader can't open yet. It replaces the check of their role; undefined hides it. */
+  /**
+   * Finds the target if the reader cannot open the entry yet. It replaces the role check. Returning undefined hides the
+   * notification.
+   */
   readonly target?: (tables: TableReader, notice: AddressedNotice) => NoticeTarget | undefined;
-  /** By default, people are not notified of what their own account did. */
+  /** Set this to notify users of their own actions too. */
   readonly notifiesActor?: true;
-  /** The e-mail waits this long, so that it can report more of the same. */
+  /** Delays the e-mail by this long, so that one e-mail can report several similar notifications. */
   readonly emailDelayMs?: number;
   /** The same notification is not sent again within this time. */
   readonly quietForMs?: number;
@@ -45,21 +51,21 @@ export interface NotificationKind {
 /** A stored notification and the person who reads it. */
 export interface AddressedNotice {
   readonly readerId: number;
-  /** The reader, or one of their groups. */
+  /** The id of the reader or of one of the reader's groups. */
   readonly recipientId: number;
   readonly actorId: number;
   readonly entryId: number;
   readonly role: number;
-  /** How often it has happened since the reader last read it. */
+  /** How often the action has happened since the reader last read the notification. */
   readonly count: number;
 }
 
-/** What a notification is about, as its reader sees that. */
+/** The file or folder that a notification is about, as the reader sees it. */
 export interface NoticeTarget {
   /** The name of the file or folder, in quotation marks. */
   readonly item: Phrase | string;
   readonly ownerId: number;
-  /** Where the notification leads: see `holdfast.master.v1.Notification`. */
+  /** The location that the notification links to. See `holdfast.master.v1.Notification`. */
   readonly place: { readonly entryId: number; readonly folderId: number; readonly path: string };
 }
 

@@ -105,6 +105,9 @@ export function refusalFor(principal: Principal, refusal: Refusal): Refusal {
   return refuseVerbatim(kind, message).error;
 }
 
+/** The refusal for a user who tries to act through a disabled account. */
+export const accountDisabled = refuseVerbatim("denied", phrase("This account is disabled. Ask an administrator to enable it."));
+
 /** Refuses a command because the log does not contain its first event yet. */
 export function notInitialised(): Refused {
   return refuse("unavailable", phrase("The cluster is still being set up. Try again in a moment."));

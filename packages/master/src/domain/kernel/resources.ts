@@ -1,12 +1,12 @@
-import { ok, type AccountPrincipal, type Principal, type Result } from "@holdfast/base";
+import { ok, phrase, type AccountPrincipal, type Principal, type Result } from "@holdfast/base";
 import type { TableReader } from "../store/tables.ts";
 import type { Refusal } from "./decision.ts";
 import type { Granted, Resource, Resources } from "./feature.ts";
 import { refuse } from "./refusals.ts";
 
-const limitedToFolder = refuse("denied", "This app password is limited to one folder and can't do this.");
+const limitedToFolder = refuse("This app password is limited to one folder, and this request requires access to the whole account.", "This app password is limited to one folder and can't do this.");
 const mayNotPurge = refuse("denied", "This app password is not allowed to delete files permanently.");
-const needsAccount = refuse("denied", "Only somebody with an account can do this.");
+const needsAccount = refuse("denied", phrase("You must be signed in to an account to do this."));
 
 /** Resolves to the calling account, with the limits of its app password. Errors: `denied`. */
 export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
@@ -16,8 +16,9 @@ export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
 export const firstVisitorWriterId = 2 ** 50;
 
 /**
- * Returns the writer to whom a principal's new versions, unfinished uploads and zip files are attributed. A link acts
- * as an account of its own, and each visitor as a restricted app password of that account. The cluster has no writer.
+ * Returns the account to which a principal's new versions, unfinished uploads and zip files are attributed. A link is
+ * treated as its own account, and each visitor as a restricted app password of that account. Returns undefined for the
+ * cluster.
  */
 export function writerOf(principal: Principal): AccountPrincipal | undefined {
   if (principal.kind !== "link") return principal.kind === "account" ? principal : undefined;
@@ -35,7 +36,10 @@ export const ownWriter: Resource<AccountPrincipal> = (_tables, principal) => {
   return writer === undefined ? needsAccount : ok(writer);
 };
 
-/** Like `ownAccount`, for requests that concern all of an account's files. It refuses app passwords for one folder. */
+/**
+ * Like `ownAccount`, for requests that concern all of an account's files. It refuses an app password that is limited to
+ * one folder.
+ */
 export const wholeAccount: Resource<AccountPrincipal> = (tables, principal) =>
   principal.kind === "account" && principal.folderId !== 0 ? limitedToFolder : ownAccount(tables, principal);
 
@@ -47,8 +51,8 @@ const unlimited: Resource<unknown> = (tables, principal) =>
   principal.kind === "cluster" ? ok(undefined) : wholeAccount(tables, principal);
 
 /**
- * The `access` of requests that are not about files. The gateway has already checked that the caller is signed in or an
- * administrator, so the masters refuse only links and app passwords for one folder.
+ * The `access` of requests that are not about files. The gateway has already checked that the caller is signed in or is
+ * an administrator, so the masters refuse only links and app passwords that are limited to one folder.
  */
 export function permittedByGateway() {
   return { unlimited };
@@ -67,7 +71,9 @@ export function optional<T>(resource: Resource<T> | undefined): Resource<T | und
   };
 }
 
-/** Resolves resources in their order, up to the first refusal. Only dispatchers call it. */
+/**
+ * Resolves resources in order, and stops at the first refusal. Only the dispatchers of commands and queries call this.
+ */
 export function grant<R extends Resources>(
   tables: TableReader,
   principal: Principal,

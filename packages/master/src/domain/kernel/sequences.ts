@@ -1,6 +1,6 @@
-/** Helpers that read no more of a lazy sequence than they need. Node 20 has no iterator helpers. */
+/** Helpers that stop reading a lazy sequence as soon as they have their result. Node 20 has no iterator helpers. */
 
-/** The first items, at most `count`. */
+/** Returns up to `count` items from the start of a sequence. */
 export function takeFirst<T>(items: Iterable<T>, count: number): T[] {
   const taken: T[] = [];
   if (count <= 0) return taken;
@@ -11,7 +11,7 @@ export function takeFirst<T>(items: Iterable<T>, count: number): T[] {
   return taken;
 }
 
-/** The first item that passes a test, if any. */
+/** Returns the first item that passes a test, or undefined. */
 export function findFirst<T, S extends T>(items: Iterable<T>, test: (item: T) => item is S): S | undefined;
 export function findFirst<T>(items: Iterable<T>, test: (item: T) => boolean): T | undefined;
 export function findFirst<T>(items: Iterable<T>, test: (item: T) => boolean): T | undefined {

@@ -3,7 +3,7 @@ import { idPart, textPart } from "../store/key-codec.ts";
 import { blob, flag, later, optionalText, record, text, uint } from "../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 
-/** The cluster's fixed properties, and the wanted number of replicas. */
+/** The cluster's fixed properties, and the configured number of replicas. */
 export interface ClusterRecord {
   readonly clusterId: string;
   readonly chunkSizeBytes: number;
@@ -14,18 +14,18 @@ export interface ClusterRecord {
 
 /** How much of the log has been applied to the tables. */
 export interface ProgressRecord {
-  /** Index of the last applied entry. */
+  /** The index of the last applied log entry. */
   readonly appliedIndex: number;
-  /** Leader time of that entry's batch. */
+  /** The leader time of that entry's batch. */
   readonly atMs: number;
-  /** See `nextStateHash`. Equal on all masters at the same index. */
+  /** See `nextStateHash`. All masters have the same hash at the same index. */
   readonly stateHash: Uint8Array;
-  /** Term and sequence number of the last batch that was not void. */
+  /** The term and sequence number of the last batch that took effect. */
   readonly leadTerm: number;
   readonly leadSequence: number;
 }
 
-/** One row; absent before the first event. */
+/** The cluster's properties. The table has one row, which the first event creates. */
 export const clusterTable = defineTable({
   name: "cluster",
   tag: 0x01,
@@ -38,12 +38,12 @@ export const clusterTable = defineTable({
   }),
 });
 
-/** Returns the wanted number of replicas, or 1 before the cluster has been initialised. */
+/** Returns the configured number of replicas, or 1 before the cluster has been initialised. */
 export function replicationOf(tables: TableReader): number {
   return tables.get(clusterTable, [])?.replication ?? 1;
 }
 
-/** One row. The state machine writes it with every entry; `evolve` does not. */
+/** The table has one row, which the state machine updates for every log entry. `evolve` does not write it. */
 export const progressTable = defineTable({
   name: "progress",
   tag: 0x02,
@@ -57,14 +57,14 @@ export const progressTable = defineTable({
   }),
 });
 
-/** Which automatic work an administrator has paused or allowed. */
+/** The kinds of automatic maintenance that an administrator has paused or allowed. */
 export interface HousekeepingRecord {
   readonly isBalancePaused: boolean;
   readonly isRepairPaused: boolean;
   readonly isMassLossAccepted: boolean;
 }
 
-/** One row; absent before the first change. Use `readHousekeeping`. */
+/** The table has one row, which is created by the first change. Read it with `readHousekeeping`. */
 export const housekeepingTable = defineTable({
   name: "housekeeping",
   tag: 0x12,
@@ -72,7 +72,7 @@ export const housekeepingTable = defineTable({
   value: record<HousekeepingRecord>({ isBalancePaused: flag, isRepairPaused: flag, isMassLossAccepted: flag }),
 });
 
-/** The current settings. */
+/** Returns the current maintenance settings. */
 export function readHousekeeping(tables: TableReader): HousekeepingRecord {
   return (
     tables.get(housekeepingTable, []) ?? { isBalancePaused: false, isRepairPaused: false, isMassLossAccepted: false }
@@ -117,7 +117,7 @@ export type IdKind =
   | "machine"
   | "master";
 
-/** The value of a counter; 0 if it was never set. */
+/** Returns the value of a counter, or 0 if it has never been set. */
 export function readCounter(tables: TableReader, name: string): number {
   return tables.get(counterTable, [name])?.value ?? 0;
 }

@@ -1,6 +1,6 @@
 /**
- * A restore that may have lost revocations suspends all credentials with one row (ADR 80). Each credential stores the
- * epoch in which it was created or last confirmed, and works only if that epoch is recent enough.
+ * If a restore may have lost revocations, it suspends all credentials by writing a single row (ADR 80). Each credential
+ * stores the epoch in which it was created or last confirmed, and works only if that epoch is recent enough.
  */
 import type { SuspensionReason } from "@holdfast/base";
 import { defineTable, type TableReader } from "../store/tables.ts";
@@ -15,15 +15,15 @@ export interface Suspension {
   readonly formerValidFromEpoch: number;
   /** The reason for the last suspension; undefined if it was lifted. */
   readonly reason: SuspensionReason | undefined;
-  /** The date of the last suspension, since 1970. */
+  /** The Unix time of the last suspension. */
   readonly sinceMs: number;
-  /** The number of the notification that every account gets about it. */
+  /** The number of the notification that tells every account about the suspension. */
   readonly notificationNumber: number;
-  /** Accounts with a higher id were created after it. */
+  /** Accounts with a higher id were created after the suspension. */
   readonly throughUserId: number;
 }
 
-/** One row; absent before the first suspension. */
+/** The table has one row, which the first suspension creates. */
 export const suspensionTable = defineTable({
   name: "suspension",
   tag: 0x94,
@@ -48,7 +48,9 @@ export interface Credential {
 /** How `Credential.accessEpoch` is stored. */
 export const accessEpochField = later(optionalUint);
 
-/** The `accessEpoch` of a credential that is created or confirmed now. Undefined before the first suspension. */
+/**
+ * Returns the `accessEpoch` for a credential that is created or confirmed now. Undefined before the first suspension.
+ */
 export function currentEpoch(tables: TableReader): number | undefined {
   return tables.get(suspensionTable, [])?.epoch;
 }
@@ -58,7 +60,7 @@ export function isSuspended(tables: TableReader, { accessEpoch = 0 }: Credential
   return accessEpoch < (tables.get(suspensionTable, [])?.validFromEpoch ?? 0);
 }
 
-/** Whether anything can be suspended. This is false in a cluster that has never had a lasting suspension. */
+/** Whether any credential may be suspended. This is false if there has been no suspension, or if all were lifted. */
 export function hasSuspension(tables: TableReader): boolean {
   return isSuspended(tables, {});
 }

@@ -9,8 +9,8 @@ import { accessEpochField, isSuspended, type Credential } from "./suspension.ts"
 export interface UserRecord extends Credential {
   readonly email: string;
   /**
-   * A PHC string, which is empty until an invited person has set a password. The masters send it only to gateways that
-   * check a password.
+   * The password hash as a PHC string. It is empty until an invited user has set a password. The masters send it only
+   * to gateways that check a password.
    */
   readonly passwordHash: string;
   readonly isAdmin: boolean;
@@ -23,20 +23,22 @@ export interface UserRecord extends Credential {
   readonly name: string;
   /** The storage quota (see `quotaFault`); 0 means unlimited. */
   readonly quotaBytes: number;
-  /** 0 if the person has never signed in. */
+  /** The time of the last sign-in, or 0 if the user has never signed in. */
   readonly lastSignInAtMs: number;
   /** For both limits, 0 means the default (see `limitsOf`). */
   readonly entriesMax: number;
   readonly uploadsMax: number;
   /** Whether the row is a team folder. It then has no e-mail address, cannot sign in, and is not in `usersSet`. */
   readonly isTeam?: boolean | undefined;
-  /** The last appointment for a team folder: the manager, the administrator who appointed them, and the leader time. */
+  /**
+   * If an administrator has appointed a manager for a team folder: the manager, the administrator and the leader time.
+   */
   readonly appointedId?: number | undefined;
   readonly appointedById?: number | undefined;
   readonly appointedAtMs?: number | undefined;
 }
 
-/** Accounts and team folders, which are the owners of files; key: user id. `personOf` and `teamOf` tell them apart. */
+/** The owners of files, by user id. Use `personOf` to read an account and `teamOf` to read a team folder. */
 export const usersTable = defineTable({
   name: "user",
   tag: 0x0a,
@@ -63,13 +65,13 @@ export const usersTable = defineTable({
   }),
 });
 
-/** The account with an id; undefined for a team folder. */
+/** Returns the account with this id. Undefined if there is none, or if the id belongs to a team folder. */
 export function personOf(tables: TableReader, userId: number): UserRecord | undefined {
   const user = tables.get(usersTable, [userId]);
   return user?.isTeam === true ? undefined : user;
 }
 
-/** The team folder with an id; undefined for an account. */
+/** Returns the team folder with this id. Undefined if there is none, or if the id belongs to an account. */
 export function teamOf(tables: TableReader, teamId: number): UserRecord | undefined {
   const team = tables.get(usersTable, [teamId]);
   return team?.isTeam === true ? team : undefined;
@@ -81,10 +83,10 @@ export function userName(tables: TableReader, userId: number): string {
   return user?.isTeam === true ? `team folder "${user.name}"` : (user?.email ?? `user ${userId}`);
 }
 
-/** All team folders; keys by `idKey`. */
+/** The set of all team folders. Its keys are created with `idKey`. */
 export const teamsSet: OrderedSet = { family: orderedFamily.teams, group: 0 };
 
-/** User ids; key: e-mail address, lower case. */
+/** User ids, by e-mail address in lower case. */
 export const userByEmailTable = defineTable({
   name: "userByEmail",
   tag: 0x0b,
@@ -125,10 +127,10 @@ export function accountByEmail(tables: TableReader, email: string): Account | un
   return user === undefined ? undefined : { userId, user };
 }
 
-/** All accounts ordered by e-mail address; keys: address, NUL, id. */
+/** The set of all accounts, ordered by e-mail address. Its keys are created with `userKey`. */
 export const usersSet: OrderedSet = { family: orderedFamily.users, group: 0 };
 
-/** An account's key in `usersSet`. */
+/** Returns an account's key in `usersSet`. */
 export function userKey(email: string, userId: number): Uint8Array {
   return concatBytes([encodeUtf8(`${email}\0`), idKey(userId)]);
 }
@@ -138,7 +140,10 @@ export function isEnabledPerson(tables: TableReader, userId: number): boolean {
   return personOf(tables, userId)?.isDisabled === false;
 }
 
-/** Whether a person must wait for an administrator after a restore. Administrators never wait, or nobody could confirm. */
+/**
+ * Whether an account is suspended after a restore. Administrators never are, because they have to confirm the other
+ * accounts.
+ */
 export function isAccountSuspended(tables: TableReader, user: UserRecord): boolean {
   return !user.isAdmin && isSuspended(tables, user);
 }

@@ -1,9 +1,9 @@
-import { dayMs, ok, utf8Length, type Result } from "@holdfast/base";
+import { dayMs, ok, phrase, utf8Length, type Phrase, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
-import { decided, invalid, notFound, refuse, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
+import { accountDisabled, decided, invalid, notFound, refuse, unchanged } from "../../kernel/refusals.ts";
 import { personOf } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
@@ -26,7 +26,7 @@ export function decideCreateAppPassword(
   command: CommandOf<"createAppPassword">,
   context: DecideContext,
 ): DecideResult {
-  const fields = checkNewCredential(tables, command, context, "app password");
+  const fields = checkNewCredential(tables, command, context);
   if (!fields.ok) return fields;
   const { mayDeletePermanently = false, bypassesTrash = false } = command;
   const event = {
@@ -35,7 +35,7 @@ export function decideCreateAppPassword(
     ...(mayDeletePermanently && { mayDeletePermanently }),
   } as const;
   if (!bypassesTrash) return decided(event);
-  if (!mayDeletePermanently) return invalid("An app password can only bypass the trash if it may delete permanently");
+  if (!mayDeletePermanently) return invalid(phrase("An app password can only bypass the trash if it is allowed to delete files permanently."));
   return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ ...event, bypassesTrash });
 }
 
@@ -47,16 +47,16 @@ export function decideCreateS3Key(
 ): DecideResult {
   const { accessKeyId, sealedSecret, mayDeletePermanently } = command;
   if (!/^[A-Z0-9]{20}$/.test(accessKeyId) || sealedSecret.length === 0 || sealedSecret.length > sealedSecretBytesMax)
-    return invalid("The S3 key can't be made: its id or its encrypted secret is not valid");
-  const fields = checkNewCredential(tables, command, context, "S3 key");
+    return invalid("The id or the encrypted secret of the S3 key is not valid.");
+  const fields = checkNewCredential(tables, command, context);
   if (!fields.ok) return fields;
   const event = { kind: "s3KeyCreated", ...fields.value, mayDeletePermanently, accessKeyId, sealedSecret } as const;
   if (command.mayLockObjects !== true) return decided(event);
-  if (command.isReadOnly) return invalid("A read-only S3 key can't have the Object Lock permission");
+  if (command.isReadOnly) return invalid(phrase("A read-only S3 key can't have the Object Lock permission."));
   return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ ...event, mayLockObjects: true });
 }
 
-/** Stores the secret of an S3 key encrypted with a newer key. Does nothing if the S3 key has been revoked. */
+/** Stores the secret of an S3 key after it has been re-encrypted. Does nothing if the S3 key has been revoked. */
 export function decideResealS3Key(tables: TableReader, command: CommandOf<"resealS3Key">): DecideResult {
   const { tokenSha256, sealedSecret } = command;
   const present = isSha256(tokenSha256) ? tables.get(s3KeyTable, [tokenSha256]) : undefined;
@@ -70,33 +70,27 @@ function checkNewCredential(
   tables: TableReader,
   command: CommandOf<"createAppPassword" | "createS3Key">,
   context: DecideContext,
-  noun: "app password" | "S3 key",
 ): Result<Omit<EventOf<"appPasswordCreated">, "kind" | "mayDeletePermanently">, Refusal> {
   const { tokenSha256, userId, name, isReadOnly, lifetimeMs } = command;
   const problem = checkToken(tokenSha256) ?? checkName(name);
-  if (problem !== undefined) return invalid(`The ${noun} can't be made: ${problem}`);
-  if (lifetimeMs > lifetimeMsMax) return invalid(`An ${noun} lasts at most 10 years, or without a limit`);
+  if (problem !== undefined) return invalid(problem);
+  if (lifetimeMs > lifetimeMsMax) return invalid(phrase("Choose an expiry date within the next 10 years, or no expiry date."));
   if (command.mayDeletePermanently === true && isReadOnly)
-    return invalid(`An ${noun} that can only read can't delete permanently`);
+    return invalid(phrase("A read-only app password or S3 key can't be allowed to delete files permanently."));
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("account");
-  if (user.isDisabled) return refuseVerbatim("denied", "This account is disabled. Ask an administrator.");
+  if (user.isDisabled) return accountDisabled;
   if (tables.get(appPasswordTable, [tokenSha256]) !== undefined)
-    return refuse("precondition", `This ${noun} exists already.`);
+    return refuse("precondition", "This app password or S3 key already exists.");
   const present = appPasswordsOf(tables, userId);
   if (present.length >= appPasswordsOfUserMax) {
-    return refuseVerbatim(
+    return refuse(
       "precondition",
-      `An account has at most ${appPasswordsOfUserMax} app passwords and S3 keys. Nothing was changed; end one first.`,
+      phrase("An account can have at most {count} app passwords and S3 keys. Revoke one first.", { count: appPasswordsOfUserMax }),
     );
   }
-  const namesake = present.find((hash) => tables.get(appPasswordTable, [hash])?.name === name);
-  if (namesake !== undefined) {
-    return refuseVerbatim(
-      "nameTaken",
-      `There is already an ${isS3Key(tables, namesake) ? "S3 key" : "app password"} "${name}". Nothing was changed; choose another name, or end that one.`,
-    );
-  }
+  if (present.some((hash) => tables.get(appPasswordTable, [hash])?.name === name))
+    return refuse("nameTaken", phrase("You already have an app password or S3 key named “{name}”. Choose another name.", { name }));
   // In the event, folder 0 stands for the whole account, and the expiry time 0 for "never".
   const folderId = command.folderId === user.rootEntryId ? 0 : command.folderId;
   const expiresAtMs = lifetimeMs === 0 ? 0 : context.atMs + lifetimeMs;
@@ -108,10 +102,10 @@ export function isS3Key(tables: TableReader, tokenSha256: Uint8Array): boolean {
   return tables.get(s3KeyTable, [tokenSha256]) !== undefined;
 }
 
-function checkName(name: string): string | undefined {
-  if (name.trim() === "" || name !== name.trim()) return "it needs a name without blanks at its ends";
-  if (!name.isWellFormed() || /\p{Cc}/u.test(name)) return "its name has characters that can't be shown";
-  return utf8Length(name) > nameBytesMax ? `its name is longer than ${nameBytesMax} bytes` : undefined;
+function checkName(name: string): Phrase | undefined {
+  if (name.trim() === "" || name !== name.trim()) return phrase("Enter a name that does not start or end with a space.");
+  if (!name.isWellFormed() || /\p{Cc}/u.test(name)) return phrase("The name contains characters that can't be displayed.");
+  return utf8Length(name) > nameBytesMax ? phrase("The name is too long. Choose a shorter name.") : undefined;
 }
 
 /** Returns the hashes of an account's app passwords, newest first. */
@@ -123,7 +117,7 @@ export function appPasswordsOf(tables: TableReader, userId: number): readonly Ui
 export function decideEndAppPassword(tables: TableReader, command: CommandOf<"endAppPassword">): DecideResult {
   const { tokenSha256, userId } = command;
   const problem = checkToken(tokenSha256);
-  if (problem !== undefined) return invalid(`The app password can't be ended: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const present = tables.get(appPasswordTable, [tokenSha256]);
   if (present?.userId !== userId) return notFound("appPassword");
   return ok({ events: revocationOf(tables, tokenSha256), outcome: {} });

@@ -43,7 +43,7 @@ export const appPasswordsFeature = [
     ...unannounced,
     since: "first",
     evolve: addAppPassword,
-    describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} made`,
+    describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} created`,
     incident: ({ userId, name }) => ({ userId, subject: name }),
     timeline: accountEvent,
   }),
@@ -75,7 +75,7 @@ export const appPasswordsFeature = [
     ...unannounced,
     since: "first",
     evolve: removeAppPassword,
-    describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} ended`,
+    describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} revoked`,
     changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
     incident: ({ userId, name }) => ({ userId, subject: name }),
     timeline: accountEvent,
@@ -91,7 +91,7 @@ export const appPasswordsFeature = [
       tables.set(s3KeyTable, [tokenSha256], { accessKeyId, sealedSecret });
       orderedInsert(tables, s3KeysSet, tokenSha256);
     },
-    describe: (event, tables) => `S3 key "${event.name}" of ${userName(tables, event.userId)} made`,
+    describe: (event, tables) => `S3 key "${event.name}" of ${userName(tables, event.userId)} created`,
     incident: ({ userId, name }) => ({ userId, subject: name }),
     timeline: accountEvent,
   }),
@@ -102,7 +102,7 @@ export const appPasswordsFeature = [
       const present = tables.get(s3KeyTable, [tokenSha256]);
       if (present !== undefined) tables.set(s3KeyTable, [tokenSha256], { ...present, sealedSecret });
     },
-    describe: () => "Secret of an S3 key encrypted anew",
+    describe: () => "Secret of an S3 key re-encrypted",
   }),
   defineEvent("s3KeyEnded", {
     ...unannounced,
@@ -112,7 +112,7 @@ export const appPasswordsFeature = [
       tables.delete(s3KeyTable, [event.tokenSha256]);
       orderedRemove(tables, s3KeysSet, event.tokenSha256);
     },
-    describe: (event, tables) => `S3 key "${event.name}" of ${userName(tables, event.userId)} ended`,
+    describe: (event, tables) => `S3 key "${event.name}" of ${userName(tables, event.userId)} revoked`,
     changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
     incident: ({ userId, name }) => ({ userId, subject: name }),
     timeline: accountEvent,

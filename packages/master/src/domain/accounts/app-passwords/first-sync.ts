@@ -1,6 +1,7 @@
 /**
- * A desktop sync client notices a restore only if it has completed a run without errors before. Any other client deletes
- * the files that the server has lost. So a restore pauses the clients that may not have had such a run (ADR 81).
+ * A desktop sync client detects a server restore only if it has previously completed a sync without errors. Otherwise
+ * it deletes its local copies of the files that the server has lost. A restore therefore pauses every client that may
+ * not have completed such a sync (ADR 81).
  */
 import { must } from "@holdfast/base";
 import { FirstSyncState } from "@holdfast/proto/events/v1/events";
@@ -13,7 +14,10 @@ import type { TableReader, Tables } from "../../store/tables.ts";
 import { lastRecoveryIdFloor } from "../suspension/suspend.ts";
 import { checkToken } from "../users/checks.ts";
 
-/** Whether desktop sync clients must be refused with this app password. A password from after the restore works. */
+/**
+ * Whether desktop sync clients that use this app password must be refused. App passwords created after the restore are
+ * never paused.
+ */
 export function isSyncPaused(tables: TableReader, { idFloor = 0, firstSync }: AppPasswordRecord): boolean {
   const noticesRestores = firstSync === FirstSyncState.SUCCEEDED || firstSync === FirstSyncState.BRIEF;
   return !noticesRestores && idFloor < (lastRecoveryIdFloor(tables) ?? 0);
@@ -25,16 +29,16 @@ export function isFirstSyncFinal({ firstSync }: AppPasswordRecord): boolean {
 }
 
 /**
- * Advances the state of an app password's first sync. A failure is final, because a client skips a failed file for up to a
- * day, and those runs look successful to the server.
+ * Advances the state of an app password's first sync. A failure is final, because the client then skips the failed file
+ * for up to a day, and the syncs during that time look successful to the server.
  */
 export function decideRecordFirstSync(
   tables: TableReader,
   { tokenSha256, state }: CommandOf<"recordFirstSync">,
 ): DecideResult {
   const problem = checkToken(tokenSha256);
-  if (problem !== undefined) return invalid(`The sync can't be recorded: ${problem}`);
-  if (state > FirstSyncState.FAILED) return invalid("The sync can't be recorded: its state is unknown");
+  if (problem !== undefined) return invalid(problem);
+  if (state > FirstSyncState.FAILED) return invalid("The state of the first sync is not valid.");
   const appPassword = tables.get(appPasswordTable, [tokenSha256]);
   if (appPassword === undefined || isFirstSyncFinal(appPassword) || isSyncPaused(tables, appPassword)) return unchanged;
   const isLater = state > (appPassword.firstSync ?? FirstSyncState.UNSPECIFIED);

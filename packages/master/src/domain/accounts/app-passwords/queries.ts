@@ -54,7 +54,7 @@ export function getAppPassword(
   if (isSuspended(tables, found))
     throw new HoldfastError(
       "denied",
-      "This app password or S3 key is suspended because the server was restored from an earlier state. Confirm it on the Security page, or with `holdfast suspended confirm`.",
+      "This app password or S3 key is suspended because the server was restored to an earlier state. Confirm it on the Security page, or with `holdfast suspended confirm`.",
     );
   const s3Key = tables.get(s3KeyTable, [tokenSha256]);
   if (found.folderId === 0 && s3Key === undefined) requireNoSuspendedShare(tables, found.userId);
@@ -67,8 +67,9 @@ export function getAppPassword(
 }
 
 /**
- * A sync client that finds a share missing deletes its local copy, which after a restore may be the last copy of the newest
- * files. It is therefore refused until every share of its user has been confirmed or removed. Errors: `denied`.
+ * Refuses an app password until every share that its user has received is confirmed or removed. A sync client deletes
+ * its local copy of a share that has disappeared, and after a restore that may be the only copy of the newest files.
+ * Errors: `denied`.
  */
 function requireNoSuspendedShare(tables: TableReader, userId: number): void {
   const ownerId = ownerOfSuspendedShare(tables, userId);

@@ -1,4 +1,4 @@
-import { must, normaliseGranteeName, ok, type Result } from "@holdfast/base";
+import { must, normaliseGranteeName, ok, type Phrase, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -21,7 +21,7 @@ import { checkPersonName } from "../users/checks.ts";
 /** The number of groups is limited because looking up a name reads all of them. */
 const groupsMax = 2000;
 const membersMax = 5000;
-/** The maximum number of groups per person. Every access to someone else's entry reads a row for each of them. */
+/** The maximum number of groups per user. Every access to another user's entry reads one row per group. */
 export const membershipsMax = 100;
 /** The maximum number of people who join or leave a group in one batch. */
 export const changedAtOnceMax = 250;
@@ -34,7 +34,7 @@ export function decideCreateGroup(tables: TableReader, command: CommandOf<"creat
   const name = chooseGroupName(tables, command.name);
   if (!name.ok) return name;
   if (orderedCount(tables, groupsSet) >= groupsMax)
-    return refuse("precondition", `There can be ${groupsMax} groups. Remove one first.`);
+    return refuse("precondition", `A cluster can have at most ${groupsMax} groups. Delete a group first.`);
   const groupId = nextId(tables, "user");
   const created = { kind: "groupCreated", groupId, name: name.value, isFromProvider: false } as const;
   return ok({ events: [created], outcome: { userId: groupId } });
@@ -60,9 +60,9 @@ export function decideChangeGroupMembers(tables: TableReader, command: CommandOf
   const group = tables.get(groupTable, [groupId]);
   if (group === undefined) return absentGroup;
   if (command.addedIds.length + command.removedIds.length > changedAtOnceMax)
-    return invalid(`Add and remove at most ${changedAtOnceMax} people at once`);
+    return invalid(`You can add and remove at most ${changedAtOnceMax} people at a time.`);
   if (command.addedIds.some((userId) => command.removedIds.includes(userId)))
-    return invalid("Nobody can be added and removed at once");
+    return invalid("A person can't be both added and removed in the same request.");
   const isMember = (userId: number) => orderedHas(tables, membersSet(groupId), idKey(userId));
   const addedIds = [...new Set(command.addedIds)].filter((userId) => !isMember(userId));
   const removedIds = [...new Set(command.removedIds)].filter(isMember);
@@ -71,15 +71,18 @@ export function decideChangeGroupMembers(tables: TableReader, command: CommandOf
     const person = personOf(tables, userId);
     if (person === undefined) return notFound("oneOfAccounts");
     if (membershipsOf(tables, userId).length >= membershipsMax)
-      return refuse("precondition", `${person.email} is in ${membershipsMax} groups, and can't join more.`);
+      return refuse("precondition", `${person.email} is already in ${membershipsMax} groups, which is the maximum.`);
   }
   if (orderedCount(tables, membersSet(groupId)) + addedIds.length - removedIds.length > membersMax)
-    return refuse("precondition", `A group can have ${membersMax} members.`);
+    return refuse("precondition", `A group can have at most ${membersMax} members.`);
   if (addedIds.length + removedIds.length === 0) return unchanged;
   return decided({ kind: "groupMembersChanged", groupId, addedIds, removedIds });
 }
 
-/** Removes one batch of members, and with the last batch the group. The caller repeats it until `purgedCount` is 0. */
+/**
+ * Removes one batch of members, and deletes the group with the last batch. The caller repeats the command until
+ * `purgedCount` is 0.
+ */
 export function decideRemoveGroup(tables: TableReader, { groupId }: CommandOf<"removeGroup">): DecideResult {
   const group = tables.get(groupTable, [groupId]);
   if (group === undefined) return absentGroup;
@@ -92,8 +95,8 @@ export function decideRemoveGroup(tables: TableReader, { groupId }: CommandOf<"r
 }
 
 /**
- * Updates a person's groups to those that the provider names at sign-in. Invalid names and groups beyond a limit are
- * skipped, so that they never prevent a sign-in.
+ * Sets a user's groups to the list that the single sign-on provider reports at sign-in. Invalid names and groups that
+ * would exceed a limit are skipped, so that they never prevent a sign-in.
  */
 export function decideSetProviderGroups(
   tables: TableReader,
@@ -109,7 +112,7 @@ export function decideSetProviderGroups(
   const events: DomainEvent[] = [];
   let freeSlots = membershipsMax;
   for (const { groupId } of membershipsOf(tables, userId)) {
-    const group = must(tables.get(groupTable, [groupId]), "a group with a member is there");
+    const group = must(tables.get(groupTable, [groupId]), "a group that has a member exists");
     // Afterwards, `wanted` contains only the groups that the person still has to join.
     const isStillWanted = wanted.delete(group.name.toLowerCase());
     if (isStillWanted || group.isFromProvider !== true) freeSlots--;
@@ -135,24 +138,24 @@ function isOpenToProvider(tables: TableReader, groupId: number): boolean {
 }
 
 function managedByProvider({ name }: GroupRecord): Refused {
-  return refuse("precondition", `The sign-in provider keeps the group "${name}". Change it there.`);
+  return refuse("precondition", `The group "${name}" is managed by the single sign-on provider. Change it there.`);
 }
 
 /** Returns the normalised name if it is valid and no group other than `ownId` has it. */
 function chooseGroupName(tables: TableReader, wanted: string, ownId?: number): Result<string, Refusal> {
   const name = normaliseGranteeName(wanted);
   const problem = checkGroupName(name);
-  if (problem !== undefined) return invalid(`The name can't be used: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const namesakeId = groupIdsByName(tables).get(name.toLowerCase());
   const isFree = namesakeId === undefined || namesakeId === ownId;
   return isFree ? ok(name) : refuse("nameTaken", `There is already a group named "${name}".`);
 }
 
-/** Describes what is wrong with the name of a group or a team folder; undefined if it is valid. */
-export function checkGroupName(name: string): string | undefined {
-  if (/^[\s\p{Default_Ignorable_Code_Point}]*$/u.test(name)) return "a name can't be empty";
-  if (name.length > nameLengthMax) return `it has more than ${nameLengthMax} characters`;
+/** Returns an error message if the name of a group or a team folder is invalid. */
+export function checkGroupName(name: string): Phrase | string | undefined {
+  if (/^[\s\p{Default_Ignorable_Code_Point}]*$/u.test(name)) return "The name can't be empty.";
+  if (name.length > nameLengthMax) return `The name can't be longer than ${nameLengthMax} characters.`;
   // Normalising also catches characters that only look like "@".
-  if (name.normalize("NFKC").includes("@")) return 'with "@" it could be taken for an e-mail address';
+  if (name.normalize("NFKC").includes("@")) return 'The name must not contain "@", because it could be mistaken for an e-mail address.';
   return checkPersonName(name);
 }

@@ -57,12 +57,12 @@ export const groupsFeature = [
       tables.set(groupTable, [groupId], { name, isFromProvider: isFromProvider || undefined });
       orderedInsert(tables, groupsSet, idKey(groupId));
     },
-    describe: ({ name, isFromProvider }) => `Group "${name}" made${isFromProvider ? " for the sign-in provider" : ""}`,
+    describe: ({ name, isFromProvider }) => `Group "${name}" created${isFromProvider ? " by the single sign-on provider" : ""}`,
   }),
   defineEvent("groupRenamed", {
     ...groupEvent,
     evolve: (tables, { groupId, name }) => tables.set(groupTable, [groupId], { name }),
-    describe: ({ name }) => `A group is named "${name}" now`,
+    describe: ({ name }) => `Group renamed to "${name}"`,
   }),
   defineEvent("groupMembersChanged", {
     ...groupEvent,
@@ -80,7 +80,7 @@ export const groupsFeature = [
       forgetRecipient(tables, groupId);
       unindexGrantee(tables, groupId);
     },
-    describe: ({ name }) => `Group "${name}" removed`,
+    describe: ({ name }) => `Group "${name}" deleted`,
     changesAccess: true,
   }),
 
@@ -92,7 +92,7 @@ export const groupsFeature = [
         memberId === 0 ? idsIn(tables, groupsSet) : membershipsOf(tables, memberId).map(({ groupId }) => groupId);
       const groups = [];
       for (const groupId of groupIds) {
-        const { name, isFromProvider = false } = must(tables.get(groupTable, [groupId]), "a listed group is there");
+        const { name, isFromProvider = false } = must(tables.get(groupTable, [groupId]), "a listed group exists");
         const memberCount = orderedCount(tables, membersSet(groupId));
         const shareCount = orderedCount(tables, receivedSet(groupId));
         groups.push({ groupId, name, isFromProvider, memberCount, shareCount });

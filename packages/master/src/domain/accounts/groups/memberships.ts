@@ -27,7 +27,7 @@ export function evolveGroupMembersChanged(
 }
 
 /**
- * Takes a removed account out of all its groups. It writes nothing for an account without groups, so that replaying an
+ * Removes a deleted account from all its groups. It writes nothing for an account without groups, so that replaying an
  * old log gives the same state hash.
  */
 export function leaveGroups(tables: Tables, userId: number): void {

@@ -26,7 +26,7 @@ export interface KeptMessage {
   readonly expiresAtMs: number;
 }
 
-/** The outbox; key: message id. */
+/** The messages in the outbox, by message id. */
 export const outboxTable = defineTable({
   name: "keptMessage",
   tag: 0x52,
@@ -39,14 +39,17 @@ export const outboxMessagesMax = 100;
 const encryptedBytesMax = 16_384;
 const lifetimeMsMax = 30 * dayMs;
 
-/** Saves a message for administrators to read, and deletes expired and surplus ones. Errors: `invalidArgument`. */
+/**
+ * Saves a message for administrators to read. It also deletes expired messages, and the oldest if the outbox is full.
+ * Errors: `invalidArgument`.
+ */
 export function decideSaveMessage(
   tables: TableReader,
   { sealed, lifetimeMs }: CommandOf<"keepMessage">,
   { atMs }: DecideContext,
 ): DecideResult {
   if (sealed.length === 0 || sealed.length > encryptedBytesMax) return invalid("The message is empty or too long");
-  if (lifetimeMs < 1 || lifetimeMs > lifetimeMsMax) return invalid("A message is kept for 1 ms to 30 days");
+  if (lifetimeMs < 1 || lifetimeMs > lifetimeMsMax) return invalid("The lifetime of a message must be between 1 ms and 30 days.");
   const messageId = nextId(tables, "message");
   const droppedIds = outboxMessageIds(tables).filter(
     (id) => id <= messageId - outboxMessagesMax || (tables.get(outboxTable, [id])?.expiresAtMs ?? 0) <= atMs,
@@ -55,7 +58,7 @@ export function decideSaveMessage(
   return decided({ kind: "messageKept", messageId, sealed, expiresAtMs, droppedIds });
 }
 
-/** Stores the message, and deletes those that it replaces. */
+/** Stores the message, and deletes the messages that the event lists as dropped. */
 export function evolveMessageSaved(tables: Tables, event: EventOf<"messageKept">, context: EvolveContext): void {
   const { messageId, sealed, expiresAtMs, droppedIds } = event;
   noteId(tables, "message", messageId);

@@ -17,7 +17,7 @@ export interface AuthenticatorRecord {
   readonly recoveryCodes: readonly Uint8Array[];
 }
 
-/** Authenticator apps; key: user id. */
+/** The authenticator apps of accounts, by user id. */
 export const authenticatorTable = defineTable({
   name: "authenticator",
   tag: 0x53,
@@ -35,11 +35,11 @@ export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"
   if (sealedSeed.length === 0 || sealedSeed.length > encryptedBytesMax)
     return invalid("The encrypted seed is not valid");
   if (recoveryCodes.length > recoveryCodesMax || !recoveryCodes.every(isSha256))
-    return invalid(`There are at most ${recoveryCodesMax} recovery codes, as SHA-256`);
+    return invalid(`The recovery codes must be a list of at most ${recoveryCodesMax} SHA-256 hashes.`);
   return decided({ kind: "authenticatorSet", userId, sealedSeed, lastStep, recoveryCodes });
 }
 
-/** Stores the seed encrypted with a newer key, unless it was changed meanwhile. */
+/** Stores a seed that has been re-encrypted with a newer key. Does nothing if the seed has changed in the meantime. */
 export function decideResealAuthenticator(
   tables: TableReader,
   command: CommandOf<"resealAuthenticator">,

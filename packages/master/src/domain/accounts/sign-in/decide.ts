@@ -1,4 +1,4 @@
-import { equalBytes, ok, secondMs } from "@holdfast/base";
+import { equalBytes, ok, phrase, secondMs } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -33,8 +33,8 @@ export function decideBeginSignIn(
 ): DecideResult {
   const { ticketSha256, userId, channel, lifetimeMs } = command;
   const client = cutText(command.client, clientBytesMax);
-  if (!isSha256(ticketSha256)) return invalid("The SHA-256 of a ticket has 32 bytes");
-  if (tables.get(signInTable, [ticketSha256]) !== undefined) return invalid("The ticket is in use");
+  if (!isSha256(ticketSha256)) return invalid("The SHA-256 of a ticket must be 32 bytes long.");
+  if (tables.get(signInTable, [ticketSha256]) !== undefined) return invalid("The ticket is already in use.");
   // Someone who cannot start a session is refused now rather than after entering the code.
   const session = { ...command, kind: "startSession", tokenSha256: ticketSha256 } as const;
   const started = decideStartSession(tables, { ...session, successfulAttempts: [], address: "" }, context);
@@ -63,8 +63,8 @@ export function decideIssueCode(
   { atMs }: DecideContext,
 ): DecideResult {
   const { ticketSha256, way, codeMac } = command;
-  if (way !== "email" && way !== "sms") return invalid('A code is sent by "email" or "sms"');
-  if (codeMac.length !== macBytes) return invalid(`A code's MAC has ${macBytes} bytes`);
+  if (way !== "email" && way !== "sms") return invalid('The channel of a code must be "email" or "sms".');
+  if (codeMac.length !== macBytes) return invalid(`The MAC of a code must be ${macBytes} bytes long.`);
   const signIn = isSha256(ticketSha256) ? tables.get(signInTable, [ticketSha256]) : undefined;
   const verdict = judge({ signIn, authenticator: undefined }, { kind: "sendCode", way }, atMs);
   if (signIn === undefined || verdict.kind !== "right") return refusalOf(verdict);
@@ -93,7 +93,7 @@ export function decideContinueSignIn(
 ): DecideResult {
   const { ticketSha256, tokenSha256, successfulAttempts, address } = command;
   const problem = checkToken(tokenSha256) ?? checkToken(ticketSha256);
-  if (problem !== undefined) return invalid(`The sign-in can't go on: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const signIn = tables.get(signInTable, [ticketSha256]);
   const authenticator = signIn === undefined ? undefined : tables.get(authenticatorTable, [signIn.userId]);
   const proof = proofOf(command);
@@ -133,11 +133,11 @@ function refusalOf(verdict: Verdict): Refused {
     case "tooEarly": {
       const seconds = Math.ceil(verdict.waitMs / secondMs);
       // The kind is not `tooBusy`, because callers would retry that automatically.
-      return refuseVerbatim("precondition", `Another code can be sent in ${seconds} s. The one that was sent works.`);
+      return refuseVerbatim("precondition", phrase("You can request another code in {seconds, plural, one {# second} other {# seconds}}. The code that was already sent is still valid.", { seconds }));
     }
     case "needsCode":
-      return refuseVerbatim("precondition", "This code does not work any more. Ask for another one.");
+      return refuseVerbatim("precondition", phrase("This code is no longer valid. Request a new code."));
     default:
-      return refuseVerbatim("notFound", "This sign-in is over. Begin again with your password.");
+      return refuseVerbatim("notFound", phrase("This sign-in attempt has expired. Enter your password again."));
   }
 }

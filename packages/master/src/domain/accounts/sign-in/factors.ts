@@ -9,15 +9,15 @@ import { checkContact } from "../users/checks.ts";
 import { authenticatorTable } from "./authenticator.ts";
 
 /**
- * Sets the channels by which an account receives codes, and can remove the authenticator app of someone who has lost
- * their phone. Only administrators use it. Errors: `notFound`, `invalidArgument`.
+ * Sets the channels through which a user receives sign-in codes. It can also remove the authenticator app of a user who
+ * has lost their phone. Only administrators send this command. Errors: `notFound`, `invalidArgument`.
  */
 export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;
   if (personOf(tables, userId) === undefined) return notFound("account");
   const problem = checkContact(phone, channels);
-  if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
-  if (channels.includes("sms") && phone === "") return refuse("invalidArgument", "SMS need a telephone number.");
+  if (problem !== undefined) return invalid(problem);
+  if (channels.includes("sms") && phone === "") return refuse("invalidArgument", "Enter a phone number to send codes by SMS.");
   return ok({ events: changesTo(tables, command), outcome: { userId } });
 }
 

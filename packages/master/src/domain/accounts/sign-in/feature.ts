@@ -37,13 +37,13 @@ export const signInFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveSignInBegun,
-    describe: (event, tables) => `${userName(tables, event.userId)} gave the right password; a second proof is needed`,
+    describe: (event, tables) => `${userName(tables, event.userId)} entered the correct password; a second factor is required`,
   }),
   defineEvent("codeIssued", {
     ...unannounced,
     since: "first",
     evolve: evolveCodeIssued,
-    describe: (event) => `A code to sign in was sent by ${event.way === "sms" ? "SMS" : "e-mail"}`,
+    describe: (event) => `A sign-in code was sent by ${event.way === "sms" ? "SMS" : "e-mail"}`,
   }),
   defineEvent("proofRefused", {
     ...unannounced,
@@ -55,14 +55,14 @@ export const signInFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveSignInEnded,
-    describe: () => "A sign-in with a second proof is over",
+    describe: () => "A sign-in with two-factor authentication ended",
   }),
   defineEvent("codeWaysSet", {
     ...unannounced,
     since: "first",
     evolve: evolveFactorsSet,
     describe: (event, tables) =>
-      `Codes for ${userName(tables, event.userId)} go by ${listWords(event.channels) || "no way"}`,
+      `Sign-in codes for ${userName(tables, event.userId)} ${event.channels.length === 0 ? "turned off" : `are now sent by ${listWords(event.channels)}`}`,
     incident: ofAccount,
     timeline: accountEvent,
   }),
@@ -91,7 +91,7 @@ export const signInFeature = [
       const authenticator = tables.get(authenticatorTable, [userId]);
       if (authenticator !== undefined) tables.set(authenticatorTable, [userId], { ...authenticator, sealedSeed });
     },
-    describe: () => "Authenticator resealed",
+    describe: () => "Secret of an authenticator app re-encrypted",
   }),
   defineEvent("authenticatorRemoved", {
     ...unannounced,

@@ -6,7 +6,7 @@ import type { SignInRecord } from "./state.ts";
 export const signInLifetimeMs = 10 * minuteMs;
 /** How long a code is valid. */
 export const codeLifetimeMs = 5 * minuteMs;
-/** A new code is needed after this many wrong attempts, so guessing succeeds for one code in 200,000. */
+/** A new code is required after this many wrong attempts. The chance of guessing a code is therefore 1 in 200,000. */
 export const triesMax = 5;
 const nextCodeAfterMs = [30 * secondMs, 60 * secondMs, 120 * secondMs] as const;
 
@@ -26,13 +26,13 @@ export type Step =
 /** An action that presents a second factor. */
 export type Proof = Exclude<Step, { readonly kind: "sendCode" }>;
 
-/** Whether an action is allowed and, if it is a proof, whether that is correct. */
+/** The result of a step: whether it is allowed and, if it presents a second factor, whether the factor is correct. */
 export type Verdict =
   | { readonly kind: "right" }
   | { readonly kind: "wrong"; readonly triesLeft: number }
   /** The sign-in has expired, has no attempts left or is unknown. The user must start again with the password. */
   | { readonly kind: "over" }
-  /** Another code is needed first: none was sent, it expired, or it was tried too often. */
+  /** A new code is required, because no code was sent, the code has expired, or there were too many wrong attempts. */
   | { readonly kind: "needsCode" }
   | { readonly kind: "tooEarly"; readonly waitMs: number };
 
@@ -42,7 +42,7 @@ export interface SignInState {
   readonly authenticator: AuthenticatorRecord | undefined;
 }
 
-/** Judges an action in a sign-in that waits for its second factor. `atMs` is leader time. */
+/** Checks a step of a sign-in that is waiting for its second factor. `atMs` is the leader time. */
 export function judge({ signIn, authenticator }: SignInState, step: Step, atMs: number): Verdict {
   if (signIn === undefined || signIn.expiresAtMs <= atMs) return { kind: "over" };
   if (step.kind === "sendCode") {

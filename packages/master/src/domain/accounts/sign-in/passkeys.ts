@@ -1,4 +1,4 @@
-import { ok, toHex } from "@holdfast/base";
+import { ok, phrase, toHex } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -20,13 +20,15 @@ export interface PasskeyRecord {
   readonly name: string;
   readonly transports: readonly string[];
   readonly createdAtMs: number;
-  /** 0 if it has never been used. */
+  /** The time of the last use, or 0 if the passkey has never been used. */
   readonly lastUsedAtMs: number;
-  /** When the last signed challenge was created. Only later ones are accepted, which prevents replays. */
+  /**
+   * The creation time of the last signed challenge. Only newer challenges are accepted, which prevents replay attacks.
+   */
   readonly challengeAtMs: number;
 }
 
-/** Passkeys; key: credential id in hex. */
+/** Passkeys, by their credential id in hexadecimal. */
 export const passkeyTable = defineTable({
   name: "passkey",
   tag: 0x54,
@@ -45,7 +47,7 @@ export const passkeyTable = defineTable({
   }),
 });
 
-/** Credential ids of an account's passkeys, oldest first; key: user id. */
+/** The credential ids of each account's passkeys, oldest first, by user id. */
 export const passkeysOfUserTable = defineTable({
   name: "passkeysOfUser",
   tag: 0x55,
@@ -60,12 +62,12 @@ const publicKeyBytesMax = 4096;
 const nameBytesMax = 100;
 const transportsMax = 10;
 
-/** The passkey with a credential id. */
+/** Returns the passkey with this credential id. */
 export function passkeyOf(tables: TableReader, credentialId: Uint8Array): PasskeyRecord | undefined {
   return tables.get(passkeyTable, [toHex(credentialId)]);
 }
 
-/** An account's passkeys, oldest first. */
+/** Returns an account's passkeys, oldest first. */
 export function passkeysOf(tables: TableReader, userId: number): readonly PasskeyRecord[] {
   const { credentialIds = [] } = tables.get(passkeysOfUserTable, [userId]) ?? {};
   return credentialIds.flatMap((credentialId) => passkeyOf(tables, credentialId) ?? []);
@@ -82,11 +84,11 @@ export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPas
     publicKey.length <= publicKeyBytesMax &&
     rpId !== "" &&
     transports.length <= transportsMax;
-  if (!isValid) return invalid("The passkey is not valid");
+  if (!isValid) return invalid(phrase("The passkey is not valid."));
   if (personOf(tables, userId) === undefined) return notFound("account");
-  if (passkeyOf(tables, credentialId) !== undefined) return refuse("precondition", "This passkey is known already.");
+  if (passkeyOf(tables, credentialId) !== undefined) return refuse("precondition", phrase("This passkey has already been added."));
   if (passkeysOf(tables, userId).length >= passkeysMax)
-    return refuseVerbatim("precondition", `An account has at most ${passkeysMax} passkeys. Remove one first.`);
+    return refuseVerbatim("precondition", phrase("An account can have at most {count} passkeys. Remove one first.", { count: passkeysMax }));
   const name = cutText(fields.name.trim(), nameBytesMax);
   return ok({ events: [{ kind: "passkeyAdded", ...fields, name }], outcome: { userId } });
 }

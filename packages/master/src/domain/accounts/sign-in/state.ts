@@ -19,11 +19,11 @@ export interface SignInRecord {
   readonly codeMac: Uint8Array;
   readonly codeExpiresAtMs: number;
   readonly codeCount: number;
-  /** The leader time from which `codeWay` may send another code. */
+  /** The earliest leader time at which another code may be sent through the same channel. */
   readonly nextCodeAtMs: number;
 }
 
-/** Pending sign-ins; key: SHA-256 of the ticket. */
+/** Pending sign-ins, by the SHA-256 of their ticket. */
 export const signInTable = defineTable({
   name: "signIn",
   tag: 0x51,
@@ -43,5 +43,5 @@ export const signInTable = defineTable({
   }),
 });
 
-/** All pending sign-ins by expiry time; keys: time, hash of the ticket. */
+/** The set of all pending sign-ins, ordered by expiry time. Each key is that time and the hash of a ticket. */
 export const signInExpirySet: OrderedSet = { family: orderedFamily.signInExpiry, group: 0 };

@@ -1,4 +1,4 @@
-/** Who may confirm what a restore has suspended, and what a confirmation stores (ADR 80). */
+/** Confirms credentials that were suspended by a restore, and checks who may do so (ADR 80). */
 import { must, ok, type AccountPrincipal } from "@holdfast/base";
 import { managedLink } from "../../files/changes/link-access.ts";
 import { aliveEntry } from "../../files/tree/access.ts";
@@ -18,14 +18,15 @@ import { appPasswordIdOf, parseCredentialId, type Confirmable } from "./credenti
 type Confirmation = Omit<EventOf<"credentialsConfirmed">, "kind">;
 
 /**
- * Resolves the ids that the principal may confirm: their own app passwords, and the links and shares that they manage. An
- * administrator may also confirm accounts and all shares. Errors: `notFound`, `denied`, `invalidArgument`.
+ * Resolves credential ids if the principal may confirm all of them. Users may confirm their own app passwords, and the
+ * links and shares that they manage. Administrators may also confirm accounts and all shares. Errors: `notFound`,
+ * `denied`, `invalidArgument`.
  */
 export function confirmation(credentialIds: readonly string[]): Resource<Confirmation> {
   return (tables, principal) => {
     const account = wholeAccount(tables, principal);
     if (!account.ok) return account;
-    if (credentialIds.length > batchCostMax) return invalid(`Confirm at most ${batchCostMax} items at once`);
+    if (credentialIds.length > batchCostMax) return invalid(`You can confirm at most ${batchCostMax} items at a time.`);
     const { userId } = account.value;
     const ownHashes = new Map(appPasswordsOf(tables, userId).map((hash) => [appPasswordIdOf(hash), hash]));
     const items = credentialIds.map(parseCredentialId);
@@ -61,7 +62,7 @@ function mayConfirm(
   }
 }
 
-/** Moves the confirmed rows into the current epoch. */
+/** Sets the epoch of the confirmed credentials to the current epoch, which ends their suspension. */
 export function evolveCredentialsConfirmed(tables: Tables, event: EventOf<"credentialsConfirmed">): void {
   const accessEpoch = currentEpoch(tables);
   const confirm = <K extends readonly unknown[], V extends Credential>(table: Table<K, V>, key: K): void =>

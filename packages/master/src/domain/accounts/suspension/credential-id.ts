@@ -1,7 +1,7 @@
-/** The ids by which clients name what a restore has suspended. See `holdfast.master.v1.SuspendedCredential`. */
+/** The ids that clients use to refer to suspended credentials. See `holdfast.master.v1.SuspendedCredential`. */
 import { toHex } from "@holdfast/base";
 
-/** Something that can be confirmed. An app password or an S3 key is named by the beginning of its hash. */
+/** A credential that can be confirmed. An app password or an S3 key is identified by a prefix of its hash. */
 export type Confirmable =
   | { readonly kind: "appPassword"; readonly hashPrefixHex: string }
   | { readonly kind: "link"; readonly linkId: number }
@@ -20,7 +20,10 @@ export function formatCredentialId(kind: "link" | "share" | "account", ...ids: r
   return [kind, ...ids].join("-");
 }
 
-/** Reads an id. Text in no other form is taken for the id of an app password. */
+/**
+ * Parses a credential id. Any text that is not the id of a link, share or account is treated as the id of an app
+ * password.
+ */
 export function parseCredentialId(text: string): Confirmable {
   const [, kind, first, second] = /^(link|share|account)-(\d{1,15})(?:-(\d{1,15}))?$/.exec(text) ?? [];
   if (kind === "link") return { kind, linkId: Number(first) };

@@ -29,7 +29,7 @@ export const suspensionFeature = [
   defineEvent("recoveryNoted", {
     ...suspensionEvent,
     evolve: evolveRecoveryNoted,
-    describe: () => "The position from which the cluster continues was noted",
+    describe: () => "Log position of the recovery recorded",
   }),
   defineEvent("recordsCompared", {
     ...suspensionEvent,

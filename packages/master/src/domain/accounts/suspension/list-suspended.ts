@@ -1,5 +1,5 @@
-/** Lists what a restore has suspended, for the people who can confirm it (ADR 80). */
-import { listWords, must, roles, type AccountPrincipal } from "@holdfast/base";
+/** Lists the credentials that a restore has suspended, for the users who can confirm them (ADR 80). */
+import { encodePhrase, englishOf, joinSentences, listWords, must, phrase, roles, type AccountPrincipal, type Phrase } from "@holdfast/base";
 import {
   ListSuspendedResponseSchema,
   type ListSuspendedResponse,
@@ -8,6 +8,7 @@ import {
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { managedLink, stateOf } from "../../files/changes/link-access.ts";
+import { roleWord } from "../../files/shares/activity.ts";
 import { aliveEntry, viewOf } from "../../files/tree/access.ts";
 import { holderOf, isShareSuspended, shareOf } from "../../files/tree/held-shares.ts";
 import { linkIdsOf, linkTable, type LinkRecord } from "../../files/tree/links.ts";
@@ -28,14 +29,13 @@ const sliceRows = 200;
 
 type Item = Partial<PlainOf<SuspendedCredential>>;
 
-/** One element for each row that was checked. It is undefined if that row is not listed. */
+/** Yields once for each row that was checked: the item to list, or undefined if the row is not listed. */
 type Checked = Generator<Item | undefined>;
 
-const roleNames = new Map<number, string>(Object.entries(roles).map(([name, role]) => [role, name]));
 
 /**
- * Lists what the account can confirm. Skips anything that would not work anyway, such as expired keys, disabled
- * accounts and links in the trash.
+ * Lists the suspended credentials that the account can confirm. It skips credentials that would not work anyway, such
+ * as expired keys, disabled accounts and links to items in the trash.
  */
 export function* listSuspended(
   tables: TableReader,
@@ -85,38 +85,48 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
       createdAtMs: link.createdAtMs,
     };
     yield isListed
-      ? { ...item, name: pathOf(tables, account, link.entryId), detail: linkDetail(tables, account, link) }
+      ? { ...item, name: pathOf(tables, account, link.entryId), ...detailFields(linkDetail(tables, account, link)) }
       : undefined;
   }
 }
 
-/** Says what a link allows. It also names the creator of someone else's link, who may have revoked it after the backup. */
-function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRecord): string {
-  const purpose = link.isUploadOnly ? "Upload only" : "View and download";
-  const access = link.passwordHash === "" ? purpose : `${purpose}, with a password`;
+/**
+ * Describes the access that a link gives. It also names the creator of another user's link, because they may have
+ * revoked it after the backup was made.
+ */
+function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRecord): Phrase {
+  const purpose = link.isUploadOnly ? phrase("Allows uploads only.") : phrase("Allows viewing and downloading.");
+  const access = link.passwordHash === "" ? purpose : joinSentences(purpose, phrase("Requires a password."));
   if (link.userId === account.userId) return access;
-  return `${access}; ask its creator ${profileName(tables, link.userId)} whether it was revoked`;
+  const name = profileName(tables, link.userId);
+  return joinSentences(access, phrase("{name} created this link. Ask them whether they had revoked it.", { name }));
 }
 
+function detailFields(detail: Phrase): Item {
+  return { detail: englishOf(detail), detailPhraseJson: encodePhrase(detail) };
+}
 /**
- * An administrator also gets the shares of other people, without the names of their files. That includes shares in the
- * trash, because their owner could otherwise pause the grantee's app passwords at any time by restoring them.
+ * Checks all shares. Administrators also see other users' shares, but not the file names. This includes shares of items
+ * in the trash, because an owner who restored such an item would pause the grantee's app passwords.
  */
 function* checkShares(tables: TableReader, account: AccountPrincipal, { isAdmin }: { isAdmin: boolean }): Checked {
   const describe = (entryId: number, granteeId: number): Item | undefined => {
     const share = must(tables.get(shareTable, [entryId, granteeId]), "a received share exists");
     const found = isShareSuspended(tables, entryId, share) ? locate(tables, entryId) : undefined;
     if (found === undefined) return undefined;
-    const place = found.isInTrash ? "; in the trash" : "";
+    const values = { name: profileName(tables, granteeId), role: roleWord(share.role) };
+    const detail = found.isInTrash
+      ? phrase("Shared with {name} as {role}; in the trash", values)
+      : phrase("Shared with {name} as {role}", values);
     const item = {
       credentialId: formatCredentialId("share", entryId, granteeId),
       createdAtMs: share.atMs,
       granteeId,
-      detail: `Shared with ${profileName(tables, granteeId)} as ${roleNames.get(share.role)}${place}`,
+      ...detailFields(detail),
     };
     if (aliveEntry("share", entryId)(tables, account).ok)
       return { ...item, kind: "share", name: pathOf(tables, account, entryId), entryId };
-    return isAdmin ? { ...item, kind: "otherShare", name: `An item of ${userName(tables, found.ownerId)}` } : undefined;
+    return isAdmin ? { ...item, kind: "otherShare", name: `An item owned by ${userName(tables, found.ownerId)}` } : undefined;
   };
   for (const granteeId of [...idsIn(tables, usersSet), ...idsIn(tables, groupsSet)]) {
     yield undefined;

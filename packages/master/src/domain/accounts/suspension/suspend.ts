@@ -1,4 +1,7 @@
-/** Suspends credentials when revocations may have been lost, and finds out afterwards whether any were (ADR 80). */
+/**
+ * Suspends credentials when a restore may have lost revocations, and later checks whether any were actually lost (ADR
+ * 80).
+ */
 import { equalBytes, must, type SuspensionReason } from "@holdfast/base";
 import { outJoinTokenIds } from "../../cluster/nodes/join-tokens.ts";
 import { endAllOffers } from "../../files/transfers/offers.ts";
@@ -15,7 +18,7 @@ import { blob, listOf, nested, record, uint } from "../../store/value-codec.ts";
 /** A point in the history of a cluster. Every recovery begins a new log with a higher `idFloor`. */
 export interface LogPosition {
   readonly idFloor: number;
-  /** A row of that log's change journal. */
+  /** The number of a row in the change journal of that log. */
   readonly changeNumber: number;
 }
 
@@ -23,18 +26,18 @@ interface Ancestry {
   /** The positions from which recoveries have continued, oldest first. */
   readonly positions: readonly LogPosition[];
   /**
-   * The hashed secrets of the machines that had masters (see `RecoveryNoted`). Emptied when a machine has shown newer
-   * records.
+   * The hashed secrets of the machines that ran a master (see `RecoveryNoted`). The list is emptied as soon as any
+   * machine reports recovery records that are newer than the recovery.
    */
   readonly witnesses: readonly Uint8Array[];
-  /** The witnesses whose records are not newer. */
+  /** The witnesses that have reported recovery records that are not newer than the recovery. */
   readonly agreeing: readonly Uint8Array[];
 }
 
 /** How many positions are kept. `evolve` depends on this value, so it must never change. */
 const positionsMax = 100;
 
-/** One row; absent before the first recovery at feature level 10. */
+/** The table has one row, which the first recovery at feature level 10 creates. */
 export const ancestryTable = defineTable({
   name: "ancestry",
   tag: 0x95,
@@ -56,7 +59,10 @@ export function isLater(one: LogPosition, other: LogPosition): boolean {
   return one.idFloor === other.idFloor ? one.changeNumber > other.changeNumber : one.idFloor > other.idFloor;
 }
 
-/** The events that suspend all credentials. Join tokens and transfer offers are easy to create again, so they are revoked. */
+/**
+ * Returns the events that suspend all credentials. Join tokens and transfer offers are revoked instead, because they
+ * are easy to create again.
+ */
 export function suspendAccess(tables: TableReader, reason: SuspensionReason): readonly DomainEvent[] {
   return [
     ...eventsToReach(tables, featureLevels.isolation),
@@ -66,14 +72,15 @@ export function suspendAccess(tables: TableReader, reason: SuspensionReason): re
   ];
 }
 
-/** The events that revoke every unused join token. */
+/** Returns the events that revoke every unused join token. */
 export function revokeJoinTokens(tables: TableReader): readonly DomainEvent[] {
   return outJoinTokenIds(tables).map((joinTokenId) => ({ kind: "joinTokenRevoked", joinTokenId, reason: "revoked" }));
 }
 
 /**
- * The events that follow from a machine's report of where its recovery records from before the last recovery end. A
- * change needs most masters, so if the machines of most masters recorded nothing newer, nothing newer happened.
+ * Compares the position that a machine had recorded before the last recovery with the position of that recovery, and
+ * returns the resulting events. Every change requires a majority of the masters. So if a majority of their machines
+ * recorded nothing newer, no change was lost, and the suspension is lifted.
  */
 export function compareRecords(
   tables: TableReader,
@@ -85,7 +92,7 @@ export function compareRecords(
   if (known === undefined || witnesses.length === 0) return [];
   if (isLater(recorded, known))
     return [{ kind: "recordsCompared", secretSha256, areNewer: true }, ...suspendAccess(tables, "recordsNewer")];
-  // A machine that has lost its current records reports those that it kept from an earlier recovery, which prove nothing.
+  // A machine that has lost its current records reports older records from an earlier recovery. These prove nothing.
   if (recorded.idFloor < known.idFloor) return [];
   const isUnverified = tables.get(suspensionTable, [])?.reason === "unverified";
   if (!isUnverified || !includes(witnesses, secretSha256) || includes(agreeing, secretSha256)) return [];
@@ -130,7 +137,7 @@ export function evolveAccessSuspended(tables: Tables, event: EventOf<"accessSusp
   beginLostSharesPeriod(tables, context);
 }
 
-/** Lifts the last suspension. What an earlier one suspended stays suspended. */
+/** Lifts the last suspension. Credentials that an earlier suspension affected stay suspended. */
 export function evolveAccessResumed(tables: Tables, _event: EventOf<"accessResumed">, context: EvolveContext): void {
   const suspension = must(tables.get(suspensionTable, []), "only a suspension is lifted");
   tables.set(suspensionTable, [], {

@@ -39,7 +39,7 @@ export function decideCreateTeamFolder(
   const name = chooseTeamName(tables, command.name);
   if (!name.ok) return name;
   if (orderedCount(tables, teamsSet) >= teamsMax)
-    return refuse("precondition", `There can be ${teamsMax} team folders. Remove one first.`);
+    return refuse("precondition", `A cluster can have at most ${teamsMax} team folders. Delete a team folder first.`);
   const teamId = nextId(tables, "user");
   const rootEntryId = nextId(tables, "entry");
   const draft = createDraft(tables, context);
@@ -61,8 +61,8 @@ export function decideChangeTeamFolder(tables: TableReader, command: CommandOf<"
 }
 
 /**
- * Appoints a manager for a team folder that has none. Without that condition, an administrator could take any team's
- * files.
+ * Appoints a manager for a team folder, but only if it has no manager. Otherwise an administrator could gain access to
+ * the files of any team.
  */
 export function decideAppointManager(
   tables: TableReader,
@@ -73,7 +73,7 @@ export function decideAppointManager(
   if (team === undefined) return absentTeam;
   const [presentId] = managersOf(tables, team.rootEntryId);
   if (presentId !== undefined)
-    return refuse("precondition", `${profileName(tables, presentId)} manages "${team.name}". Ask them.`);
+    return refuse("precondition", `${profileName(tables, presentId)} already manages "${team.name}". Ask them to add another manager.`);
   const draft = createDraft(tables, context);
   const manager = addManager(draft, team.rootEntryId, managerName, context.account);
   if (!manager.ok) return manager;
@@ -97,12 +97,12 @@ function addManager(
   if (!shared.ok) return shared;
   draft.add(shared.value.events);
   if (managersOf(tables, rootEntryId).includes(manager.value)) return manager;
-  return refuse("precondition", `Nobody can sign in as ${profileName(tables, manager.value)}. Choose another manager.`);
+  return refuse("precondition", `${profileName(tables, manager.value)} can't manage the team folder, because the manager must be able to sign in. Choose another manager.`);
 }
 
 /**
- * Removes a team folder without deleting anything: unless it is empty, it becomes a folder of the manager whom
- * `heirEmail` names.
+ * Deletes a team folder but not its files. Unless the team folder is empty, it becomes a folder of the manager with the
+ * address `heirEmail`.
  */
 export function decideRemoveTeamFolder(
   tables: TableReader,
@@ -115,14 +115,14 @@ export function decideRemoveTeamFolder(
   const removed = { kind: "teamFolderRemoved", teamId, heirId: 0, rootEntryId, folderName: "", name } as const;
   if (heirEmail === "")
     return hasFiles(tables, teamId, team)
-      ? refuse("precondition", `"${name}" or its trash is not empty. Say which of its managers gets it.`)
+      ? refuse("precondition", `"${name}" or its trash is not empty. Choose one of its managers to receive the files.`)
       : decided(removed);
   const found = findGrantee(tables, heirEmail);
   if (!found.ok) return found;
   const heirId = found.value;
   const heir = personOf(tables, heirId);
   if (heir === undefined || findFor(tables, { userId: heirId, folderId: 0 }, "share", rootEntryId) === undefined)
-    return refuse("precondition", `Only a person who manages "${name}" can get it.`);
+    return refuse("precondition", `Only a manager of "${name}" can receive its files.`);
   const place = { parentId: heir.rootEntryId, name, conflict: ConflictPolicy.KEEP_BOTH, isFolder: true };
   const folderName = checkInheritedDepth(tables, locateFolder(tables, rootEntryId)) ?? chooseName(tables, place);
   if (!folderName.ok) return folderName;
@@ -135,8 +135,10 @@ export function decideRemoveTeamFolder(
 /** Returns the normalised name if it is valid and no team folder other than `ownId` has it. */
 function chooseTeamName(tables: TableReader, wanted: string, ownId?: number): Result<string, Refusal> {
   const name = normaliseGranteeName(wanted);
-  const problem = checkGroupName(name) ?? checkName(name);
-  if (problem !== undefined) return invalid(`The name can't be used: ${problem}`);
+  const problem = checkGroupName(name);
+  if (problem !== undefined) return invalid(problem);
+  const folderNameProblem = checkName(name);
+  if (folderNameProblem !== undefined) return invalid(`The name can't be used: ${folderNameProblem}`);
   const namesakeId = teamIdNamed(tables, name);
   const isFree = namesakeId === undefined || namesakeId === ownId;
   return isFree ? ok(name) : refuse("nameTaken", `There is already a team folder named "${name}".`);

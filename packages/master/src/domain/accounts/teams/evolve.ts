@@ -12,7 +12,7 @@ import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import { passFilesToHeir } from "../users/remove-user.ts";
 
-/** Stores a team folder as an owner that nobody can sign in as, with a root folder of the same name. */
+/** Stores a team folder as a user row that cannot sign in, and creates its root folder with the same name. */
 export function evolveTeamFolderCreated(
   tables: Tables,
   { teamId, rootEntryId, name, quotaBytes }: EventOf<"teamFolderCreated">,
@@ -65,7 +65,7 @@ export function evolveTeamFolderRemoved(
 }
 
 function changeTeam(tables: Tables, teamId: number, change: Partial<UserRecord>): UserRecord {
-  const team = { ...must(teamOf(tables, teamId), "an event changes a team folder that is there"), ...change };
+  const team = { ...must(teamOf(tables, teamId), "the changed team folder exists"), ...change };
   tables.set(usersTable, [teamId], team);
   return team;
 }

@@ -35,7 +35,10 @@ const managersShownMax = 20;
 /** The query yields to other work after reading this many team folders. */
 const sliceTeams = 20;
 
-/** Folders that belong to no person (ADR 48). Their members are the shares of their root folders. */
+/**
+ * Team folders, which belong to no individual user (ADR 48). The members of a team folder are the grantees of its root
+ * folder.
+ */
 export const teamsFeature = [
   defineCommand("createTeamFolder", {
     ...teamCommand,
@@ -63,7 +66,7 @@ export const teamsFeature = [
   defineEvent("teamFolderCreated", {
     ...teamEvent,
     evolve: evolveTeamFolderCreated,
-    describe: ({ name }) => `Team folder "${name}" made`,
+    describe: ({ name }) => `Team folder "${name}" created`,
     journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
   }),
   defineEvent("teamFolderChanged", {
@@ -88,7 +91,7 @@ export const teamsFeature = [
     ...teamEvent,
     evolve: evolveTeamFolderRemoved,
     describe: ({ name, heirId }, tables) =>
-      `Team folder "${name}" removed; ${heirId === 0 ? "it was empty" : `${userName(tables, heirId)} has it now`}`,
+      `Team folder "${name}" deleted; ${heirId === 0 ? "it was empty" : `its files now belong to ${userName(tables, heirId)}`}`,
     changes: changesOfInheritance,
     journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
     changesAccess: true,
@@ -100,7 +103,7 @@ export const teamsFeature = [
       const teamFolders: PlainOf<TeamFolder>[] = [];
       for (const [position, teamId] of idsIn(tables, teamsSet).entries()) {
         if (position > 0 && position % sliceTeams === 0) yield;
-        const team = must(teamOf(tables, teamId), "a listed team folder is there");
+        const team = must(teamOf(tables, teamId), "a listed team folder exists");
         const found = view.find(team.rootEntryId);
         const role = found === undefined ? 0 : roleOf(account.userId, found);
         if (isAll || role !== 0) teamFolders.push({ ...describeTeam(tables, teamId, team), role });

@@ -1,4 +1,4 @@
-/** Counts and revokes what an account shares, for an administrator who is about to disable or remove it. */
+/** Counts and revokes the shares and links of an account, for an administrator who is about to disable or delete it. */
 import { ok } from "@holdfast/base";
 import {
   GetAccountSharesResponseSchema,
@@ -68,8 +68,8 @@ export function* getAccountShares(
 }
 
 /**
- * Revokes one batch of the shares and links on an account's own files. Those it created in other people's folders
- * remain.
+ * Revokes one batch of the shares and links on an account's own files. Shares and links that the account created in
+ * other users' folders are kept.
  */
 export function decideEndAccountShares(
   tables: TableReader,

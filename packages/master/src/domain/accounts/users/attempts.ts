@@ -17,7 +17,7 @@ import { defineTable, type TableReader, type Tables } from "../../store/tables.t
 import { oldestFirstKey, restOfTimeKey } from "../../store/time-key.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
-/** What attempts are counted by, such as an account or an IP address. */
+/** The key under which attempts are counted, such as an account or an IP address. */
 export type AttemptKey = CommandOf<"countAttempts">["keys"][number];
 
 /** The attempts that were counted for one key. */
@@ -25,15 +25,15 @@ export interface AttemptsRecord {
   /** The number of consecutive failures. */
   readonly count: number;
   /**
-   * For a back-off, the time at which the next attempt is allowed. For a rate, the time at which the full allowance is
-   * available again.
+   * For a `BackOffLimit`, the time at which the next attempt is allowed. For a `RateLimit`, the time at which the full
+   * allowance is available again.
    */
   readonly untilMs: number;
   /** The row can be deleted from this time on. */
   readonly expiresAtMs: number;
 }
 
-/** Attempts; key: see `rowKey`. */
+/** The counted attempts. `rowKey` computes the key. */
 export const attemptsTable = defineTable({
   name: "attempts",
   tag: 0x50,
@@ -41,10 +41,10 @@ export const attemptsTable = defineTable({
   value: record<AttemptsRecord>({ count: uint, untilMs: uint, expiresAtMs: uint }),
 });
 
-/** All attempts by expiry; keys: time, key of the row. */
+/** The set of all rows in `attemptsTable`, ordered by expiry time. Each key is that time followed by the row's key. */
 export const attemptExpirySet: OrderedSet = { family: orderedFamily.attemptExpiry, group: 0 };
 
-/** After `freeCount` consecutive attempts, each further one has to wait longer. */
+/** After `freeCount` consecutive attempts, the delay before the next attempt grows with each attempt. */
 interface BackOffLimit {
   readonly freeCount: number;
   readonly waits: BackOff;
@@ -62,30 +62,34 @@ type Limit = { readonly code: number } & (BackOffLimit | RateLimit);
 const accountLimit: Limit = { code: 1, freeCount: 3, waits: { minMs: 1000, maxMs: minuteMs } };
 
 /**
- * The limit for each kind of key. Nothing is ever locked permanently. A browser that signed in to an account before has
- * its own "device" key, so that guessers elsewhere can't keep the owner out. Source: OWASP Authentication Cheat Sheet.
+ * The limit for each kind of key. No limit locks an account permanently. A browser that has signed in to an account
+ * before has its own "device" key, so an attacker who guesses passwords elsewhere cannot lock out the owner. Source:
+ * OWASP Authentication Cheat Sheet.
  */
 const limits: Readonly<Record<string, Limit | undefined>> = {
   account: accountLimit,
   device: { ...accountLimit, code: 2 },
   address: { code: 3, countMax: 10, perMs: minuteMs },
-  // Codes and links that are sent to somebody.
+  // Limits the sign-in codes and password reset links that are sent to a user.
   message: { code: 4, countMax: 5, perMs: hourMs },
   // This limit is strict because three of a million codes are valid at any time. Only someone who knows the password
   // can trigger it.
   authenticator: { code: 5, freeCount: 5, waits: { minMs: 2000, maxMs: 4 * hourMs } },
-  // The password of a link.
+  // Limits guesses at the password of a public link.
   link: { ...accountLimit, code: 6 },
 };
 
 /** The count restarts after this long without an attempt. */
 const forgottenAfterMs = dayMs;
 const keysMax = 4;
-/** Beyond this many rows, those that expire first are deleted. `evolve` depends on it, so it must never change. */
+/**
+ * When there are more rows than this, the rows that expire first are deleted. `evolve` depends on this value, so it
+ * must never change.
+ */
 export const attemptRowsMax = 100_000;
 /**
- * How many rows are deleted for each counted key: more than one, so that an oversized table shrinks. `evolve` depends
- * on it, so it must never change.
+ * The most rows that are deleted for each counted key. It is greater than 1, so that an oversized table shrinks.
+ * `evolve` depends on this value, so it must never change.
  */
 const prunedMax = 4;
 
@@ -125,14 +129,15 @@ function afterSuccess(limit: Limit, before: AttemptsRecord, atMs: number): Attem
 }
 
 /**
- * Counts an attempt before its secret is checked, or returns `waitMs` if it comes too early. Errors: `invalidArgument`.
+ * Counts an attempt before the password or code is checked. If the attempt comes too early, the outcome has `waitMs`
+ * instead. Errors: `invalidArgument`.
  */
 export function decideCountAttempts(
   tables: TableReader,
   { keys }: CommandOf<"countAttempts">,
   { atMs }: DecideContext,
 ): DecideResult {
-  if (keys.length === 0 || keys.length > keysMax) return invalid(`An attempt is counted under 1 to ${keysMax} keys`);
+  if (keys.length === 0 || keys.length > keysMax) return invalid(`An attempt must have 1 to ${keysMax} keys.`);
   const counts: EventOf<"attemptsCounted">["counts"][number][] = [];
   let waitMs = 0;
   for (const key of keys) {
@@ -169,7 +174,7 @@ export function outstandingAttempts(
   return { count: row.count, atMs: Math.min(nowMs, row.expiresAtMs - forgottenAfterMs) };
 }
 
-/** Returns the event that takes a successful attempt out of the counts, or no event if nothing was counted. */
+/** Returns the event that removes a successful attempt from the counts, or no event if nothing was counted. */
 export function forgetAttempts(
   tables: TableReader,
   keys: readonly AttemptKey[],
@@ -185,7 +190,7 @@ export function forgetAttempts(
   return counts.length === 0 ? [] : [{ kind: "attemptsCounted", counts }];
 }
 
-/** Stores counts, and deletes rows that have expired or are too many. */
+/** Stores the new counts. It also deletes expired rows, and the oldest rows if the table is too large. */
 export function evolveAttemptsCounted(tables: Tables, event: EventOf<"attemptsCounted">, context: EvolveContext): void {
   for (const { key, ...record } of event.counts) {
     store(tables, key, record);

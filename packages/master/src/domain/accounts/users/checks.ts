@@ -1,50 +1,52 @@
-import { isContactChannel, isPhoneNumber, utf8Length } from "@holdfast/base";
+import { isContactChannel, isPhoneNumber, phrase, utf8Length, type Phrase } from "@holdfast/base";
 import { isSha256 } from "../../store/key-codec.ts";
 
-/** The stored form of an e-mail address: trimmed, lower case. */
+/** Returns an e-mail address in its stored form, which is trimmed and in lower case. */
 export function normaliseEmail(email: string): string {
   return email.trim().toLowerCase();
 }
 
 /** Matches control characters, and the bidirectional overrides that would reverse the rest of a line in a list. */
+const emailBytesMax = 254;
+const passwordHashLengthMax = 512;
 const unshowable = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u;
 
-/** Describes what is wrong with a normalised e-mail address; undefined if it is valid. */
-export function checkEmail(email: string): string | undefined {
-  if (!email.isWellFormed()) return "the e-mail address is not valid Unicode";
-  if (utf8Length(email) > 254) return "the e-mail address is longer than 254 bytes";
-  // Requires exactly one "@" with text on both sides. The mail server checks the rest.
-  return /^[^@\s]+@[^@\s]+$/u.test(email) && !unshowable.test(email) ? undefined : "the e-mail address is not one";
+/** Returns an error message if a normalised e-mail address is invalid. */
+export function checkEmail(email: string): Phrase | undefined {
+  // Require exactly one "@" with text on both sides. The mail server checks the rest.
+  const hasValidForm = email.isWellFormed() && /^[^@\s]+@[^@\s]+$/u.test(email) && !unshowable.test(email);
+  if (!hasValidForm) return phrase("Enter a valid e-mail address.");
+  return utf8Length(email) > emailBytesMax ? phrase("The e-mail address is too long.") : undefined;
 }
 
 const personNameBytesMax = 200;
 
-/** Describes what is wrong with a person's name; undefined if it is valid. It can be empty. */
-export function checkPersonName(name: string): string | undefined {
-  if (!name.isWellFormed() || unshowable.test(name)) return "the name holds characters that can't be shown";
-  return utf8Length(name) > personNameBytesMax ? `the name is longer than ${personNameBytesMax} bytes` : undefined;
+/** Returns an error message if a user's name is invalid. An empty name is valid. */
+export function checkPersonName(name: string): Phrase | undefined {
+  if (!name.isWellFormed() || unshowable.test(name)) return phrase("The name contains characters that can't be displayed.");
+  return utf8Length(name) > personNameBytesMax ? phrase("The name is too long. Choose a shorter name.") : undefined;
 }
 
-/** Describes what is wrong with a password hash, without quoting it. */
+/** Returns an error message if a password hash is invalid. The message never contains the hash. */
 export function checkPasswordHash(hash: string): string | undefined {
-  if (hash.length > 512) return "the password hash is longer than 512 characters";
-  return /^\$[a-z0-9-]+\$[\x21-\x7e]+$/.test(hash) ? undefined : "the password hash is not a PHC string";
+  if (hash.length > passwordHashLengthMax) return `The password hash is longer than ${passwordHashLengthMax} characters.`;
+  return /^\$[a-z0-9-]+\$[\x21-\x7e]+$/.test(hash) ? undefined : "The password hash is not a PHC string.";
 }
 
-/** Describes what is wrong with a telephone number, or with the channels for one-time codes. */
+/** Returns an error message if a phone number, or the list of channels for sign-in codes, is invalid. */
 export function checkContact(phone: string, channels: readonly string[]): string | undefined {
-  if (phone !== "" && !isPhoneNumber(phone)) return "the telephone number is not in the form +123456789";
-  if (!channels.every(isContactChannel)) return 'a channel is "email" or "sms"';
-  if (new Set(channels).size !== channels.length) return "a channel is named twice";
+  if (phone !== "" && !isPhoneNumber(phone)) return "The phone number must have the form +123456789.";
+  if (!channels.every(isContactChannel)) return 'Each channel must be "email" or "sms".';
+  if (new Set(channels).size !== channels.length) return "Each channel can be listed only once.";
   return undefined;
 }
 
-/** Describes what is wrong with the hash of a token. */
+/** Returns an error message if the hash of a token is invalid. */
 export function checkToken(tokenSha256: Uint8Array): string | undefined {
-  return isSha256(tokenSha256) ? undefined : "the SHA-256 of a token has 32 bytes";
+  return isSha256(tokenSha256) ? undefined : "The SHA-256 of a token must be 32 bytes long.";
 }
 
-/** The longest prefix of a text that fits into `bytesMax` bytes of UTF-8. Control characters become spaces. */
+/** Truncates a text to at most `bytesMax` bytes of UTF-8, and replaces control characters with spaces. */
 export function cutText(text: string, bytesMax: number): string {
   let cut = "";
   let bytes = 0;

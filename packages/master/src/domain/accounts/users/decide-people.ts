@@ -14,8 +14,8 @@ import { endSessions } from "./decide-sessions.ts";
 import { checkLink } from "./links.ts";
 
 /**
- * Creates an account whose owner sets the password through a link, or renews an unused invitation. Errors:
- * `invalidArgument`, `nameTaken`, `unavailable`.
+ * Creates an account without a password, and an invitation link with which its user sets one. If the account has an
+ * unused invitation, it renews that invitation. Errors: `invalidArgument`, `nameTaken`, `unavailable`.
  */
 export function decideInviteUser(
   tables: TableReader,
@@ -26,7 +26,7 @@ export function decideInviteUser(
   const email = normaliseEmail(command.email);
   const name = command.name.trim();
   const problem = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
-  if (problem !== undefined) return invalid(`The person can't be invited: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const present = accountByEmail(tables, email);
   if (present !== undefined && isInUse(tables, present.userId, present.user))
     return refuse("nameTaken", "There is already an account with this e-mail address.");
@@ -44,8 +44,9 @@ export function decideInviteUser(
 }
 
 /**
- * Whether an account is more than an unused invitation. It can be in use without a password: it may sign in through a
- * provider, have been restored without a backup, or have received the files of a removed account.
+ * Whether an account is in use, as opposed to an invitation that was never accepted. An account can be in use without a
+ * password: its user may use single sign-on, it may have been restored without a backup, or it may have received the
+ * files of a deleted account.
  */
 export function isInUse(tables: TableReader, userId: number, user: UserRecord): boolean {
   return user.passwordHash !== "" || user.lastSignInAtMs > 0 || hasFiles(tables, userId, user);
@@ -71,7 +72,7 @@ export function decideChangeUser(tables: TableReader, command: CommandOf<"change
   if (user === undefined) return notFound("account");
   const name = command.name?.trim() ?? user.name;
   const problem = checkPersonName(name);
-  if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const { isAdmin = user.isAdmin, isDisabled = user.isDisabled, quotaBytes = user.quotaBytes } = command;
   const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin, isDisabled });
   if (lastAdminRefusal !== undefined) return lastAdminRefusal;
@@ -109,7 +110,7 @@ export function checkLastAdministrator(
     return undefined;
   return refuseVerbatim(
     "precondition",
-    "Nobody else is an administrator. Nothing was changed; make somebody else one first.",
+    "This is the only administrator account. Nothing was changed. Make another user an administrator first.",
     "LastAdministrator",
   );
 }

@@ -1,8 +1,8 @@
-import { dayMs, minuteMs, ok } from "@holdfast/base";
+import { dayMs, minuteMs, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { decided, invalid, notFound, refuse, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
+import { accountDisabled, decided, invalid, notFound, refuse, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
 import { isAccountSuspended, personOf } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -14,15 +14,15 @@ import { countFailed, forgetAttempts } from "./attempts.ts";
 import { checkToken, cutText } from "./checks.ts";
 import { sessionExpirySet, sessionsSet, sessionTable, type SessionRecord } from "./state.ts";
 
-/** The maximum number of sessions per account. Starting another one ends the oldest. */
+/** The maximum number of sessions per account. When a user starts another session, their oldest session ends. */
 export const sessionsOfUserMax = 1000;
 const sessionLifetimeMsMax = 400 * dayMs;
 /** A user agent is truncated to this length. */
 export const clientBytesMax = 200;
 const addressBytesMax = 64;
 /**
- * A use is recorded at most this often, so that a client that keeps changing its address or gateway cannot flood the
- * log.
+ * The use of a session or app password is recorded at most this often, so that a client that keeps changing its address
+ * or gateway cannot flood the log.
  */
 const useIntervalMsMin = minuteMs;
 
@@ -37,24 +37,24 @@ export function decideStartSession(
 ): DecideResult {
   const { tokenSha256, userId, channel, lifetimeMs } = command;
   const problem = checkToken(tokenSha256);
-  if (problem !== undefined) return invalid(`The session can't be started: ${problem}`);
-  if (channel !== "browser" && channel !== "cli") return invalid('A session\'s channel is "browser" or "cli"');
-  if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The life of a session is 1 ms to 400 days");
+  if (problem !== undefined) return invalid(problem);
+  if (channel !== "browser" && channel !== "cli") return invalid('The channel of a session must be "browser" or "cli".');
+  if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The lifetime of a session must be between 1 ms and 400 days.");
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("account");
-  if (user.isDisabled) return refuseVerbatim("denied", "This account is disabled. Ask an administrator.");
+  if (user.isDisabled) return accountDisabled;
   if (isAccountSuspended(tables, user))
     return refuse(
       "denied",
-      "This account is suspended because the server was restored from an earlier state. Ask an administrator to confirm it.",
+      phrase("This account is suspended because the server was restored to an earlier state. Ask an administrator to confirm the account."),
     );
   if (command.passwordHash !== undefined && command.passwordHash !== user.passwordHash)
-    return refuseVerbatim("denied", "The password was changed a moment ago. Sign in with the new one.");
+    return refuseVerbatim("denied", phrase("The password has just been changed. Sign in with the new password."));
   if (tables.get(sessionTable, [tokenSha256]) !== undefined)
-    return refuseVerbatim("precondition", "This session token is in use. Nothing was changed; make a new token.");
+    return refuseVerbatim("precondition", "This session token is already in use. Nothing was changed. Generate a new token.");
   const passkeyUsed = command.passkey === undefined ? undefined : usePasskey(tables, userId, command.passkey);
   if (command.passkey !== undefined && passkeyUsed === undefined)
-    return refuseVerbatim("denied", "This passkey does not open the account. Try again, or use your password.");
+    return refuseVerbatim("denied", phrase("This passkey was not accepted. Try again, or sign in with your password."));
   const events: DomainEvent[] = [
     ...(passkeyUsed === undefined ? [] : [passkeyUsed]),
     ...endSurplusSessions(tables, userId),
@@ -94,7 +94,7 @@ export function decideConfirmSession(
 ): DecideResult {
   const { tokenSha256, userId } = command;
   const problem = checkToken(tokenSha256);
-  if (problem !== undefined) return invalid(`The session can't be confirmed: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   if (tables.get(sessionTable, [tokenSha256])?.userId !== userId) return notFound("session");
   const forgotten = forgetAttempts(tables, command.successfulAttempts, context);
   return ok({ events: [{ kind: "sessionConfirmed", tokenSha256 }, ...forgotten], outcome: { userId } });
@@ -108,7 +108,7 @@ export function decideRecordUse(
 ): DecideResult {
   const { tokenSha256 } = command;
   const problem = checkToken(tokenSha256);
-  if (problem !== undefined) return invalid(`The use can't be recorded: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const session = tables.get(sessionTable, [tokenSha256]);
   const used = session ?? tables.get(appPasswordTable, [tokenSha256]);
   if (command.mustBeFirst === true && (session !== undefined || used?.lastUsedAtMs !== 0))
@@ -118,11 +118,11 @@ export function decideRecordUse(
   return decided({ kind, tokenSha256, address: cutText(command.address, addressBytesMax) });
 }
 
-/** Ends a session. With the `userId` 0 it may be anyone's, and a session that does not exist is not an error. */
+/** Ends a session. If `userId` is 0, the session may belong to any user, and a missing session is not an error. */
 export function decideEndSession(tables: TableReader, command: CommandOf<"endSession">): DecideResult {
   const { tokenSha256, userId } = command;
   const problem = checkToken(tokenSha256);
-  if (problem !== undefined) return invalid(`The session can't be ended: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const session = tables.get(sessionTable, [tokenSha256]);
   if (userId !== 0 && session?.userId !== userId) return notFound("session");
   if (session === undefined) return unchanged;
@@ -141,7 +141,8 @@ export function endSessions(
 }
 
 /**
- * Scans the sign-ins of all accounts. There are few, because each needed a correct password in the last ten minutes.
+ * Returns the events that end a user's pending sign-ins. Scanning the sign-ins of all accounts is cheap, because each
+ * required a correct password in the last ten minutes.
  */
 function endSignIns(tables: TableReader, userId: number): readonly EventOf<"signInEnded">[] {
   return orderedPage(tables, signInExpirySet, { offset: 0, limit: Infinity })
@@ -150,7 +151,7 @@ function endSignIns(tables: TableReader, userId: number): readonly EventOf<"sign
     .map((ticketSha256) => ({ kind: "signInEnded", ticketSha256 }));
 }
 
-/** An account's sessions, newest first. */
+/** Returns an account's sessions, newest first. */
 export function sessionsOf(
   tables: TableReader,
   userId: number,
@@ -162,7 +163,7 @@ export function sessionsOf(
   });
 }
 
-/** Ends up to `eventsMax` expired sessions. A controller calls it. */
+/** Ends up to `eventsMax` expired sessions. */
 export function decideExpireSessions(
   tables: TableReader,
   options: { readonly atMs: number; readonly eventsMax: number },

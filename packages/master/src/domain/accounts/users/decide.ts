@@ -1,4 +1,4 @@
-import { dayMs, equalBytes, ok } from "@holdfast/base";
+import { dayMs, equalBytes, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -14,8 +14,8 @@ import { endLinks } from "./links.ts";
 import { setupTable } from "./state.ts";
 
 /**
- * Creates an account, for an administrator, through the set-up link, or when the cluster starts. Errors:
- * `invalidArgument`, `denied`, `nameTaken`, `precondition`, `unavailable`.
+ * Creates an account. The request comes from an administrator, from the set-up link, or from a gateway at startup.
+ * Errors: `invalidArgument`, `denied`, `nameTaken`, `precondition`, `unavailable`.
  */
 export function decideCreateUser(
   tables: TableReader,
@@ -30,12 +30,12 @@ export function decideCreateUser(
     checkPersonName(name) ??
     checkPasswordHash(command.passwordHash) ??
     checkContact(command.phone, command.channels);
-  if (problem !== undefined) return invalid(`The account can't be made: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const isSetup = command.setupTokenSha256.length > 0;
   if (isSetup && !isValidSetupToken(tables, command.setupTokenSha256, context))
     return refuseVerbatim(
       "denied",
-      "The set-up link is wrong, was used or has expired. Nothing was changed; restart the gateway for a new one.",
+      phrase("This set-up link is invalid, has expired or has already been used. Restart Holdfast to get a new link."),
     );
   const present = accountByEmail(tables, email);
   if (present !== undefined) return decidePresentUser(tables, command, present);
@@ -50,7 +50,10 @@ export function decideCreateUser(
   return ok({ events, outcome: { userId, entryId: rootEntryId } });
 }
 
-/** Handles an e-mail address that already has an account, which the command may keep or overwrite. */
+/**
+ * Handles an e-mail address that already has an account. Depending on the command, the account is kept or overwritten,
+ * or the command is refused.
+ */
 function decidePresentUser(
   tables: TableReader,
   command: CommandOf<"createUser">,
@@ -76,7 +79,7 @@ function isValidSetupToken(tables: TableReader, tokenSha256: Uint8Array, { atMs 
 export function decideChangePassword(tables: TableReader, command: CommandOf<"changePassword">): DecideResult {
   const { userId, passwordHash, keepTokenSha256 } = command;
   const problem = checkPasswordHash(passwordHash);
-  if (problem !== undefined) return invalid(`The password can't be changed: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   if (personOf(tables, userId) === undefined) return notFound("account");
   const events: DomainEvent[] = [{ kind: "userPasswordChanged", userId, passwordHash }, ...endLinks(tables, userId)];
   for (const event of endSessions(tables, userId)) {
@@ -96,12 +99,12 @@ export function decideIssueSetupToken(
   if (tables.get(clusterTable, []) === undefined) return notInitialised();
   const { tokenSha256, lifetimeMs } = command;
   const problem = checkToken(tokenSha256);
-  if (problem !== undefined) return invalid(`The set-up link can't be made: ${problem}`);
-  if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax) return invalid("The life of a set-up link is 1 ms to 30 days");
+  if (problem !== undefined) return invalid(problem);
+  if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax) return invalid("The lifetime of a set-up link must be between 1 ms and 30 days.");
   if (orderedCount(tables, usersSet) > 0) {
     return refuseVerbatim(
       "precondition",
-      "There is already an account. Nothing was changed; sign in instead.",
+      "Holdfast has already been set up. Nothing was changed. Sign in instead.",
       "AlreadySetUp",
     );
   }

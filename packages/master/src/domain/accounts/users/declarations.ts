@@ -2,7 +2,8 @@ import type { Incident } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 
 /**
- * The defaults for commands about accounts. They are allowed on a full disk, because freeing space requires signing in.
+ * The defaults for commands about accounts. These commands are allowed on a full disk, because users have to sign in
+ * before they can free up space.
  */
 export const accountCommand = {
   onFullDisk: "allow",
@@ -16,7 +17,7 @@ export const accountCommand = {
   access: permittedByGateway,
 } as const;
 
-/** The `incident` of an event that needs no detail. */
+/** The `incident` function for an event that has no details to show in the account's recent activity. */
 export function ofAccount({ userId }: { readonly userId: number }): Incident {
   return { userId };
 }

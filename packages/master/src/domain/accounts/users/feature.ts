@@ -67,7 +67,7 @@ import { sessionExpirySet } from "./state.ts";
 /** How many entries one batch moves to the trash of their new owner. Each changes about ten rows. */
 const adoptedAtOnceMax = 100;
 
-/** Accounts, their sessions and links, and their identities at providers. */
+/** Accounts with their sessions, password links and single sign-on identities. */
 export const usersFeature = [
   defineCommand("createUser", { ...accountCommand, since: "first", decide: decideCreateUser }),
   defineCommand("changePassword", { ...accountCommand, since: "first", decide: decideChangePassword }),
@@ -105,7 +105,7 @@ export const usersFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveUserCreated,
-    describe: (event) => `Account ${event.email} made${event.isAdmin ? " (administrator)" : ""}`,
+    describe: (event) => `Account ${event.email} created${event.isAdmin ? " (administrator)" : ""}`,
     changes: ({ userId }) => [{ kind: "account", userId }],
     journal: journalRoot,
     incident: ofAccount,
@@ -115,7 +115,7 @@ export const usersFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveUserReplaced,
-    describe: (event, tables) => `Account ${userName(tables, event.userId)} set anew`,
+    describe: (event, tables) => `Account ${userName(tables, event.userId)} overwritten`,
     changes: ({ userId }) => [{ kind: "account", userId }],
     journal: journalRoot,
     incident: ofAccount,
@@ -171,8 +171,8 @@ export const usersFeature = [
     evolve: evolveUserRemoved,
     describe: (event, tables) =>
       event.heirId === 0
-        ? "Account without files removed"
-        : `Account removed; ${userName(tables, event.heirId)} has "${event.folderName}" now`,
+        ? "Account deleted (it had no files)"
+        : `Account deleted; its files are now in the folder "${event.folderName}" of ${userName(tables, event.heirId)}`,
     changes: changesOfInheritance,
     journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
     timeline: accountEvent,
@@ -184,7 +184,7 @@ export const usersFeature = [
     since: "first",
     evolve: evolveEntryAdopted,
     describe: (event, tables) =>
-      `${entryName(tables, event.entryId)} came into the trash of ${userName(tables, event.ownerId)}`,
+      `${entryName(tables, event.entryId)} moved to the trash of ${userName(tables, event.ownerId)}`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],
     journal: ({ entryId }) => ({ entryId }),
     activity: [],
@@ -193,14 +193,14 @@ export const usersFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveSetupTokenIssued,
-    describe: () => "Set-up link issued",
+    describe: () => "Set-up link created",
     timeline: accountEvent,
   }),
   defineEvent("attemptsCounted", {
     ...unannounced,
     since: "first",
     evolve: evolveAttemptsCounted,
-    describe: () => "Attempts to sign in counted",
+    describe: () => "Sign-in attempts counted",
   }),
   defineEvent("sessionStarted", {
     ...unannounced,
@@ -237,14 +237,14 @@ export const usersFeature = [
     since: "first",
     evolve: evolveAccountLinkIssued,
     describe: (event, tables) =>
-      `Link for ${event.linkKind === "invitation" ? "the invitation" : "a new password"} of ${userName(tables, event.userId)} made`,
+      `${event.linkKind === "invitation" ? "Invitation" : "Password reset"} link created for ${userName(tables, event.userId)}`,
     incident: ({ userId, linkKind }) => ({ userId, subject: linkKind }),
   }),
   defineEvent("accountLinkEnded", {
     ...unannounced,
     since: "first",
     evolve: evolveAccountLinkEnded,
-    describe: () => "Link for a password is over",
+    describe: () => "Password link used or revoked",
   }),
   defineEvent("identityConnected", {
     ...unannounced,

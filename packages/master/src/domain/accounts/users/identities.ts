@@ -1,4 +1,4 @@
-import { equalBytes, ok, utf8Length } from "@holdfast/base";
+import { equalBytes, ok, phrase, utf8Length } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -11,7 +11,7 @@ import { isKeyText } from "./checks.ts";
 import { sessionsOf } from "./decide-sessions.ts";
 import { sessionsStartedBy } from "./provider-sessions.ts";
 
-/** A person at an OpenID Connect provider. */
+/** A user's identity at an OpenID Connect provider. */
 export interface Identity {
   /** The URL of the provider. */
   readonly issuer: string;
@@ -19,7 +19,7 @@ export interface Identity {
   readonly subject: string;
 }
 
-/** Accounts that are connected with identities; keys: issuer, subject. */
+/** The account that each identity is connected to. The key is the issuer and the subject. */
 export const identityTable = defineTable({
   name: "identity",
   tag: 0x5c,
@@ -27,7 +27,7 @@ export const identityTable = defineTable({
   value: record<{ readonly userId: number }>({ userId: uint }),
 });
 
-/** The identities of an account; key: user id. */
+/** The identities of each account, by user id. */
 export const identitiesOfUserTable = defineTable({
   name: "identitiesOfUser",
   tag: 0x5d,
@@ -42,12 +42,12 @@ const identitiesMax = 10;
 const subjectBytesMax = 255;
 const issuerBytesMax = 1000;
 
-/** The account that is connected with an identity. */
+/** Returns the id of the account that an identity is connected to. */
 export function userOfIdentity(tables: TableReader, identity: Identity): number | undefined {
   return isUsable(identity) ? tables.get(identityTable, [identity.issuer, identity.subject])?.userId : undefined;
 }
 
-/** The identities with which an account can be used. */
+/** Returns the identities that can sign in to an account. */
 export function identitiesOf(tables: TableReader, userId: number): readonly Identity[] {
   return tables.get(identitiesOfUserTable, [userId])?.identities ?? [];
 }
@@ -60,16 +60,16 @@ function isUsable({ issuer, subject }: Identity): boolean {
 export function decideConnectIdentity(tables: TableReader, command: CommandOf<"connectIdentity">): DecideResult {
   const { userId, identity } = command;
   if (identity === undefined || !isUsable(identity))
-    return invalid("The account can't be connected: the identity is empty");
+    return invalid("The identity from the single sign-on provider is empty or invalid.");
   const { issuer, subject } = identity;
   if (utf8Length(subject) > subjectBytesMax || utf8Length(issuer) > issuerBytesMax)
-    return invalid("The account can't be connected: the identity is too long");
+    return invalid("The identity from the single sign-on provider is too long.");
   if (personOf(tables, userId) === undefined) return notFound("account");
   const owner = userOfIdentity(tables, identity);
   if (owner === userId) return ok({ events: [], outcome: { userId } });
-  if (owner !== undefined) return refuse("precondition", "This identity belongs to another account.");
+  if (owner !== undefined) return refuse("precondition", phrase("This single sign-on identity is already connected to another account."));
   if (identitiesOf(tables, userId).length >= identitiesMax)
-    return refuse("precondition", "This account has too many identities.");
+    return refuse("precondition", phrase("This account has too many single sign-on identities. Disconnect one first."));
   return ok({ events: [{ kind: "identityConnected", userId, issuer, subject }], outcome: { userId } });
 }
 
@@ -97,8 +97,8 @@ export function disconnectIdentities(tables: TableReader, userId: number): reado
 }
 
 /**
- * Ends the sessions that one session at the provider started or, if none is named, all of the person's sessions from
- * that provider.
+ * Ends the sessions that were started by a given session at the provider. If the command names no such session, it ends
+ * all of the user's sessions from that provider.
  */
 export function decideEndProviderSessions(
   tables: TableReader,

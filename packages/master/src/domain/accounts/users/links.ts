@@ -1,4 +1,4 @@
-import { dayMs, must, ok } from "@holdfast/base";
+import { dayMs, must, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -19,7 +19,7 @@ export interface AccountLinkRecord extends Credential {
   readonly expiresAtMs: number;
 }
 
-/** Links that have not been used; key: SHA-256 of the token. */
+/** The links that have not been used yet, by the SHA-256 of their token. */
 export const accountLinkTable = defineTable({
   name: "accountLink",
   tag: 0x56,
@@ -27,7 +27,10 @@ export const accountLinkTable = defineTable({
   value: record<AccountLinkRecord>({ userId: uint, linkKind: text, expiresAtMs: uint, accessEpoch: accessEpochField }),
 });
 
-/** An account's link of each kind; key: user id, kind. There is at most one, so expired links need no cleanup. */
+/**
+ * The links of each account, by user id and kind. An account has at most one link of each kind, so expired links need
+ * no cleanup.
+ */
 export const linkOfUserTable = defineTable({
   name: "linkOfUser",
   tag: 0x57,
@@ -36,13 +39,13 @@ export const linkOfUserTable = defineTable({
 });
 
 /**
- * A "reset" link is sent to the account's owner, and a "handed" link is passed on by an administrator. A "recovery"
- * link also turns off two-factor authentication.
+ * A "reset" link is e-mailed to the user, whereas a "handed" link is given to the user by an administrator. A
+ * "recovery" link also turns off two-factor authentication.
  */
 const linkKinds = ["invitation", "reset", "handed", "recovery"] as const;
 const lifetimeMsMax = 30 * dayMs;
 
-/** The account's link of a kind, if there is one; it may have expired. */
+/** Returns the account's link of the given kind, which may have expired. Undefined if there is none. */
 export function linkOfUser(
   tables: TableReader,
   userId: number,
@@ -52,7 +55,7 @@ export function linkOfUser(
   return known === undefined ? undefined : tables.get(accountLinkTable, [known.tokenSha256]);
 }
 
-/** The account whose password the holder of a link may set now; undefined if the link is not valid. */
+/** Returns the id of the account that a link belongs to, or undefined if the link is not valid. */
 export function userOfLink(
   tables: TableReader,
   link: { readonly tokenSha256: Uint8Array; readonly atMs: number },
@@ -62,13 +65,14 @@ export function userOfLink(
   if (found === undefined || found.expiresAtMs <= link.atMs || isSuspended(tables, found)) return undefined;
   const user = tables.get(usersTable, [found.userId]);
   if (user === undefined || user.isDisabled) return undefined;
-  // An invitation is void once the person has signed in through a provider, because the inviter has seen the link.
+  // An invitation stops working once the user has signed in with single sign-on. Otherwise the inviter, who has seen
+  // the link, could take over the account.
   return found.linkKind === "invitation" && user.lastSignInAtMs > 0 ? undefined : found.userId;
 }
 
-/** Describes what is wrong with a new link. */
+/** Returns an error message if the lifetime or the token of a new link is invalid. */
 export function checkLink(link: { readonly tokenSha256: Uint8Array; readonly lifetimeMs: number }): string | undefined {
-  if (link.lifetimeMs < 1 || link.lifetimeMs > lifetimeMsMax) return "the life of a link is 1 ms to 30 days";
+  if (link.lifetimeMs < 1 || link.lifetimeMs > lifetimeMsMax) return "The lifetime of a link must be between 1 ms and 30 days.";
   return checkToken(link.tokenSha256);
 }
 
@@ -80,11 +84,11 @@ export function decideIssuePasswordLink(
 ): DecideResult {
   const { userId, tokenSha256, lifetimeMs } = command;
   const problem = checkLink(command);
-  if (problem !== undefined) return invalid(`The link can't be made: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("account");
   if (user.isDisabled)
-    return refuseVerbatim("denied", "This account is disabled. Nothing was changed; enable it first.");
+    return refuseVerbatim("denied", "This account is disabled. Nothing was changed. Enable the account first.");
   const expiresAtMs = context.atMs + lifetimeMs;
   const linkKind = command.isRecovery === true ? "recovery" : command.isHanded ? "handed" : "reset";
   return ok({
@@ -104,12 +108,12 @@ export function decideSetPasswordByLink(
 ): DecideResult {
   const { tokenSha256, passwordHash } = command;
   const problem = checkPasswordHash(passwordHash) ?? checkPersonName(command.name?.trim() ?? "");
-  if (problem !== undefined) return invalid(`The password can't be set: ${problem}`);
+  if (problem !== undefined) return invalid(problem);
   const userId = userOfLink(tables, { tokenSha256, atMs: context.atMs });
   if (userId === undefined) {
     return refuseVerbatim(
       "denied",
-      "This link is wrong, was used or has expired. Nothing was changed; ask for a new one.",
+      phrase("This link is invalid, has expired or has already been used. Ask for a new link."),
     );
   }
   const isRecovery = tables.get(accountLinkTable, [tokenSha256])?.linkKind === "recovery";

@@ -8,8 +8,9 @@ import type { SessionRecord } from "./state.ts";
 type ProviderSession = Pick<SessionRecord, "issuer" | "providerSessionId">;
 
 /**
- * Our sessions by the session at the provider that started them; keys: issuer, the provider's id of its session. A provider
- * may name nothing else when it signs somebody out. Source: OpenID Connect Back-Channel Logout 1.0, section 2.4.
+ * Maps a session at the provider to the Holdfast sessions that it started. The key is the issuer and the provider's
+ * session id, because a logout request may contain nothing else. Source: OpenID Connect Back-Channel Logout 1.0,
+ * section 2.4.
  */
 export const providerSessionTable = defineTable({
   name: "providerSession",
@@ -18,7 +19,7 @@ export const providerSessionTable = defineTable({
   value: record<{ readonly tokenHashes: readonly Uint8Array[] }>({ tokenHashes: listOf(blob) }),
 });
 
-/** Token hashes of the sessions that a provider's session has started. */
+/** Returns the token hashes of the sessions that a session at the provider has started. */
 export function sessionsStartedBy(tables: TableReader, session: ProviderSession): readonly Uint8Array[] {
   const key = keyOf(session);
   return key === undefined ? [] : (tables.get(providerSessionTable, key)?.tokenHashes ?? []);

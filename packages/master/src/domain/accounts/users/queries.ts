@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import {
   GetSessionResponseSchema,
   ListSessionsResponseSchema,
@@ -119,7 +119,7 @@ export function getSession(tables: TableReader, request: GetSessionRequest, read
   if (isSuspended(tables, session))
     throw new HoldfastError(
       "unauthenticated",
-      "You were signed out because the server was restored from an earlier state. Sign in again.",
+      phrase("You were signed out because the server was restored to an earlier state. Sign in again."),
     );
   return create(GetSessionResponseSchema, {
     session: sessionToWire(tokenSha256, session, read.nowMs),

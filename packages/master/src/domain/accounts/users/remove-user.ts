@@ -44,19 +44,20 @@ import { endLinks } from "./links.ts";
 const folderNameBytesMax = 200;
 
 /**
- * Removes an account. However many files it has, one small event gives them to the new owner; only its trash follows in
- * batches, through `decideAdoptTrash`. With `endsShares`, it first revokes one batch of shares for each call.
+ * Deletes an account. A single small event transfers all its files to the new owner, and `decideAdoptTrash` later
+ * transfers its trash in batches. With `endsShares`, each call revokes one batch of shares instead, until none are
+ * left.
  */
 export function decideRemoveUser(tables: TableReader, command: CommandOf<"removeUser">): DecideResult {
   const { userId, heirId } = command;
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("account");
-  if (heirId === userId) return invalid("Somebody else must get the files");
+  if (heirId === userId) return invalid("Choose a different account to receive the files.");
   const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin: false, isDisabled: true });
   if (lastAdminRefusal !== undefined) return lastAdminRefusal;
   if (heirId === 0 && hasFiles(tables, userId, user))
-    return refuseVerbatim("precondition", "This account has files. Nothing was changed; say who gets them.");
-  // An account without files needs no heir, which the event expresses as the id 0 and an empty folder name.
+    return refuseVerbatim("precondition", "This account has files. Nothing was changed. Choose an account to receive the files.");
+  // An account without files needs no new owner. The event then has the `heirId` 0 and an empty folder name.
   const folder = heirId === 0 ? ok("") : inheritedFolderName(tables, user, heirId);
   if (!folder.ok) return folder;
   const endings = command.endsShares === true ? nextEndings(tables, userId) : undefined;
@@ -89,8 +90,8 @@ function inheritedFolderName(tables: TableReader, user: UserRecord, heirId: numb
 }
 
 /**
- * Moves the next batch from the trash of removed accounts to the trash of the new owners. Each entry and each older
- * version costs 1 towards `costMax`. There are no events when nothing is left. A controller calls it.
+ * Moves the next batch of entries from the trash of deleted accounts to the trash of the new owners. Each entry and
+ * each older version counts as 1 towards `costMax`. The decision has no events when nothing is left to move.
  */
 export function decideAdoptTrash(tables: TableReader, costMax: number): Decision {
   const events: DomainEvent[] = [];
@@ -129,7 +130,10 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
 
 type Inheritance = Omit<EventOf<"userRemoved">, "kind">;
 
-/** Makes the root folder of a removed account or team folder a folder of its heir, with its shares and links. */
+/**
+ * Moves the root folder of a deleted account or team folder into the new owner's root folder, with its shares and
+ * links.
+ */
 export function passFilesToHeir(tables: Tables, inheritance: Inheritance, context: EvolveContext): void {
   const { userId, heirId, rootEntryId, folderName } = inheritance;
   const root = entryOf(tables, rootEntryId);
@@ -150,7 +154,10 @@ export function passFilesToHeir(tables: Tables, inheritance: Inheritance, contex
   if (trashCount(tables, userId) > 0) orderedInsert(tables, adoptingSet, idKey(userId));
 }
 
-/** The feed changes after an inheritance. Any grantee may now see a different owner, or own the folder themselves. */
+/**
+ * Returns the feed changes after `passFilesToHeir`. They affect all grantees, because the shared items now have a
+ * different owner.
+ */
 export function changesOfInheritance({ rootEntryId }: Pick<Inheritance, "rootEntryId">): readonly FeedChange[] {
   return [
     { kind: "entry", entryId: rootEntryId, sourceParentId: 0 },
@@ -159,8 +166,8 @@ export function changesOfInheritance({ rootEntryId }: Pick<Inheritance, "rootEnt
 }
 
 /**
- * Moves an entry from the trash of a removed account to that of the new owner. It stays visible there even if the new
- * owner emptied their trash after it was deleted.
+ * Moves an entry from the trash of a deleted account to the trash of the new owner. The entry remains visible even if
+ * the new owner has emptied their trash since the entry was trashed.
  */
 export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted">, context: EvolveContext): void {
   const { entryId, ownerId } = event;
@@ -177,7 +184,7 @@ export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted"
   if (trashCount(tables, entry.ownerId) === 0) orderedRemove(tables, adoptingSet, idKey(entry.ownerId));
 }
 
-/** The heir is notified that they now own the files of a removed account. */
+/** Notifies the new owner that they have received the files of a deleted account. */
 export const inheritanceNotification: NotificationRule<EventOf<"userRemoved">> = {
   kind: handedOverNotice,
   notice: ({ heirId, rootEntryId }, tables) =>

@@ -11,11 +11,14 @@ export interface SessionRecord extends Credential {
   readonly startedAtMs: number;
   readonly expiresAtMs: number;
   readonly client: string;
-  /** IP address at sign-in; empty if unknown. */
+  /** The client's IP address at sign-in. It is empty if the address is unknown. */
   readonly address: string;
   /** The leader time at which the password was last entered. It is 0 in sessions from an earlier release. */
   readonly confirmedAtMs: number;
-  /** The OpenID Connect provider that started the session, and its own id for it. Both are empty without a provider. */
+  /**
+   * The OpenID Connect provider that started the session, and the provider's session id. Both are empty without single
+   * sign-on.
+   */
   readonly issuer: string;
   readonly providerSessionId: string;
   /** The last recorded use. The fields are 0 and empty if there has been none since the sign-in. */
@@ -23,7 +26,7 @@ export interface SessionRecord extends Credential {
   readonly lastAddress: string;
 }
 
-/** Sessions; key: SHA-256 of the token. */
+/** Sessions, by the SHA-256 of their token. */
 export const sessionTable = defineTable({
   name: "session",
   tag: 0x0c,
@@ -55,10 +58,10 @@ export const setupTable = defineTable({
   }),
 });
 
-/** An account's sessions, newest first; keys: time, token hash. */
+/** Returns the set of an account's sessions, newest first. Each key is a start time and a token hash. */
 export function sessionsSet(userId: number): OrderedSet {
   return { family: orderedFamily.sessionsOfUser, group: userId };
 }
 
-/** All sessions by expiry time; keys: time, token hash. */
+/** The set of all sessions, ordered by expiry time. Each key is that time and a token hash. */
 export const sessionExpirySet: OrderedSet = { family: orderedFamily.sessionExpiry, group: 0 };

@@ -49,7 +49,8 @@ export const shareNotification: NotificationRule<EventOf<"shareSet">> = {
       : undefined,
 };
 
-function roleWord(role: number | undefined): Phrase {
+/** Returns the translatable name of a role that a share can give. */
+export function roleWord(role: number | undefined): Phrase {
   if (role === roles.manager) return phrase("manager");
   return role === roles.editor ? phrase("editor") : phrase("viewer");
 }
