@@ -79,6 +79,20 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
     expect((await shown.fleet()).tasks).toEqual([]);
   });
 
+  test("a mail server can be saved, and its password is not shown again", async () => {
+    await open("Settings");
+    await page.getByLabel("SMTP server").fill("mail.example.org");
+    await page.getByLabel("Sender address").fill("files@example.org");
+    await page.getByLabel("SMTP user name").fill("files");
+    await press("Save mail server");
+    await page.getByRole("alert").getByText("Enter the password for the mail server.").waitFor();
+    await page.getByLabel("SMTP password").fill("swordfish");
+    await press("Save mail server");
+    await expect.poll(() => page.getByPlaceholder("Unchanged").inputValue()).toBe("");
+    await press("Remove mail server");
+    await page.getByText("The mail server was removed").waitFor();
+  });
+
   test("settings are checked before they can be saved, and are then in force", async () => {
     await open("Settings");
     const replicas = page.getByLabel("Replicas of every chunk");

@@ -37,6 +37,22 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await leave();
   });
 
+  test("the language that a user chooses also applies when they sign in with another browser", async () => {
+    const first = await shown.enter({ account: guestAccount, path: "/profile" });
+    const choose = async (language: string, shownLanguage: string) => {
+      const form = first.page.locator("form:has(select)");
+      await form.getByRole("combobox").selectOption(language);
+      await form.getByRole("button").click();
+      await first.page.locator(`html[lang=${shownLanguage}]`).waitFor();
+    };
+    await choose("de", "de");
+    const second = await shown.visit();
+    await signIn(second.page, guestAccount);
+    await second.page.locator("html[lang=de]").waitFor();
+    await choose("", "en");
+    await Promise.all([first.leave(), second.leave()]);
+  });
+
   test("signing in never redirects to another site", async () => {
     const { page, leave } = await shown.visit();
     await page.goto("/signin?next=//evil.example/");

@@ -6,6 +6,7 @@ import type { LocalNodes } from "./admin/local-nodes.ts";
 import type { Outbox } from "./admin/outbox.ts";
 import type { StartReplacement } from "./admin/start-replacement.ts";
 import type { StatusFeed } from "./admin/status-feed.ts";
+import type { StoredMailServer } from "./admin/stored-mail-server.ts";
 import type { AccountLinks } from "./auth/account-links.ts";
 import type { AppPasswords } from "./auth/app-passwords.ts";
 import type { Authenticators } from "./auth/authenticators.ts";
@@ -26,7 +27,6 @@ import type { Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { S3Listener } from "./http/s3-endpoint.ts";
 import type { Messages } from "./messages/messages.ts";
-import type { StoredMailServer } from "./messages/stored-mail-server.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Indexer } from "./search/indexer.ts";
 

@@ -31,8 +31,7 @@ import { startHttpServer, type HttpHandler, type HttpServer } from "./http/http-
 import { linkTo, parsePublicUrl } from "./http/public-address.ts";
 import { parseS3PublicUrl, type S3Listener } from "./http/s3-endpoint.ts";
 import { openTls } from "./http/tls/open-tls.ts";
-import { openMessageTransports } from "./messages/node/message-transports.ts";
-import { createSmtpTransport } from "./messages/smtp-transport.ts";
+import { openMessagePorts } from "./messages/node/message-transports.ts";
 import { createHttpHandlers } from "./mounts.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
 import { createOwnMachine } from "./node/own-machine.ts";
@@ -178,8 +177,7 @@ export const program = defineProgram({
       setupLink: setupLinkOf(values, http),
       outboxFile: values.runDirectory === "" ? undefined : createOutboxFile(resolve(values.runDirectory)),
       machine: createOwnMachine(),
-      createMailTransport: createSmtpTransport,
-      messageTransports: await openMessageTransports(values, ports.timers),
+      ...(await openMessagePorts(values, ports.timers)),
       signInProvider,
       supervisor: supervisorOf(values),
     });

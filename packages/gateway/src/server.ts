@@ -10,6 +10,7 @@ import { createLocalNodes, type LocalNodes, type Supervisor } from "./admin/loca
 import { createOutbox, type OutboxFile } from "./admin/outbox.ts";
 import { createReplacementStart } from "./admin/start-replacement.ts";
 import { StatusFeed } from "./admin/status-feed.ts";
+import { StoredMailServer, type CreateMailTransport } from "./admin/stored-mail-server.ts";
 import { createAccountLinks } from "./auth/account-links.ts";
 import { createAppPasswords } from "./auth/app-passwords.ts";
 import { createAttempts } from "./auth/attempts.ts";
@@ -53,7 +54,6 @@ import type { GatewayConfig } from "./gateway-config.ts";
 import type { Gateway } from "./gateway.ts";
 import { createMessages, type MessageTransport } from "./messages/messages.ts";
 import { NotificationEmails } from "./messages/notification-emails.ts";
-import { StoredMailServer, type CreateMailTransport } from "./messages/stored-mail-server.ts";
 import { Readiness } from "./readiness.ts";
 import { Indexer } from "./search/indexer.ts";
 import { Pace } from "./search/pace.ts";

@@ -66,7 +66,7 @@ describe("an account with channels", () => {
       nextCodeInMs: 30_000,
     });
     expect(sent).toMatchObject([
-      { channel: "email", to: bob.email, text: expect.stringContaining("tell it to nobody") },
+      { channel: "email", to: bob.email, text: expect.stringContaining("Do not share this code") },
     ]);
     const token = await enter(ticket, ` ${newestCode()} `, { sessions: sessionsElsewhere() });
     expect(await edge.settle(edge.gateway.sessions.authenticate(token, edge.scope()))).toMatchObject({

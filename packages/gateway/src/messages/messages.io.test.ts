@@ -30,7 +30,7 @@ async function mailServer(options?: Parameters<typeof startMailServer>[0]): Prom
   return server;
 }
 
-/** Waits between attempts are recorded and take no time. */
+/** Creates a message queue that records its retry delays instead of waiting. */
 function messagesTo(port: number, settings: Partial<SmtpSettings> = {}) {
   const delaysMs: number[] = [];
   const logger = createRecordingLogger();
@@ -50,7 +50,7 @@ function messagesTo(port: number, settings: Partial<SmtpSettings> = {}) {
 }
 
 describe("e-mail", () => {
-  test("a message is sent in the background, again after a refusal for now", async () => {
+  test("a message is sent in the background, and retried after a temporary failure", async () => {
     const server = await mailServer();
     server.refusals.push(451, 450);
     const { messages, delaysMs, metrics } = messagesTo(server.port);
@@ -64,7 +64,7 @@ describe("e-mail", () => {
     );
   });
 
-  test("a refusal for good is not repeated but kept, and the log has neither code nor address", async () => {
+  test("a permanently rejected message goes to the outbox, and the log contains neither its code nor its address", async () => {
     const server = await mailServer();
     server.refusals.push(550);
     const { messages, kept, delaysMs, logger } = messagesTo(server.port);
@@ -76,7 +76,7 @@ describe("e-mail", () => {
     for (const secret of ["123 456", "ann@example.org"]) expect(text).not.toContain(secret);
   });
 
-  test("a channel that is not set has its messages in the outbox", async () => {
+  test("messages for a channel that is not configured go to the outbox", async () => {
     const { messages, kept, logger } = messagesTo(1);
     expect(await messages.sendNow({ ...code, channel: "sms" })).toBe("kept");
     messages.send({ ...code, channel: "sms" }, systemClient);
@@ -84,7 +84,7 @@ describe("e-mail", () => {
     expect(logger.records).toEqual([]);
   });
 
-  test("a message that would expire meanwhile is not sent again", async () => {
+  test("a message is not retried if it would expire before the retry", async () => {
     const server = await mailServer();
     server.refusals.push(451);
     const { messages, logger } = messagesTo(server.port);
@@ -160,7 +160,7 @@ describe("e-mail", () => {
     expect(server.mails).toMatchObject([{ to: ["jürgen@example.org"] }]);
   });
 
-  test("a silent server does not hold up whoever sends, and no more than so many messages wait", async () => {
+  test("an unresponsive server does not block the sender, and the queue is limited", async () => {
     const silent = await new Promise<TcpServer>((resolve) => {
       const server = createServer().listen(0, "127.0.0.1", () => resolve(server));
     });
@@ -172,7 +172,7 @@ describe("e-mail", () => {
     expect(logger.records).toMatchObject([{ fields: { kind: "tooBusy" } }]);
   });
 
-  test("a message goes ahead of another client's full queue", async () => {
+  test("a message does not wait behind another client's full queue", async () => {
     const sent: string[] = [];
     const outbox = { send: async ({ to }: Message) => void sent.push(to), close: () => undefined };
     const ports = { clock: createNodeClock(), timers: createNodeTimers(), metrics: createMetrics() };

@@ -9,7 +9,6 @@ import {
 import type { Logger, Metrics } from "@holdfast/observability";
 import { FairSemaphore, linkAbort, type Clock, type LinkedAbort, type Timers } from "@holdfast/runtime";
 import { retryDelayMs } from "./policy.ts";
-import type { StoredMailServer } from "./stored-mail-server.ts";
 
 /** A message to one person. */
 export interface Message {
@@ -58,7 +57,7 @@ export interface MessagesDeps {
   /** The transports that were configured with startup flags. */
   readonly transports: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
   /** Used for e-mail if no startup flags configure a mail server. */
-  readonly storedMailServer?: Pick<StoredMailServer, "findTransport">;
+  readonly storedMailServer?: { findTransport(signal: AbortSignal): Promise<MessageTransport | undefined> };
   /** Receives the messages that have no transport, or that could not be sent. */
   readonly outbox: MessageTransport;
   readonly clock: Clock;
@@ -80,14 +79,6 @@ export function createMessages(deps: MessagesDeps): Messages {
   const newTurns = () =>
     new FairSemaphore({ runningMax: sendingMax, waiting: { perClientMax: Infinity, totalMax: Infinity } }, dropped);
   const turns = { email: newTurns(), sms: newTurns() };
-  const count = (channel: ContactChannel, result: "sent" | "failed"): void =>
-    metrics
-      .counter({
-        name: "holdfast_gateway_messages_total",
-        help: "Messages to people by e-mail and SMS.",
-        labels: { channel, result },
-      })
-      .add();
 
   const findTransport = async (channel: ContactChannel): Promise<MessageTransport | undefined> =>
     transports[channel] ?? (channel === "email" ? storedMailServer?.findTransport(stopping.signal) : undefined);
@@ -114,7 +105,7 @@ export function createMessages(deps: MessagesDeps): Messages {
     send(message, client) {
       const { channel } = message;
       const failed = async (thrown: unknown): Promise<void> => {
-        count(channel, "failed");
+        countMessage(metrics, channel, "failed");
         // The server's answer is not logged, because it can quote the message, which may contain a code.
         const advice = "`holdfast admin test-message ADDRESS` shows what is wrong.";
         logger.warn("gateway.message_not_sent", { channel, kind: errorKindOf(thrown), advice });
@@ -127,11 +118,11 @@ export function createMessages(deps: MessagesDeps): Messages {
       evicted?.abort();
       if (evicted === place) {
         place.release();
-        count(channel, "failed");
+        countMessage(metrics, channel, "failed");
         return logger.warn("gateway.message_not_sent", { channel, kind: "tooBusy" });
       }
       deliver(message, client, place.signal)
-        .then(() => count(channel, "sent"), failed)
+        .then(() => countMessage(metrics, channel, "sent"), failed)
         .catch((thrown: unknown) => {
           if (!stopping.signal.aborted) logger.warn("gateway.message_not_kept", { channel, kind: errorKindOf(thrown) });
         })
@@ -150,6 +141,11 @@ export function createMessages(deps: MessagesDeps): Messages {
       for (const transport of [...Object.values(transports), outbox]) transport.close();
     },
   };
+}
+
+function countMessage(metrics: Metrics, channel: ContactChannel, result: "sent" | "failed"): void {
+  const help = "Messages to people by e-mail and SMS.";
+  metrics.counter({ name: "holdfast_gateway_messages_total", help, labels: { channel, result } }).add();
 }
 
 function dropped(): HoldfastError {

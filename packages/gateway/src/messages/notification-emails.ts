@@ -5,7 +5,7 @@ import { ClaimEmailsSchema, ListDueEmailsRequestSchema } from "@holdfast/proto/m
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { Masters } from "../fs/ports.ts";
-import { errorKindOf, type Message, type Messages } from "./messages.ts";
+import { errorKindOf, type Messages } from "./messages.ts";
 import { languageOfRecipient, notificationMessage } from "./wording.ts";
 
 const retryMs = 30_000;

@@ -58,7 +58,7 @@ const send = async (change: Partial<MessageSettings> = {}): Promise<void> => {
   await must(sms, "SMS are set").send(code);
 };
 
-test("Twilio gets what its documentation asks for", async () => {
+test("the request for Twilio matches Twilio's documentation", async () => {
   const smsHeadersFile = path.join(folder, "headers");
   await writeFile(
     smsHeadersFile,
@@ -97,7 +97,7 @@ test.each([
   [302, "precondition"],
   [429, "unavailable"],
   [503, "unavailable"],
-])("the answer %i means %s", async (status, kind) => {
+])("the HTTP status %i results in the error %s", async (status, kind) => {
   answer = { status, body: "No credit" };
   await expect(send()).rejects.toMatchObject({ kind, message: expect.stringContaining("No credit") });
   expect(requests).toHaveLength(1);

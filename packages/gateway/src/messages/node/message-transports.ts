@@ -29,6 +29,11 @@ export async function openMessageTransports(
   };
 }
 
+/** Returns the gateway's ports for messages: the transports from startup flags, and a way to reach a stored mail server. */
+export async function openMessagePorts(settings: MessageSettings, timers: Timers) {
+  return { messageTransports: await openMessageTransports(settings, timers), createMailTransport: createSmtpTransport };
+}
+
 async function openSmtp(settings: MessageSettings): Promise<MessageTransport> {
   const { smtpHost, smtpPort, smtpUser, smtpPasswordFile, smtpAuthorityFile } = settings;
   if ((smtpUser === "") !== (smtpPasswordFile === ""))

@@ -51,7 +51,7 @@ describe("stored outcomes", () => {
   it("are deleted by age, a few with each batch, when there are enough newer ones", () => {
     const { keep, knows, view } = world();
     for (let number = 0; number < 10; number++) keep(`r${number}`, 1000);
-    // Pretends that so many others followed that only the minimum number is newer than these.
+    // Advance the counter, so that these outcomes are no longer among the newest, which are always kept.
     tablesOf(view).set(counterTable, ["dedup:next"], { value: dedupOutcomesMin + 10 });
     keep("edge", 1000 + dedupAgeMsMax);
     expect(knows("r0")).toBe(true);
@@ -69,7 +69,7 @@ describe("stored outcomes", () => {
     expect(knows("before")).toBe(true);
   });
 
-  it("of one batch share a row of the ring, and are deleted when the last of them is too many", () => {
+  it("of one batch share a row in the ring table, and are deleted together", () => {
     const { keep, knows, view } = world();
     keep("a", 1, ["b", "c"]);
     keep("d", 1);
@@ -84,7 +84,7 @@ describe("stored outcomes", () => {
   it("are deleted when there are too many", () => {
     const { keep, knows, view } = world();
     for (let number = 0; number < 6; number++) keep(`r${number}`, 1);
-    // Pretends that one more outcome fills the window.
+    // Advance the counter, so that one more outcome reaches the limit.
     tablesOf(view).set(counterTable, ["dedup:next"], { value: dedupOutcomesMax - 1 });
     keep("full", 1);
     expect(knows("r0")).toBe(true);

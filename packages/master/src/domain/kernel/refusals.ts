@@ -106,7 +106,10 @@ export function refusalFor(principal: Principal, refusal: Refusal): Refusal {
 }
 
 /** The refusal for a user who tries to act through a disabled account. */
-export const accountDisabled = refuseVerbatim("denied", phrase("This account is disabled. Ask an administrator to enable it."));
+export const accountDisabled = refuseVerbatim(
+  "denied",
+  phrase("This account is disabled. Ask an administrator to enable it."),
+);
 
 /** Refuses a command because the log does not contain its first event yet. */
 export function notInitialised(): Refused {

@@ -4,7 +4,10 @@ import type { Refusal } from "./decision.ts";
 import type { Granted, Resource, Resources } from "./feature.ts";
 import { refuse } from "./refusals.ts";
 
-const limitedToFolder = refuse("This app password is limited to one folder, and this request requires access to the whole account.", "This app password is limited to one folder and can't do this.");
+const limitedToFolder = refuse(
+  "denied",
+  "This app password is limited to one folder, but this request requires access to the whole account.",
+);
 const mayNotPurge = refuse("denied", "This app password is not allowed to delete files permanently.");
 const needsAccount = refuse("denied", phrase("You must be signed in to an account to do this."));
 

@@ -1,4 +1,4 @@
-import { handledElsewhere, isHoldfastError, linkSuspendedMessage } from "@holdfast/base";
+import { handledElsewhere, isHoldfastError } from "@holdfast/base";
 import type { RouterHistory } from "@tanstack/react-router";
 import { create } from "zustand";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
@@ -115,7 +115,7 @@ async function ask(request: object): Promise<Visit> {
     return answer.needsPassword === true ? { step: "password" } : { step: "open", link: linkOf(answer) };
   } catch (error) {
     if (!isHoldfastError(error, "notFound")) throw error;
-    return { step: "gone", isSuspended: error.message.includes(linkSuspendedMessage) };
+    return { step: "gone", isSuspended: error.reason === "LinkSuspended" };
   }
 }
 

@@ -21,7 +21,7 @@ function createAppPassword(change: Partial<CommandOf<"createAppPassword">> = {})
 }
 
 describe("an app password", () => {
-  it("keeps its limits, and outlives a change of the account's password", () => {
+  it("keeps its limits, and still works after the account's password has changed", () => {
     const folderId = world.folder(userId, rootId, "Trips");
     const tokenSha256 = world.token();
     world.must(createAppPassword({ tokenSha256, folderId, lifetimeMs: hourMs }));
@@ -41,7 +41,7 @@ describe("an app password", () => {
     });
   });
 
-  it("is ended by its owner only, and its name is free again", () => {
+  it("can be revoked only by its owner, and its name can then be reused", () => {
     const tokenSha256 = world.token();
     world.must(createAppPassword({ tokenSha256 }));
     expect(world.run(createAppPassword())).toBe("nameTaken");
@@ -68,7 +68,7 @@ describe("an app password", () => {
     expect(world.run({ kind: "recordUse", tokenSha256: world.token(), address: "" })).toEqual({});
   });
 
-  it("has one first use, and is never given to a second account", () => {
+  it("can be used for the first time only once, and cannot be added to a second account", () => {
     const tokenSha256 = world.token();
     const claim = { kind: "recordUse", tokenSha256, address: "", mustBeFirst: true } as const;
     world.atMs += hourMs;
@@ -92,7 +92,7 @@ describe("an app password", () => {
     expect(world.run(createAppPassword(change))).toBe(kind);
   });
 
-  it("is refused for somebody else's folder, for a disabled account, and beyond 100", () => {
+  it("is refused for another user's folder, for a disabled account, and above the limit of 100", () => {
     const other = world.user("bob@example.org");
     expect(world.run(createAppPassword({ folderId: other.rootId }))).toBe("notFound");
     world.must({ kind: "disableUser", userId: other.userId });

@@ -35,7 +35,8 @@ export function decideCreateAppPassword(
     ...(mayDeletePermanently && { mayDeletePermanently }),
   } as const;
   if (!bypassesTrash) return decided(event);
-  if (!mayDeletePermanently) return invalid(phrase("An app password can only bypass the trash if it is allowed to delete files permanently."));
+  if (!mayDeletePermanently)
+    return invalid(phrase("An app password can only bypass the trash if it is allowed to delete files permanently."));
   return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ ...event, bypassesTrash });
 }
 
@@ -74,7 +75,8 @@ function checkNewCredential(
   const { tokenSha256, userId, name, isReadOnly, lifetimeMs } = command;
   const problem = checkToken(tokenSha256) ?? checkName(name);
   if (problem !== undefined) return invalid(problem);
-  if (lifetimeMs > lifetimeMsMax) return invalid(phrase("Choose an expiry date within the next 10 years, or no expiry date."));
+  if (lifetimeMs > lifetimeMsMax)
+    return invalid(phrase("Choose an expiry date within the next 10 years, or no expiry date."));
   if (command.mayDeletePermanently === true && isReadOnly)
     return invalid(phrase("A read-only app password or S3 key can't be allowed to delete files permanently."));
   const user = personOf(tables, userId);
@@ -86,11 +88,16 @@ function checkNewCredential(
   if (present.length >= appPasswordsOfUserMax) {
     return refuse(
       "precondition",
-      phrase("An account can have at most {count} app passwords and S3 keys. Revoke one first.", { count: appPasswordsOfUserMax }),
+      phrase("An account can have at most {count} app passwords and S3 keys. Revoke one first.", {
+        count: appPasswordsOfUserMax,
+      }),
     );
   }
   if (present.some((hash) => tables.get(appPasswordTable, [hash])?.name === name))
-    return refuse("nameTaken", phrase("You already have an app password or S3 key named “{name}”. Choose another name.", { name }));
+    return refuse(
+      "nameTaken",
+      phrase("You already have an app password or S3 key named “{name}”. Choose another name.", { name }),
+    );
   // In the event, folder 0 stands for the whole account, and the expiry time 0 for "never".
   const folderId = command.folderId === user.rootEntryId ? 0 : command.folderId;
   const expiresAtMs = lifetimeMs === 0 ? 0 : context.atMs + lifetimeMs;
@@ -103,8 +110,10 @@ export function isS3Key(tables: TableReader, tokenSha256: Uint8Array): boolean {
 }
 
 function checkName(name: string): Phrase | undefined {
-  if (name.trim() === "" || name !== name.trim()) return phrase("Enter a name that does not start or end with a space.");
-  if (!name.isWellFormed() || /\p{Cc}/u.test(name)) return phrase("The name contains characters that can't be displayed.");
+  if (name.trim() === "" || name !== name.trim())
+    return phrase("Enter a name that does not start or end with a space.");
+  if (!name.isWellFormed() || /\p{Cc}/u.test(name))
+    return phrase("The name contains characters that can't be displayed.");
   return utf8Length(name) > nameBytesMax ? phrase("The name is too long. Choose a shorter name.") : undefined;
 }
 

@@ -156,6 +156,7 @@ export function checkGroupName(name: string): Phrase | string | undefined {
   if (/^[\s\p{Default_Ignorable_Code_Point}]*$/u.test(name)) return "The name can't be empty.";
   if (name.length > nameLengthMax) return `The name can't be longer than ${nameLengthMax} characters.`;
   // Normalising also catches characters that only look like "@".
-  if (name.normalize("NFKC").includes("@")) return 'The name must not contain "@", because it could be mistaken for an e-mail address.';
+  if (name.normalize("NFKC").includes("@"))
+    return 'The name must not contain "@", because it could be mistaken for an e-mail address.';
   return checkPersonName(name);
 }

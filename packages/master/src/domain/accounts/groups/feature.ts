@@ -57,7 +57,8 @@ export const groupsFeature = [
       tables.set(groupTable, [groupId], { name, isFromProvider: isFromProvider || undefined });
       orderedInsert(tables, groupsSet, idKey(groupId));
     },
-    describe: ({ name, isFromProvider }) => `Group "${name}" created${isFromProvider ? " by the single sign-on provider" : ""}`,
+    describe: ({ name, isFromProvider }) =>
+      `Group "${name}" created${isFromProvider ? " by the single sign-on provider" : ""}`,
   }),
   defineEvent("groupRenamed", {
     ...groupEvent,

@@ -31,7 +31,7 @@ const groupsOf = (memberId: number) =>
 const addAs = (userId: number, name: string) =>
   world.run({ kind: "createFolder", userId, parentId: tripsId, name, keepExisting: false, modifiedAtMs: 0 });
 
-test("a member has the group's access until leaving, and their watches are told", () => {
+test("a member has the group's access until they leave, and the change feed reports the change", () => {
   expect(addAs(bob, "before")).toBe("notFound");
   change(boardId, [bob, bob]);
   expect(addAs(bob, "during")).toHaveProperty("entryId");
@@ -62,7 +62,7 @@ test("bad input is refused and changes nothing", () => {
   expect(world.history).toHaveLength(eventCount);
 });
 
-test("the provider fills its own groups, and none that administrators keep", () => {
+test("the single sign-on provider changes its own groups, but not groups that administrators manage", () => {
   signIn(bob, "board", "Staff", "staff", "Lab", "x@example.org");
   expect(groupsOf(bob)).toEqual(["Lab", "staff"]);
   expect(addAs(bob, "intruder")).toBe("notFound");
@@ -76,7 +76,7 @@ test("the provider fills its own groups, and none that administrators keep", () 
   expect(groupsOf(bob)).toEqual(["Board"]);
 });
 
-test("a person's groups are bounded, and a removed account leaves them", () => {
+test("a user can join a limited number of groups, and a deleted account leaves its groups", () => {
   signIn(bob, ...Array.from({ length: membershipsMax + 5 }, (_, number) => `g${number}`));
   expect(groupsOf(bob)).toHaveLength(membershipsMax);
   expect(change(boardId, [bob])).toBe("precondition");
@@ -84,7 +84,7 @@ test("a person's groups are bounded, and a removed account leaves them", () => {
   expect(world.ask(cluster, "listGroups", {}).groups.filter(({ memberCount }) => memberCount > 0)).toEqual([]);
 });
 
-test("a large group is removed in batches, and its shares end", () => {
+test("a large group is deleted in batches, together with its shares", () => {
   const userIds = Array.from({ length: changedAtOnceMax }, (_, number) => world.user(`${number}@example.org`).userId);
   change(boardId, userIds);
   change(boardId, [bob]);

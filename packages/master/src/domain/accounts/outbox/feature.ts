@@ -49,7 +49,8 @@ export function decideSaveMessage(
   { atMs }: DecideContext,
 ): DecideResult {
   if (sealed.length === 0 || sealed.length > encryptedBytesMax) return invalid("The message is empty or too long");
-  if (lifetimeMs < 1 || lifetimeMs > lifetimeMsMax) return invalid("The lifetime of a message must be between 1 ms and 30 days.");
+  if (lifetimeMs < 1 || lifetimeMs > lifetimeMsMax)
+    return invalid("The lifetime of a message must be between 1 ms and 30 days.");
   const messageId = nextId(tables, "message");
   const droppedIds = outboxMessageIds(tables).filter(
     (id) => id <= messageId - outboxMessagesMax || (tables.get(outboxTable, [id])?.expiresAtMs ?? 0) <= atMs,

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { outboxMessageIds, outboxMessagesMax, outboxTable } from "./feature.ts";
 
-test("the outbox has the last messages, without expired ones", () => {
+test("the outbox keeps the newest messages and drops expired ones", () => {
   const world = new DomainWorld();
   const keep = (lifetimeMs: number): unknown =>
     world.run({ kind: "keepMessage", sealed: Uint8Array.of(1), lifetimeMs });

@@ -35,7 +35,7 @@ const enter = (ticketSha256: Uint8Array, value: number, tokenSha256 = world.toke
     address: "",
   });
 
-test("the right code starts the session, once", () => {
+test("the correct code starts a session, and works only once", () => {
   const [ticket, token] = [begin(), world.token()];
   expect(issue(ticket, 1)).toEqual({ waitMs: 30_000 });
   expect(enter(ticket, 2)).toEqual({ triesLeft: 4 });
@@ -45,7 +45,7 @@ test("the right code starts the session, once", () => {
   expect(orderedCount(world.tables, signInExpirySet)).toBe(0);
 });
 
-test("after five wrong codes the right one is worth nothing, and another code is", () => {
+test("after five wrong codes, the correct code is refused but a new code works", () => {
   const ticket = begin();
   issue(ticket, 1);
   for (let triesLeft = 4; triesLeft >= 0; triesLeft--) expect(enter(ticket, 2)).toEqual({ triesLeft });
@@ -57,7 +57,7 @@ test("after five wrong codes the right one is worth nothing, and another code is
   expect(enter(ticket, 3)).toEqual({ userId });
 });
 
-test("a code of one sign-in is worth nothing for another, and a disabled account gets no session", () => {
+test("a code works only for its own sign-in, and a disabled account gets no session", () => {
   const [first, second] = [begin(), begin()];
   issue(first, 1);
   expect(enter(second, 1)).toBe("precondition");
@@ -65,7 +65,7 @@ test("a code of one sign-in is worth nothing for another, and a disabled account
   expect(enter(first, 1)).toBe("notFound");
 });
 
-test("a new password ends what was begun with the old one, and nobody else's sign-in", () => {
+test("changing the password ends that user's pending sign-ins, but no other user's", () => {
   const change = { kind: "changePassword", passwordHash: "$argon2id$new", keepTokenSha256: mac(0) } as const;
   const ticket = begin();
   issue(ticket, 1);
@@ -75,7 +75,7 @@ test("a new password ends what was begun with the old one, and nobody else's sig
   expect(enter(ticket, 1)).toBe("notFound");
 });
 
-test("an authenticator's step and a recovery code work once", () => {
+test("authenticator codes and recovery codes work only once", () => {
   const seed = { sealedSeed: mac(9), lastStep: 10, recoveryCodes: [mac(1), mac(2)] };
   world.must({ kind: "setAuthenticator", userId, ...seed });
   const prove = (proof: { authenticatorStep?: number; recoverySha256?: Uint8Array }): CommandOutcome | string => {
@@ -97,7 +97,7 @@ test("an authenticator's step and a recovery code work once", () => {
   );
 });
 
-test("expired ones are deleted by later ones", () => {
+test("a new sign-in deletes expired sign-ins", () => {
   const tickets = [begin(), begin(), begin()];
   world.atMs += 10 * minuteMs;
   expect(enter(tickets[0] ?? mac(0), 1)).toBe("notFound");

@@ -133,7 +133,13 @@ function refusalOf(verdict: Verdict): Refused {
     case "tooEarly": {
       const seconds = Math.ceil(verdict.waitMs / secondMs);
       // The kind is not `tooBusy`, because callers would retry that automatically.
-      return refuseVerbatim("precondition", phrase("You can request another code in {seconds, plural, one {# second} other {# seconds}}. The code that was already sent is still valid.", { seconds }));
+      return refuseVerbatim(
+        "precondition",
+        phrase(
+          "You can request another code in {seconds, plural, one {# second} other {# seconds}}. The code that was already sent is still valid.",
+          { seconds },
+        ),
+      );
     }
     case "needsCode":
       return refuseVerbatim("precondition", phrase("This code is no longer valid. Request a new code."));

@@ -3,7 +3,7 @@ import { DomainWorld } from "../../../testing/domain-world.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { authenticatorTable } from "./authenticator.ts";
 
-test("codes go by another factor, and a lost authenticator app is forgotten", () => {
+test("an administrator can change the channel for codes and remove a lost authenticator app", () => {
   const world = new DomainWorld();
   const { userId } = world.user();
   const set = (phone: string, channels: string[], isAuthenticatorRemoved = false): unknown =>

@@ -17,7 +17,8 @@ export function decideSetFactors(tables: TableReader, command: CommandOf<"setCod
   if (personOf(tables, userId) === undefined) return notFound("account");
   const problem = checkContact(phone, channels);
   if (problem !== undefined) return invalid(problem);
-  if (channels.includes("sms") && phone === "") return refuse("invalidArgument", "Enter a phone number to send codes by SMS.");
+  if (channels.includes("sms") && phone === "")
+    return refuse("invalidArgument", "Enter a phone number to send codes by SMS.");
   return ok({ events: changesTo(tables, command), outcome: { userId } });
 }
 

@@ -37,7 +37,8 @@ export const signInFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveSignInBegun,
-    describe: (event, tables) => `${userName(tables, event.userId)} entered the correct password; a second factor is required`,
+    describe: (event, tables) =>
+      `${userName(tables, event.userId)} entered the correct password; a second factor is required`,
   }),
   defineEvent("codeIssued", {
     ...unannounced,

@@ -40,7 +40,7 @@ const steps: Readonly<Record<string, Step>> = {
   usedOne: { kind: "useRecoveryCode", sha256: mac(2) },
 };
 
-test("every step in every state", () => {
+test("returns the expected verdict for every step in every state", () => {
   const cells = Object.entries(states).map(([state, signIn]) => {
     const verdicts = Object.values(steps).map((step) => judge({ signIn, authenticator }, step, atMs));
     return [state, ...verdicts.map((verdict) => (verdict.kind === "wrong" ? verdict.triesLeft : verdict.kind))];
@@ -57,12 +57,12 @@ test("every step in every state", () => {
   ]);
 });
 
-test("an account without an authenticator app has no right proof of one", () => {
+test("an account without an authenticator app accepts no authenticator code", () => {
   const state = { signIn: codeSent, authenticator: undefined };
   expect(judge(state, { kind: "useAuthenticator", step: 11 }, atMs).kind).toBe("wrong");
   expect(judge(state, { kind: "useRecoveryCode", sha256: mac(1) }, atMs).kind).toBe("wrong");
 });
 
-test("codes are sent at longer and longer intervals", () => {
+test("the delay between codes grows", () => {
   expect([1, 2, 3, 4].map(nextCodeDelayMs)).toEqual([30_000, 60_000, 120_000, 120_000]);
 });

@@ -17,7 +17,7 @@ function add(change: Partial<CommandOf<"addPasskey">> = {}): CommandOutcome | st
   return world.run({ kind: "addPasskey", ...fields, name: " Phone ", transports: [], ...change });
 }
 
-/** Signs in with a challenge of that time. */
+/** Signs in with a challenge that was created at `challengeAtMs`. */
 function use(counter: number, challengeAtMs: number, change: Partial<CommandOf<"startSession">> = {}): unknown {
   return world.run({
     kind: "startSession",
@@ -34,7 +34,7 @@ function use(counter: number, challengeAtMs: number, change: Partial<CommandOf<"
 }
 
 describe("a passkey", () => {
-  it("opens its own account, once for each challenge", () => {
+  it("signs in only to its own account, and only once for each challenge", () => {
     add();
     const bob = world.user("bob@example.org").userId;
     expect(use(0, 10)).toEqual({ userId });
@@ -43,13 +43,13 @@ describe("a passkey", () => {
     expect(passkeyOf(world.tables, credentialId)).toMatchObject({ name: "Phone", challengeAtMs: 11 });
   });
 
-  it("that was copied is refused: its counter does not rise", () => {
+  it("is refused as a clone if its counter does not increase", () => {
     add({ counter: 5 });
     expect([use(6, 1), use(6, 2), use(5, 3), use(0, 4)]).toEqual([{ userId }, "denied", "denied", "denied"]);
     expect(use(7, 5)).toEqual({ userId });
   });
 
-  it("belongs to one account, which has at most 20", () => {
+  it("belongs to one account, and an account can have at most 20 passkeys", () => {
     add();
     expect(add({ userId: world.user("bob@example.org").userId })).toBe("precondition");
     for (let id = 1; id < 20; id++) add({ credentialId: Uint8Array.of(id) });
@@ -58,7 +58,7 @@ describe("a passkey", () => {
     expect(passkeysOf(world.tables, userId)).toHaveLength(20);
   });
 
-  it("is gone when it is removed, also with its account", () => {
+  it("is deleted when the user removes it or the account is deleted", () => {
     add();
     add({ credentialId: Uint8Array.of(8) });
     world.must({ kind: "removePasskey", userId, credentialId });

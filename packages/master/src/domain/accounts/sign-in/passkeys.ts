@@ -86,9 +86,13 @@ export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPas
     transports.length <= transportsMax;
   if (!isValid) return invalid(phrase("The passkey is not valid."));
   if (personOf(tables, userId) === undefined) return notFound("account");
-  if (passkeyOf(tables, credentialId) !== undefined) return refuse("precondition", phrase("This passkey has already been added."));
+  if (passkeyOf(tables, credentialId) !== undefined)
+    return refuse("precondition", phrase("This passkey has already been added."));
   if (passkeysOf(tables, userId).length >= passkeysMax)
-    return refuseVerbatim("precondition", phrase("An account can have at most {count} passkeys. Remove one first.", { count: passkeysMax }));
+    return refuseVerbatim(
+      "precondition",
+      phrase("An account can have at most {count} passkeys. Remove one first.", { count: passkeysMax }),
+    );
   const name = cutText(fields.name.trim(), nameBytesMax);
   return ok({ events: [{ kind: "passkeyAdded", ...fields, name }], outcome: { userId } });
 }

@@ -1,5 +1,15 @@
 /** Lists the credentials that a restore has suspended, for the users who can confirm them (ADR 80). */
-import { encodePhrase, englishOf, joinSentences, listWords, must, phrase, roles, type AccountPrincipal, type Phrase } from "@holdfast/base";
+import {
+  encodePhrase,
+  englishOf,
+  joinSentences,
+  listWords,
+  must,
+  phrase,
+  roles,
+  type AccountPrincipal,
+  type Phrase,
+} from "@holdfast/base";
 import {
   ListSuspendedResponseSchema,
   type ListSuspendedResponse,
@@ -31,7 +41,6 @@ type Item = Partial<PlainOf<SuspendedCredential>>;
 
 /** Yields once for each row that was checked: the item to list, or undefined if the row is not listed. */
 type Checked = Generator<Item | undefined>;
-
 
 /**
  * Lists the suspended credentials that the account can confirm. It skips credentials that would not work anyway, such
@@ -126,7 +135,9 @@ function* checkShares(tables: TableReader, account: AccountPrincipal, { isAdmin 
     };
     if (aliveEntry("share", entryId)(tables, account).ok)
       return { ...item, kind: "share", name: pathOf(tables, account, entryId), entryId };
-    return isAdmin ? { ...item, kind: "otherShare", name: `An item owned by ${userName(tables, found.ownerId)}` } : undefined;
+    return isAdmin
+      ? { ...item, kind: "otherShare", name: `An item owned by ${userName(tables, found.ownerId)}` }
+      : undefined;
   };
   for (const granteeId of [...idsIn(tables, usersSet), ...idsIn(tables, groupsSet)]) {
     yield undefined;

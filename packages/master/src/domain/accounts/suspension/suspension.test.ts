@@ -80,8 +80,8 @@ test("sharing again confirms a share, and lifting the suspension confirms everyt
 test("an administrator sees what each account manages, but not the names of other people's files", () => {
   suspend();
   expect(listOf(ann).map(({ kind, name, detail }) => [kind, name, detail])).toEqual([
-    ["otherShare", 'An item of team folder "Design"', "Shared with cy@example.org as editor"],
-    ["otherShare", "An item of bob@example.org", "Shared with cy@example.org as manager"],
+    ["otherShare", 'An item owned by team folder "Design"', "Shared with cy@example.org as editor"],
+    ["otherShare", "An item owned by bob@example.org", "Shared with cy@example.org as manager"],
     ["account", "bob@example.org", "Manages Design"],
     ["account", "cy@example.org", ""],
   ]);
@@ -113,8 +113,8 @@ test("a suspended link says what it allows, and names its creator to the other p
   createLink(cy, { passwordHash: "hash" });
   suspend();
   expect(listOf(bob).flatMap(({ kind, detail }) => (kind === "link" ? detail : []))).toEqual([
-    "Upload only",
-    "View and download, with a password; ask its creator cy@example.org whether it was revoked",
+    "Allows uploads only.",
+    "Allows viewing and downloading. Requires a password. cy@example.org created this link. Ask them whether they had revoked it.",
   ]);
 });
 

@@ -73,7 +73,10 @@ export function decideAppointManager(
   if (team === undefined) return absentTeam;
   const [presentId] = managersOf(tables, team.rootEntryId);
   if (presentId !== undefined)
-    return refuse("precondition", `${profileName(tables, presentId)} already manages "${team.name}". Ask them to add another manager.`);
+    return refuse(
+      "precondition",
+      `${profileName(tables, presentId)} already manages "${team.name}". Ask them to add another manager.`,
+    );
   const draft = createDraft(tables, context);
   const manager = addManager(draft, team.rootEntryId, managerName, context.account);
   if (!manager.ok) return manager;
@@ -97,7 +100,10 @@ function addManager(
   if (!shared.ok) return shared;
   draft.add(shared.value.events);
   if (managersOf(tables, rootEntryId).includes(manager.value)) return manager;
-  return refuse("precondition", `${profileName(tables, manager.value)} can't manage the team folder, because the manager must be able to sign in. Choose another manager.`);
+  return refuse(
+    "precondition",
+    `${profileName(tables, manager.value)} can't manage the team folder, because the manager must be able to sign in. Choose another manager.`,
+  );
 }
 
 /**

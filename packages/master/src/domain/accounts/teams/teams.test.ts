@@ -1,4 +1,4 @@
-/** "line N" is a rule of ADR 46. */
+/** "line N" in a test title refers to rule N of ADR 46. */
 import { asAccount, roles } from "@holdfast/base";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
@@ -35,7 +35,7 @@ beforeEach(() => {
 });
 afterEach(() => checkAgreement(world));
 
-test("a team folder has its own quota and trash, and its maker has no access", () => {
+test("a team folder has its own quota and trash, and the administrator who created it has no access", () => {
   trash(bob, world.file(bob, designId, "logo", Uint8Array.of(1, 2)));
   const more = commitFile({ userId: ann, parentId: designId, inlineContent: Uint8Array.of(1, 2), sizeBytes: 2 });
   expect(world.run(more)).toBe("quotaExceeded");
@@ -46,7 +46,7 @@ test("a team folder has its own quota and trash, and its maker has no access", (
   expect([teamsOf(admin), received(admin)]).toEqual([[], []]);
 });
 
-test("names are unique, and members see a new one", () => {
+test("team folder names are unique, and members see the new name after a rename", () => {
   expect([create("DESIGN"), create("a/b"), create("a@b"), create("Lab", "nobody@example.org")]).toEqual([
     "nameTaken",
     "invalidArgument",
@@ -57,7 +57,7 @@ test("names are unique, and members see a new one", () => {
   expect(namesIn(bob, "/Shared with me/Studio")).toEqual([]);
 });
 
-test("no command for accounts takes a team folder for one", () => {
+test("commands for accounts refuse the id of a team folder", () => {
   const session = { tokenSha256: world.token(), channel: "cli", lifetimeMs: 1000, client: "", address: "" };
   expect([
     world.run({ kind: "changeUser", userId: teamId, isAdmin: true }),
@@ -76,7 +76,7 @@ test("no command for accounts takes a team folder for one", () => {
   expect(() => world.ask(cluster, "getUser", { userId: BigInt(teamId) })).toThrow("does not exist");
 });
 
-test("the last manager can't leave; if none is left, an administrator appoints one, and members see that", () => {
+test("the last manager cannot leave, and members can see when an administrator has appointed a manager", () => {
   const leaving = world.run({ kind: "removeShare", userId: ann, entryId: designId, granteeId: ann, granteeName: "" });
   expect([leaving, share(ann, designId, ann, roles.viewer), appoint("admin@example.org")]).toEqual(
     Array(3).fill("precondition"),
@@ -88,7 +88,7 @@ test("the last manager can't leave; if none is left, an administrator appoints o
   expect(teamsOf(bob)).toMatchObject([{ managers: [by], appointment: { manager: by, administrator: by } }]);
 });
 
-test("a removed team folder goes to a manager with its members and its trash", () => {
+test("a deleted team folder is transferred to a manager, with its members and its trash", () => {
   trash(ann, world.file(ann, designId, "old"));
   expect([remove(""), remove("admin@example.org"), remove("bob@example.org")]).toEqual(Array(3).fill("precondition"));
   world.file(bob, designId, "logo");
@@ -100,13 +100,13 @@ test("a removed team folder goes to a manager with its members and its trash", (
   expect(teamsOf(ann)).toEqual([]);
 });
 
-test("an empty one needs no heir, and its shares end", () => {
+test("an empty team folder can be deleted without a new owner, and its shares are removed", () => {
   expect(remove("")).toEqual({});
   expect(world.apply(decideRemoveOrphans(world.tables, 10))).toBe(2);
   expect(received(bob)).toEqual([]);
 });
 
-test("line 5: the administrator sees what an account shares; it goes on at the heir's, unless it is ended", () => {
+test("line 5: an administrator sees an account's shares, which pass to the new owner unless they are revoked", () => {
   const [tripsId, oldId] = [world.folder(ann, ann, "Trips"), world.folder(ann, ann, "Old")];
   for (const entryId of [tripsId, oldId]) share(ann, entryId, bob, roles.viewer);
   trash(ann, oldId);

@@ -14,13 +14,13 @@ function key(kind: string, value = 1): AttemptKey {
   return { kind, valueSha256: new Uint8Array(32).fill(value) };
 }
 
-/** Returns the seconds to wait; 0 if the attempt was counted. */
+/** Returns the number of seconds to wait, or 0 if the attempt was counted. */
 function attempt(...keys: readonly AttemptKey[]): number {
   return Math.ceil((world.must({ kind: "countAttempts", keys }).waitMs ?? 0) / 1000);
 }
 
 describe("attempts", () => {
-  it("at an account wait longer and longer, up to a minute, and start again after a day", () => {
+  it("on an account are delayed by up to a minute, and the count restarts after a day", () => {
     const waits = Array.from({ length: 11 }, () => {
       const waitSeconds = attempt(key("account"));
       world.atMs += waitSeconds * 1000;
@@ -32,7 +32,7 @@ describe("attempts", () => {
     expect([attempt(key("account")), attempt(key("account"))]).toEqual([0, 0]);
   });
 
-  it("from an address are ten in any minute, however they are spread", () => {
+  it("from one IP address are limited to ten a minute, however they are timed", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(20_000), { minLength: 20, maxLength: 60 }), (pausesMs) => {
         world = new DomainWorld();
@@ -41,7 +41,7 @@ describe("attempts", () => {
           world.atMs += pauseMs;
           if (attempt(key("address")) === 0) countedAtMs.push(world.atMs);
         }
-        // A bucket of ten that refills steadily lets at most twice its size through in its time.
+        // A token bucket that refills steadily allows at most twice its size within one period.
         for (const startMs of countedAtMs)
           expect(countedAtMs.filter((atMs) => atMs >= startMs && atMs < startMs + 60_000).length).toBeLessThanOrEqual(
             20,
@@ -52,14 +52,14 @@ describe("attempts", () => {
     expect(Array.from({ length: 11 }, () => attempt(key("address")) > 0)).toEqual([...Array(10).fill(false), true]);
   });
 
-  it("are counted under all keys or none, and apart for each kind and value", () => {
+  it("are counted under all keys or none, and separately for each kind and value", () => {
     for (let count = 0; count < 3; count++) attempt(key("account"));
     expect(attempt(key("account"), key("address"))).toBe(1);
     expect(Array.from({ length: 10 }, () => attempt(key("address")))).toEqual(Array(10).fill(0));
     expect([attempt(key("device")), attempt(key("account", 2))]).toEqual([0, 0]);
   });
 
-  it("are forgotten when they led to a session", () => {
+  it("are forgotten after a successful sign-in", () => {
     const userId = world.must(createUser()).userId;
     const keys = [key("account"), key("address")];
     for (let count = 0; count < 3; count++) attempt(...keys);
@@ -77,7 +77,7 @@ describe("attempts", () => {
     expect(Array.from({ length: 9 }, () => attempt(key("address")))).toEqual([...Array(8).fill(0), 6]);
   });
 
-  it("leave nothing behind when their time is over", () => {
+  it("leave no rows behind after they expire", () => {
     for (let value = 1; value <= 50; value++) attempt(key("address", value));
     expect(orderedCount(world.tables, attemptExpirySet)).toBe(50);
     world.atMs += 3_600_000;

@@ -23,13 +23,15 @@ const personNameBytesMax = 200;
 
 /** Returns an error message if a user's name is invalid. An empty name is valid. */
 export function checkPersonName(name: string): Phrase | undefined {
-  if (!name.isWellFormed() || unshowable.test(name)) return phrase("The name contains characters that can't be displayed.");
+  if (!name.isWellFormed() || unshowable.test(name))
+    return phrase("The name contains characters that can't be displayed.");
   return utf8Length(name) > personNameBytesMax ? phrase("The name is too long. Choose a shorter name.") : undefined;
 }
 
 /** Returns an error message if a password hash is invalid. The message never contains the hash. */
 export function checkPasswordHash(hash: string): string | undefined {
-  if (hash.length > passwordHashLengthMax) return `The password hash is longer than ${passwordHashLengthMax} characters.`;
+  if (hash.length > passwordHashLengthMax)
+    return `The password hash is longer than ${passwordHashLengthMax} characters.`;
   return /^\$[a-z0-9-]+\$[\x21-\x7e]+$/.test(hash) ? undefined : "The password hash is not a PHC string.";
 }
 

@@ -2,7 +2,15 @@ import { dayMs, minuteMs, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { accountDisabled, decided, invalid, notFound, refuse, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
+import {
+  accountDisabled,
+  decided,
+  invalid,
+  notFound,
+  refuse,
+  refuseVerbatim,
+  unchanged,
+} from "../../kernel/refusals.ts";
 import { isAccountSuspended, personOf } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -38,20 +46,27 @@ export function decideStartSession(
   const { tokenSha256, userId, channel, lifetimeMs } = command;
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(problem);
-  if (channel !== "browser" && channel !== "cli") return invalid('The channel of a session must be "browser" or "cli".');
-  if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The lifetime of a session must be between 1 ms and 400 days.");
+  if (channel !== "browser" && channel !== "cli")
+    return invalid('The channel of a session must be "browser" or "cli".');
+  if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax)
+    return invalid("The lifetime of a session must be between 1 ms and 400 days.");
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("account");
   if (user.isDisabled) return accountDisabled;
   if (isAccountSuspended(tables, user))
     return refuse(
       "denied",
-      phrase("This account is suspended because the server was restored to an earlier state. Ask an administrator to confirm the account."),
+      phrase(
+        "This account is suspended because the server was restored to an earlier state. Ask an administrator to confirm the account.",
+      ),
     );
   if (command.passwordHash !== undefined && command.passwordHash !== user.passwordHash)
     return refuseVerbatim("denied", phrase("The password has just been changed. Sign in with the new password."));
   if (tables.get(sessionTable, [tokenSha256]) !== undefined)
-    return refuseVerbatim("precondition", "This session token is already in use. Nothing was changed. Generate a new token.");
+    return refuseVerbatim(
+      "precondition",
+      "This session token is already in use. Nothing was changed. Generate a new token.",
+    );
   const passkeyUsed = command.passkey === undefined ? undefined : usePasskey(tables, userId, command.passkey);
   if (command.passkey !== undefined && passkeyUsed === undefined)
     return refuseVerbatim("denied", phrase("This passkey was not accepted. Try again, or sign in with your password."));

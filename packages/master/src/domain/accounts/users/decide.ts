@@ -100,7 +100,8 @@ export function decideIssueSetupToken(
   const { tokenSha256, lifetimeMs } = command;
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(problem);
-  if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax) return invalid("The lifetime of a set-up link must be between 1 ms and 30 days.");
+  if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax)
+    return invalid("The lifetime of a set-up link must be between 1 ms and 30 days.");
   if (orderedCount(tables, usersSet) > 0) {
     return refuseVerbatim(
       "precondition",

@@ -13,15 +13,17 @@ const session = { channel: "browser", lifetimeMs: 1000, client: "" } as const;
 
 type Counted = "account" | "message" | "authenticator";
 
-/** The masters, while somebody guesses all day from 100,000 addresses, and the owner signs in from a known browser. */
+/**
+ * Simulates an attacker who guesses all day from 100,000 IP addresses, while the owner signs in from a known browser.
+ */
 class GuessedWorld extends DomainWorld {
   readonly userId = this.must(createUser()).userId;
   ownerWaits = 0;
-  /** Until when the masters told the guesser to wait, by the kind of the first key. */
+  /** The time until which the attacker has to wait, by the kind of the first key. */
   readonly #closedUntilMs = new Map<string, number>();
   #guess = 0;
 
-  /** Calls `guess` a million times. Returns how often it says that something was checked. */
+  /** Calls `guess` a million times, and returns how many of the guesses were checked. */
   countChecked(guess: () => boolean): number {
     const startMs = this.atMs;
     let checked = 0;
@@ -33,14 +35,14 @@ class GuessedWorld extends DomainWorld {
     return checked;
   }
 
-  /** Whether the guesser was told to wait. */
+  /** Whether the attacker currently has to wait. */
   isClosed(kind: Counted): boolean {
     return this.atMs < (this.#closedUntilMs.get(kind) ?? 0);
   }
 
-  /** Whether the masters let the guesser try now, at whichever gateway. */
+  /** Whether the masters allow the attacker an attempt now, through any gateway. */
   isAdmitted(kind: Counted): boolean {
-    // Who was told to wait is refused until then. Some ask all the same.
+    // Attempts during the waiting time are always refused, so only one in 1,000 is actually sent.
     if (this.isClosed(kind) && this.#guess % 1000 !== 0) return false;
     const address = key("address", 2 + Math.floor(this.#guess / guessesPerAddress));
     const waitMs = this.#countAttempt(kind === "account" ? [key(kind, 1), address] : [key(kind, 1)]);
@@ -66,7 +68,7 @@ function key(kind: string, value: number): AttemptKey {
   return { kind, valueSha256 };
 }
 
-it("of a million guesses at a password in a day, fewer than 1,500 are checked", () => {
+it("checks fewer than 1,500 of a million password guesses in a day", () => {
   const world = new GuessedWorld();
   const checked = world.countChecked(() => world.isAdmitted("account"));
   expect({ checked, ownerWaits: world.ownerWaits }).toEqual({ checked: 1446, ownerWaits: 0 });
@@ -75,7 +77,7 @@ it("of a million guesses at a password in a day, fewer than 1,500 are checked", 
 it.each([
   ["codes that are sent", "email", 620],
   ["codes of an authenticator app", "authenticator", 22],
-])("of a million guesses at %s, with the right password, few are checked", (_what, way, expected) => {
+])("checks few of a million guesses at %s by an attacker who knows the password", (_what, way, expected) => {
   const world = new GuessedWorld();
   const isSent = way === "email";
   let ticketSha256: Uint8Array = wrong;

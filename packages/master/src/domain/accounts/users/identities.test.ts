@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 
 describe("an identity at a provider", () => {
-  it("belongs to one account, until it is disconnected or the account is gone", () => {
+  it("belongs to one account until it is disconnected or the account is deleted", () => {
     const [ann, bob] = [world.user(), world.user("bob@example.org")];
     expect(world.run({ kind: "connectIdentity", userId: ann.userId, identity })).toEqual({ userId: ann.userId });
     expect(world.run({ kind: "connectIdentity", userId: ann.userId, identity })).toEqual({ userId: ann.userId });
@@ -39,7 +39,7 @@ describe("an identity at a provider", () => {
     expect(userOfIdentity(world.tables, wrong)).toBeUndefined();
   });
 
-  it("ends only sessions that its provider started, one or all", () => {
+  it("ends one or all of the sessions that its provider started, and no others", () => {
     const { userId } = world.user();
     world.must({ kind: "connectIdentity", userId, identity });
     const start = (providerSession?: { readonly issuer: string; readonly sessionId: string }): unknown =>

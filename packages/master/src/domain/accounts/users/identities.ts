@@ -67,7 +67,8 @@ export function decideConnectIdentity(tables: TableReader, command: CommandOf<"c
   if (personOf(tables, userId) === undefined) return notFound("account");
   const owner = userOfIdentity(tables, identity);
   if (owner === userId) return ok({ events: [], outcome: { userId } });
-  if (owner !== undefined) return refuse("precondition", phrase("This single sign-on identity is already connected to another account."));
+  if (owner !== undefined)
+    return refuse("precondition", phrase("This single sign-on identity is already connected to another account."));
   if (identitiesOf(tables, userId).length >= identitiesMax)
     return refuse("precondition", phrase("This account has too many single sign-on identities. Disconnect one first."));
   return ok({ events: [{ kind: "identityConnected", userId, issuer, subject }], outcome: { userId } });

@@ -72,7 +72,8 @@ export function userOfLink(
 
 /** Returns an error message if the lifetime or the token of a new link is invalid. */
 export function checkLink(link: { readonly tokenSha256: Uint8Array; readonly lifetimeMs: number }): string | undefined {
-  if (link.lifetimeMs < 1 || link.lifetimeMs > lifetimeMsMax) return "The lifetime of a link must be between 1 ms and 30 days.";
+  if (link.lifetimeMs < 1 || link.lifetimeMs > lifetimeMsMax)
+    return "The lifetime of a link must be between 1 ms and 30 days.";
   return checkToken(link.tokenSha256);
 }
 

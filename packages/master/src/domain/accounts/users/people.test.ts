@@ -42,7 +42,7 @@ function startSession(userId: number): CommandOutcome | string {
 }
 
 describe("an invitation", () => {
-  it("is refused for an account without a password that has files, if only in its trash", () => {
+  it("is refused for an account that has no password but has files, even if they are in the trash", () => {
     const { userId } = world.must(invite());
     const entryId = world.file(userId, world.tables.get(usersTable, [userId])?.rootEntryId ?? 0, "recovered");
     expect(world.run(invite())).toBe("nameTaken");
@@ -50,7 +50,7 @@ describe("an invitation", () => {
     expect(world.run(invite())).toBe("nameTaken");
   });
 
-  it("opens nothing once the person has signed in by another way", () => {
+  it("stops working once the user has signed in by another method", () => {
     const tokenSha256 = world.token();
     startSession(world.must(invite({ tokenSha256 })).userId);
     expect(accept(tokenSha256)).toBe("denied");
@@ -58,7 +58,7 @@ describe("an invitation", () => {
 });
 
 describe("a link", () => {
-  it("gives an invited person a password, once", () => {
+  it("lets an invited user set a password, and works only once", () => {
     const tokenSha256 = world.token();
     const { userId } = world.must(invite({ email: " Eva@Example.org", tokenSha256 }));
     const settings = { email: "eva@example.org", name: "Eva Lind", quotaBytes: 5000, passwordHash: "" };
@@ -70,14 +70,14 @@ describe("a link", () => {
     expect(world.run(invite())).toBe("nameTaken");
   });
 
-  it("is not made again for an account that is used without a password", () => {
+  it("is not renewed for an account that is in use without a password", () => {
     const { userId } = world.must(invite());
     world.must(invite());
     startSession(userId);
     expect(world.run(invite())).toBe("nameTaken");
   });
 
-  it("is void after its time, after the next one of its kind, and after another password", () => {
+  it("stops working when it expires, when it is replaced, or when the password changes", () => {
     const tokens = [world.token(), world.token(), world.token(), world.token()] as const;
     const { userId } = world.must(invite({ tokenSha256: tokens[0] }));
     world.must(invite({ tokenSha256: tokens[1] }));
@@ -93,7 +93,7 @@ describe("a link", () => {
     expect(accept(tokens[3])).toBe("denied");
   });
 
-  it("that an administrator handed over is not ended by one that anybody may ask for", () => {
+  it("from an administrator is not replaced by a reset link, which anyone can request", () => {
     const { userId } = world.user();
     const [handed, sent] = [world.token(), world.token()];
     world.must({ kind: "issuePasswordLink", userId, tokenSha256: handed, lifetimeMs: hourMs, isHanded: true });
@@ -101,7 +101,7 @@ describe("a link", () => {
     expect([accept(handed), accept(sent)]).toEqual([{ userId }, "denied"]);
   });
 
-  it("signs the account out everywhere, and does not open a disabled one", () => {
+  it("signs the account out everywhere, and does not work for a disabled account", () => {
     const { userId } = world.user();
     startSession(userId);
     const tokenSha256 = world.token();
@@ -118,7 +118,7 @@ describe("a link", () => {
 });
 
 describe("an account", () => {
-  it("changes only in what is named, and is signed out when its rights change", () => {
+  it("changes only in the given fields, and is signed out when its rights change", () => {
     const { userId } = world.must(createUser());
     world.must(createUser({ email: "root@example.org", isAdmin: true }));
     startSession(userId);
@@ -135,7 +135,7 @@ describe("an account", () => {
     expect(world.run({ kind: "changeUser", userId: 99 })).toBe("notFound");
   });
 
-  it("of the last administrator who can sign in keeps its role", () => {
+  it("keeps its role if it is the last administrator who can sign in", () => {
     const { userId } = world.must(createUser({ isAdmin: true }));
     const attempts: readonly DomainCommand[] = [
       { kind: "changeUser", userId, isAdmin: false },
@@ -154,7 +154,7 @@ describe("an account", () => {
 });
 
 describe("a quota", () => {
-  it("limits files with their older versions and the trash, and not what the account has already", () => {
+  it("counts older versions and the trash, and does not affect files that are already stored", () => {
     const { userId, rootId } = world.user();
     const store = (name: string, sizeBytes: number): CommandOutcome | string => {
       const content = { inlineContent: new Uint8Array(sizeBytes), sizeBytes };
@@ -162,7 +162,7 @@ describe("a quota", () => {
     };
     world.must({ kind: "changeUser", userId, quotaBytes: 1000 });
     store("a", 600);
-    // The last version of a day does not give way.
+    // The last version of each day is not deleted to free up space.
     world.atMs += 24 * hourMs;
     expect(store("a", 401)).toBe("quotaExceeded");
     expect(store("a", 400)).toMatchObject({ name: "a" });
@@ -174,7 +174,7 @@ describe("a quota", () => {
     expect(store("b", 1)).toBe("quotaExceeded");
   });
 
-  it("refuses an upload before it begins, or as soon as it is too long", () => {
+  it("refuses an upload before it starts, or as soon as it becomes too large", () => {
     const { userId, rootId: parentId } = world.user();
     world.must({ kind: "changeUser", userId, quotaBytes: 2000 });
     expect(world.run(startUpload({ userId, parentId, sizeBytes: 2001 }))).toBe("quotaExceeded");
@@ -187,7 +187,7 @@ describe("a quota", () => {
     expect([storePart(0), storePart(0), storePart(1)]).toEqual([{}, {}, "quotaExceeded"]);
   });
 
-  it("is asked again at the end of an upload, which can be committed once there is room", () => {
+  it("is checked again at the end of an upload, which can be committed once there is enough space", () => {
     const { userId, rootId: parentId } = world.user();
     world.must({ kind: "changeUser", userId, quotaBytes: 1024 });
     const commit = sendParts({ userId, parentId, name: "a" });
@@ -197,13 +197,13 @@ describe("a quota", () => {
     expect(world.run(commit)).toMatchObject({ name: "a" });
   });
 
-  it("credits an upload from its start with the version that it will push out", () => {
+  it("does not count the old version that an upload will cause to be deleted", () => {
     const { userId, rootId: parentId } = world.user();
     const file = { userId, parentId, name: "a", conflict: 2 };
     world.must({ kind: "changeUser", userId, quotaBytes: recentVersionsMax * 1024 });
     for (let count = 0; count < recentVersionsMax; count++)
       world.must(commitFile({ ...file, inlineContent: new Uint8Array(1024).fill(count), sizeBytes: 1024 }));
-    // Otherwise these versions would be deleted to make room for a new file.
+    // Otherwise these versions would be deleted to free up space for a new file.
     unindexVersions(world.tables, parentId + 1);
     expect(world.run(startUpload({ ...file, conflict: 3, sizeBytes: 1024 }))).toBe("quotaExceeded");
     expect(world.run(sendParts(file))).toMatchObject({ name: "a" });
@@ -219,11 +219,11 @@ function sendParts(file: Pick<CommandOf<"startUpload">, "userId" | "parentId" | 
   return { kind: "commitUpload", partSha256s: [], ...upload, sizeBytes: 1024 };
 }
 
-describe("a removed account", () => {
+describe("a deleted account", () => {
   const remove = (userId: number, heirId: number): CommandOutcome | string =>
     world.run({ kind: "removeUser", userId, heirId });
 
-  it("leaves its files to one new owner as a folder, and its trash to the new owner's", () => {
+  it("passes its files to the new owner as a folder, and its trash to the new owner's trash", () => {
     const [ann, bob] = [world.user(), world.user("bob@example.org")];
     const fileId = world.file(ann.userId, world.folder(ann.userId, ann.rootId, "f"), "a");
     const trashedId = world.file(ann.userId, ann.rootId, "b");
@@ -247,7 +247,7 @@ describe("a removed account", () => {
     expect(world.run(createUser())).not.toEqual({ userId: ann.userId, entryId: ann.rootId });
   });
 
-  it("with 5,000 folders changes few rows, and its new owner can be removed as well", () => {
+  it("changes few rows even if it had 5,000 folders, and its new owner can be deleted too", () => {
     const [ann, bob, cat] = ["ann", "bob", "cat"].map((name) => world.user(`${name}@example.org`)) as [
       ReturnType<DomainWorld["user"]>,
       ReturnType<DomainWorld["user"]>,
@@ -263,7 +263,7 @@ describe("a removed account", () => {
     expect(world.run({ kind: "purgeEntry", entryId: fileId, userId: cat.userId })).toEqual({ entryId: fileId });
   });
 
-  it("that never had files is gone without a trace", () => {
+  it("leaves no rows behind if it never had files", () => {
     const { userId, rootId } = world.user();
     expect(remove(userId, 0)).toEqual({});
     expect(world.tables.get(entryTable, [rootId])).toBeUndefined();

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 
-it("accounts are listed with how they are used, and found by a link as long as it is valid", () => {
+it("accounts are listed with their usage, and can be found by a link while the link is valid", () => {
   const world = new DomainWorld();
   const { userId, rootId } = world.user("ann@example.org");
   world.file(userId, rootId, "a", new Uint8Array(30));

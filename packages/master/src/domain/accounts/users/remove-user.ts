@@ -56,7 +56,10 @@ export function decideRemoveUser(tables: TableReader, command: CommandOf<"remove
   const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin: false, isDisabled: true });
   if (lastAdminRefusal !== undefined) return lastAdminRefusal;
   if (heirId === 0 && hasFiles(tables, userId, user))
-    return refuseVerbatim("precondition", "This account has files. Nothing was changed. Choose an account to receive the files.");
+    return refuseVerbatim(
+      "precondition",
+      "This account has files. Nothing was changed. Choose an account to receive the files.",
+    );
   // An account without files needs no new owner. The event then has the `heirId` 0 and an empty folder name.
   const folder = heirId === 0 ? ok("") : inheritedFolderName(tables, user, heirId);
   if (!folder.ok) return folder;

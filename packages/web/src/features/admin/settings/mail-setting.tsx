@@ -78,6 +78,7 @@ function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
     value: fields[name],
     onChange: (event) => setFields({ ...fields, [name]: event.target.value }),
   });
+  const isChanged = JSON.stringify(fields) !== JSON.stringify(fieldsOf(stored));
   const keepsPassword = user !== "" && host === stored?.host && Number(port) === stored.port && user === stored.user;
   return (
     <form className={pages["stack"]} onSubmit={submitHandler(() => isPending || mutate("save"))}>
@@ -96,7 +97,11 @@ function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
       </div>
       <Problem text={problemOf(error)} />
       <div className={styles["buttons"]}>
-        <Button type="submit">{isPending ? "Saving…" : "Save mail server"}</Button>
+        {isChanged && (
+          <Button look="primary" type="submit">
+            {isPending ? "Saving…" : "Save mail server"}
+          </Button>
+        )}
         {stored !== undefined && <Button onClick={() => mutate("remove")}>Remove mail server</Button>}
       </div>
     </form>

@@ -2,7 +2,7 @@ import { AdminService } from "@holdfast/proto/drive/v1/drive";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clientOf } from "../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
-import type { SmtpSettings } from "./smtp-transport.ts";
+import type { SmtpSettings } from "../messages/smtp-transport.ts";
 
 const connections: SmtpSettings[] = [];
 let edge: HttpGateway;

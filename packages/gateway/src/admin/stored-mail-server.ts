@@ -10,8 +10,8 @@ import {
 import type { Random } from "@holdfast/runtime";
 import type { Encryptor } from "../auth/encryptor.ts";
 import type { Masters } from "../fs/ports.ts";
-import type { MessageTransport } from "./messages.ts";
-import type { SmtpSettings } from "./smtp-transport.ts";
+import type { MessageTransport } from "../messages/messages.ts";
+import type { SmtpSettings } from "../messages/smtp-transport.ts";
 
 /** Creates the transport for a mail server. */
 export type CreateMailTransport = (settings: SmtpSettings) => MessageTransport;
