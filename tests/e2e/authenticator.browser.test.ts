@@ -42,7 +42,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     const secret = await page.getByTestId("authenticator-secret").innerText();
     await page.getByLabel("The code that the app shows now").fill("000000");
     await page.keyboard.press("Enter");
-    await page.getByText(/This is not the code that the app shows now/).waitFor();
+    await page.getByText(/The code does not match/).waitFor();
     await page.getByLabel("The code that the app shows now").fill(codeOf(secret, 0));
     await page.keyboard.press("Enter");
     const [recoveryCode = ""] = (await page.getByTestId("secret").innerText()).split("\n");

@@ -103,7 +103,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
       const dialog = await open(`damaged ${name}`, bytes);
       await dialog.getByRole("heading", { name: "No preview available" }).waitFor(limits);
       // Only the gateway can tell damage from an unknown format.
-      if (name === "photo.jpg") await dialog.getByText("The file is damaged").waitFor(limits);
+      if (name === "photo.jpg") await dialog.getByText("it is damaged or incomplete").waitFor(limits);
     },
   );
 

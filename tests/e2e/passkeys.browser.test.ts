@@ -58,6 +58,6 @@ describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
     await page.getByRole("button", { name: "Remove the passkey of Chrome on Linux" }).click();
     await page.getByText("Passkey of Chrome on Linux removed").waitFor();
     await signOut();
-    await page.getByRole("alert").getByText("This passkey opens no account here").waitFor();
+    await page.getByRole("alert").getByText("This passkey does not belong to an active account").waitFor();
   });
 });

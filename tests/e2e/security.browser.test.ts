@@ -76,7 +76,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await untilFocused(page.getByRole("dialog", { name: "Is it you?" }).locator("input[type=password]"));
     await page.keyboard.type("wrong password");
     await page.keyboard.press("Enter");
-    await page.getByRole("alert").getByText("not your current password").waitFor();
+    await page.getByRole("alert").getByText("current password is incorrect").waitFor();
     await untilFocused(page.getByRole("dialog").locator("input[type=password]"));
     await page.keyboard.type(seedAccount.password);
     await page.keyboard.press("Enter");
@@ -207,7 +207,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     };
     await page.getByRole("button", { name: "Change the password" }).click();
     await change("wrong password", "a newer password");
-    await page.getByRole("alert").getByText("not your current password").waitFor();
+    await page.getByRole("alert").getByText("current password is incorrect").waitFor();
     await change(seedAccount.password, "short");
     await page.getByRole("alert").getByText("at least 8 characters").waitFor();
     await change(seedAccount.password, "a newer password");

@@ -69,7 +69,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     const code = await codeFor("mirte@example.org");
     await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type(`${code.slice(0, -1)}${(Number(code.at(-1)) + 1) % 10}`);
-    await page.getByRole("alert").getByText("This code is wrong. You have 4 more tries.").waitFor();
+    await page.getByRole("alert").getByText("This code is incorrect. You have 4 more tries.").waitFor();
     await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type(code);
     await page.getByRole("grid").waitFor();

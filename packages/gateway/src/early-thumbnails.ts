@@ -1,4 +1,4 @@
-import { FairQueue, isHoldfastError, kindOf, must, toHex } from "@holdfast/base";
+import { FairQueue, isHoldfastError, kindOf, must } from "@holdfast/base";
 import { create } from "@bufbuild/protobuf";
 import type { Logger } from "@holdfast/observability";
 import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/entries";
@@ -8,6 +8,7 @@ import { clientOf, type Caller } from "./fs/caller.ts";
 import type { StoredNote } from "./fs/deps.ts";
 import type { FileSystem } from "./fs/file-system.ts";
 import type { Masters, RequestScope } from "./fs/ports.ts";
+import { newRequestId } from "./fs/request-id.ts";
 import { mayHaveThumbnail, thumbnailSourceOf } from "./http/answer-thumbnail.ts";
 
 interface EarlyThumbnailsDeps {
@@ -20,7 +21,7 @@ interface EarlyThumbnailsDeps {
   readonly logger: Logger;
 }
 
-/** Files beyond this number get their thumbnails on request instead. */
+/** The maximum length of the queue. Additional files get their thumbnails when they are first requested. */
 const waitingMax = 10_000;
 /** Work starts only after no file has been stored for this long. */
 const quietMs = 1000;
@@ -32,7 +33,7 @@ const quietMs = 1000;
  */
 export class EarlyThumbnails {
   readonly #deps: EarlyThumbnailsDeps;
-  /** Who stored each waiting file, by its id. */
+  /** The caller who stored each waiting file, by entry id. */
   readonly #callers = new Map<bigint, Caller>();
   readonly #waiting = new FairQueue<bigint>({ perClientMax: waitingMax, totalMax: waitingMax });
   readonly #stopping = new AbortController();
@@ -74,7 +75,8 @@ export class EarlyThumbnails {
         await this.#make(caller, entryId);
       } catch (thrown) {
         if (signal.aborted) return;
-        // The file may be deleted or temporarily unavailable. A later request for its thumbnail reports that.
+        // The file may have been deleted or be temporarily unavailable. A later request for its thumbnail will report
+        // that.
         if (!isHoldfastError(thrown)) logger.warn("thumbnails.early_failed", { reason: String(thrown) });
       }
     }
@@ -84,7 +86,7 @@ export class EarlyThumbnails {
   /** Generates a thumbnail, so that the result or the failure is in the cache. */
   async #make(caller: Caller, entryId: bigint): Promise<void> {
     const { files, thumbnails, random } = this.#deps;
-    const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
+    const scope = { requestId: newRequestId(random), signal: this.#stopping.signal };
     const file = await files(await this.#readerOf(caller, entryId, scope), scope).open({ id: entryId });
     if (file.sizeBytes === 0) return;
     const source = thumbnailSourceOf(file, scope.requestId);
@@ -95,7 +97,8 @@ export class EarlyThumbnails {
   }
 
   /**
-   * The visitor of an upload link may not read, so their file is read as its owner. The visitor receives none of it.
+   * Returns the caller whose permissions are used to read a file. Visitors of an upload link have no read access, so
+   * their files are read as the owner. The thumbnail is never sent to the visitor.
    */
   async #readerOf({ visitor, ...caller }: Caller, entryId: bigint, scope: RequestScope): Promise<Caller> {
     if (visitor === undefined) return caller;

@@ -1,8 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError, toHex } from "@holdfast/base";
+import { isHoldfastError } from "@holdfast/base";
 import { ReportFailedRequestsRequestSchema } from "@holdfast/proto/history/v1/history";
 import type { Random, Timers } from "@holdfast/runtime";
 import type { Masters } from "./fs/ports.ts";
+import { newRequestId } from "./fs/request-id.ts";
 
 interface FailureReporterDeps {
   readonly masters: Pick<Masters, "history">;
@@ -13,7 +14,10 @@ interface FailureReporterDeps {
 /** The failures within this time are reported together. */
 const delayMs = 1000;
 
-/** Tells the leader how many requests failed here, for the cluster's history. While none fails, it does nothing. */
+/**
+ * Reports the number of failed requests at this gateway to the leader, for the cluster's history. It sends nothing
+ * while all requests succeed.
+ */
 export class FailureReporter {
   readonly #deps: FailureReporterDeps;
   readonly #stopping = new AbortController();
@@ -43,7 +47,7 @@ export class FailureReporter {
     while (this.#count > 0 && !signal.aborted) {
       try {
         await timers.sleep(delayMs, signal);
-        unanswered ??= { reportId: toHex(random.bytes(16)), count: this.#count };
+        unanswered ??= { reportId: newRequestId(random), count: this.#count };
         const request = create(ReportFailedRequestsRequestSchema, unanswered);
         await masters.history.reportFailedRequests(request, { requestId: unanswered.reportId, signal });
         this.#count -= unanswered.count;

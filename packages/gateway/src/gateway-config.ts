@@ -4,9 +4,9 @@ import type { SessionCacheLimits } from "./auth/session-cache.ts";
 import type { SignInPaceLimits } from "./auth/sign-in-pace.ts";
 import type { ChangeFeedLimits } from "./fs/change-feed.ts";
 
-/** Configuration; constant while the gateway runs. */
+/** The gateway's configuration, which does not change while it runs. */
 export interface GatewayConfig {
-  /** For example "gateway-1"; also the actor of its own commands. */
+  /** The gateway's name, such as "gateway-1". The event log shows it as the actor of the gateway's own commands. */
   readonly name: string;
   /** host:port of every master. */
   readonly masterAddresses: readonly string[];
@@ -29,15 +29,20 @@ export interface GatewayConfig {
   readonly compactionIntervalMs: number;
   /** Maximum memory for all uploads. */
   readonly uploadsHeldBytesMax: number;
-  /** The most uploads that may wait for memory, and the most downloads that may wait for a slot. */
+  /**
+   * The maximum number of uploads that may wait for memory. The same limit applies to downloads that wait for a slot.
+   */
   readonly transfersWaitingMax: number;
-  /** The longest such wait. It is less than the idle timeout of connections. */
+  /** How long an upload or a download may wait. This is shorter than the idle timeout of connections. */
   readonly transferWaitMsMax: number;
-  /** The most downloads that read at the same time. */
+  /** The maximum number of downloads that read at the same time. */
   readonly downloadSlotsMax: number;
   /** Maximum memory for one download. */
   readonly downloadHeldBytesMax: number;
-  /** The memory that all downloads may use for reading ahead. Without it they continue with small pieces. */
+  /**
+   * The memory that all downloads together may use for reading ahead. When it is used up, they read one small piece at
+   * a time.
+   */
   readonly downloadsHeldBytesMax: number;
   readonly sessionCache: SessionCacheLimits;
   readonly signInPace: SignInPaceLimits;

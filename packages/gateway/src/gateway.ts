@@ -30,7 +30,7 @@ import type { Messages } from "./messages/messages.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Indexer } from "./search/indexer.ts";
 
-/** The services of a running gateway, which every mount uses. They do not depend on a protocol; `server.ts` builds them. */
+/** The services of a running gateway, which are shared by all protocols. `server.ts` builds them. */
 export interface Gateway {
   readonly config: GatewayConfig;
   readonly masters: Masters;

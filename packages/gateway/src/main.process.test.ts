@@ -78,7 +78,7 @@ test("a malformed accounts file stops the start with all errors, but without sec
 test("an incomplete default user, or a weak password, stops the start", async () => {
   const half = run(["--port", "0"], { DFS_DEFAULT_USER_EMAIL: "ada@example.org" });
   expect(await half.exit).toBe(2);
-  expect(half.output()).toContain("go together");
+  expect(half.output()).toContain("or neither");
   const passwordFile = join(directory, "password");
   await writeFile(passwordFile, "short\n");
   const filed = run(["--port", "0"], {

@@ -86,7 +86,8 @@ function setupLinkOf(values: GatewaySettings, http: HttpConfig): SetupLink {
 
 function recoveryOf(values: GatewaySettings, http: HttpConfig): Pick<FirstAccounts, "recovery"> {
   if (values.recoverAccount === "") return {};
-  if (values.runDirectory === "") throw wrongSetting("--recover-account needs --run-directory for its link.");
+  if (values.runDirectory === "")
+    throw wrongSetting("--recover-account requires --run-directory, where the recovery link is saved.");
   return { recovery: createFileRecovery(resolve(values.runDirectory), pageUrlOf(values, http), values.recoverAccount) };
 }
 
@@ -108,12 +109,12 @@ async function startS3Server(
     return await startHttpServer({ ...http, port }, handler, { portFlag: "--s3-port", metrics });
   } catch (thrown) {
     if (!s3PortOptional || !isHoldfastError(thrown, "precondition")) throw thrown;
-    logger.warn("gateway.s3_off", { port, advice: "The port is taken. Choose another with --s3-port." });
+    logger.warn("gateway.s3_off", { port, advice: "The port is in use. Choose another port with --s3-port." });
     return undefined;
   }
 }
 
-/** The gateway. Without `--processes` the supervisor runs it in its own process. */
+/** The gateway program. Unless `--processes` is set, it runs inside the supervisor's process. */
 export const program = defineProgram({
   name: "holdfast-gateway",
   settings: gatewaySettings,
@@ -151,7 +152,8 @@ export const program = defineProgram({
     const http = { ...plainHttp, tls: tls?.config };
     const config = await gatewayConfigOf(values, http, enrolment);
     const passwordHasher = createArgon2PasswordHasher(ports.random, metrics);
-    // The gateway needs the thumbnails, which in turn ask it about uploads, so this is replaced once it exists.
+    // The gateway and the thumbnail service depend on each other, so this placeholder is replaced once the gateway
+    // exists.
     let isReceiving = (): boolean => false;
     const thumbnails =
       values.cacheDirectory === ""

@@ -14,7 +14,7 @@ const answerKeptMs = 500;
 const timeoutMs = 2000;
 const accountsWaitMsMax = 5000;
 
-/** Checks for load balancers and the supervisor whether users could sign in and upload files now. */
+/** Tells load balancers and the supervisor whether users can currently sign in and upload files. */
 export class Readiness {
   readonly #masters: Masters;
   readonly #clock: Clock;
@@ -52,10 +52,13 @@ export class Readiness {
     return this.#areAccountsSeeded;
   }
 
-  /** Asks the leader at most twice a second, regardless of the number of calls. */
+  /** Returns the readiness. The leader is asked at most twice a second, however often this method is called. */
   async check(): Promise<ReadinessAnswer> {
     if (!this.#areAccountsSeeded)
-      return { isReady: false, reason: "the first accounts are not in place yet: no leader has answered" };
+      return {
+        isReady: false,
+        reason: "The first accounts have not been created yet, because no leader has answered.",
+      };
     const nowMs = this.#clock.monotonicMs();
     if (this.#answer === undefined || nowMs - this.#askedAtMs > answerKeptMs) {
       this.#askedAtMs = nowMs;
@@ -71,15 +74,15 @@ export class Readiness {
       this.#hadEnoughNodes = answer.isReady;
       return answer;
     } catch (thrown) {
-      const reason = thrown instanceof HoldfastError ? thrown.message : "the masters did not answer";
+      const reason = thrown instanceof HoldfastError ? thrown.message : "The masters did not answer.";
       return { isReady: false, reason };
     }
   }
 }
 
 /**
- * Derives the readiness from the cluster's status. While it depends on nodes that have yet to report to a new leader, it
- * stays as it was: otherwise a load balancer would drop all gateways at once after an election.
+ * Derives the readiness from the cluster's status. After an election, the gateway stays ready while it waits for the
+ * nodes to report to the new leader. Otherwise a load balancer would drop all gateways at once.
  */
 function readinessOf(status: GetClusterStatusResponse, hadEnoughNodes: boolean): ReadinessAnswer {
   const active = status.nodes.filter(({ intent }) => intent === Intent.ACTIVE);
@@ -89,9 +92,9 @@ function readinessOf(status: GetClusterStatusResponse, hadEnoughNodes: boolean):
   const mayBeEnough = writable.length + unknown.length >= neededCount;
   if (writable.length >= neededCount || (mayBeEnough && hadEnoughNodes)) return { isReady: true, reason: "ready" };
   if (mayBeEnough) return { isReady: false, reason: "The nodes have not reported to the new leader yet." };
-  const alternative = writable.length === 0 ? "" : ", or keep one replica for now: holdfast admin replication 1";
+  const alternative = writable.length === 0 ? "" : ", or store only one replica for now: holdfast admin replication 1";
   const reason =
-    `Uploads need ${neededCount === 1 ? "a running node" : `${neededCount} running nodes`}, and the cluster has ${writable.length}. ` +
-    `Signing in works, and so does reading what those nodes hold. Start the missing nodes, or add a machine${alternative}`;
+    `Uploads require ${neededCount === 1 ? "one online node" : `${neededCount} online nodes`}, but the cluster has ${writable.length}. ` +
+    `Users can still sign in and read the files on online nodes. Start the missing nodes, or add a machine${alternative}`;
   return { isReady: false, reason };
 }

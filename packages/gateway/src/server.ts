@@ -18,7 +18,7 @@ import { createAuthenticators } from "./auth/authenticators.ts";
 import { CredentialUses } from "./auth/credential-uses.ts";
 import {
   followSetUp,
-  persistently,
+  withRetries,
   seedFirstAccounts,
   type FirstAccounts,
   type FirstAccountsDeps,
@@ -66,7 +66,7 @@ export interface GatewayDeps {
   readonly bytes: FileBytes;
   readonly addresses: Gateway["addresses"];
   readonly clock: Clock;
-  /** How long the event loop has been working. Undefined in the simulator, where work takes no time. */
+  /** Returns how long the event loop has been busy. Undefined in the simulator, where work takes no time. */
   readonly busyMs?: () => number;
   readonly timers: Timers;
   readonly random: Random;
@@ -102,8 +102,8 @@ export interface GatewayPorts extends Omit<GatewayDeps, "masters" | "bytes" | "a
 }
 
 /**
- * Creates a gateway, follows the masters, and creates the first accounts once there is a leader. HTTP and Connect are
- * added on top of it; the simulator calls it directly.
+ * Creates a gateway, subscribes to the masters' changes, and creates the first accounts once there is a leader. In
+ * production, HTTP and Connect are served on top of the result. The simulator calls the gateway directly.
  */
 export async function buildGateway(config: GatewayConfig, ports: GatewayPorts): Promise<Gateway> {
   const { addresses = () => ({ masters: config.masterAddresses, gateways: [] }) } = ports;
@@ -206,7 +206,8 @@ function createSignIn(
     accountLinks: createAccountLinks({ ...sessionsDeps, logger, pageUrl, onUsed: () => outbox.refreshFile() }),
     linkSecrets: new LinkSecrets(sessionsDeps),
     linkVisits: new LinkVisits(sessionsDeps),
-    singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsDeps, signInProvider),
+    singleSignOn:
+      signInProvider === undefined ? undefined : createSingleSignOn({ ...sessionsDeps, logger }, signInProvider),
     messages,
     storedMailServer,
     outbox,
@@ -256,7 +257,8 @@ function assembleFiles(
     layouts: new SharedLayouts(),
   };
   const pace = new Pace(clock, isTransferring);
-  // With budgets of their own, the indexer's reads don't count as transfers, and use nobody's share.
+  // The indexer and the hasher have separate budgets, so that their reads do not count as transfers or against any
+  // client's share.
   const ownBudgets = {
     downloadSlots: budgetOf("download_slots", config.downloadSlotsMax),
     readAheadMemory: budgetOf("read_ahead_memory", downloadHeldBytesMax),
@@ -291,9 +293,9 @@ async function runFirstAccounts(
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);
-    // The seeds come last, because their log line tells operators that re-encryption is complete.
-    for (const secrets of deps.secrets) await persistently(deps, run.signal, () => secrets.reencrypt(run.signal));
-    await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
+    // Seeds are re-encrypted last, because their log line tells operators that all re-encryption is complete.
+    for (const secrets of deps.secrets) await withRetries(deps, run.signal, () => secrets.reencrypt(run.signal));
+    await withRetries(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;
     deps.logger.error("gateway.first_accounts_failed", { reason: errorMessageOf(thrown) });

@@ -9,7 +9,7 @@ import { whoMayHaveLostFiles } from "./fs/lost-files.ts";
 
 type CleanerDeps = Pick<FileSystemDeps, "masters" | "feed" | "clock" | "timers">;
 
-/** The most files that the masters look up in one query. */
+/** The maximum number of files that the masters look up in one query. */
 const pageFiles = 1000;
 /** If more individual files than this are waiting to be checked, the whole cache is checked instead. */
 const entryIdsMax = 20_000;
@@ -17,8 +17,9 @@ const entryIdsMax = 20_000;
 const rest = { factor: 19, minMs: 1000, maxMs: 60_000 };
 
 /**
- * Erases the cached previews of versions that were deleted, replaced or given to another owner. Files in the trash keep
- * theirs. It checks the whole cache at startup, and later only the entries that a change may affect.
+ * Erases the cached previews of versions that were deleted, replaced or transferred to another owner. Files in the
+ * trash keep their previews. The cleaner checks the whole cache at startup, and afterwards only the entries that a
+ * change may affect.
  */
 export class ThumbnailCleaner {
   readonly #deps: CleanerDeps;
@@ -51,7 +52,10 @@ export class ThumbnailCleaner {
     await this.#work.stop();
   }
 
-  /** This runs for every change in the cluster, so it only takes notes in memory. */
+  /**
+   * Handles a message of the change feed. It runs for every change in the cluster, so it only records what to check
+   * later.
+   */
   #onMessage({ isReset, changes }: WatchResponse): void {
     if (isReset) this.#planOwner("anybody");
     for (const one of changes) {
@@ -76,12 +80,13 @@ export class ThumbnailCleaner {
     this.#work.wake();
   }
 
+  /** Checks the files that are due, and returns the delay until the next run. */
   async #run(): Promise<number> {
     const { feed, clock } = this.#deps;
     try {
       // Once the feed is ready, it reports every later change.
       await feed.whenReady(this.#stopping.signal);
-      // What is added to the cache after this moment is planned for the next run.
+      // Previews that are added to the cache from now on are checked in the next run.
       const { isAll, ownerIds, entryIds } = this.#due;
       this.#due = { isAll: false, ownerIds: new Set(), entryIds: new Set() };
       const all = await this.#cached.list();

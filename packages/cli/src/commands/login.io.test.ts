@@ -35,7 +35,7 @@ test("on a terminal, login asks again after a wrong code, and can send a new cod
   expect(context.notes).toEqual([
     "A code was sent to k•••@example.org.",
     "To get a new code, type email or sms.",
-    "A code has six digits. This was not counted.",
+    "The code must have six digits. Check the code and try again.",
     "A code was sent to +49•••78.",
   ]);
   expect(context.lines).toEqual([`Signed in to ${edge.origin} as ${account.email}.`]);

@@ -7,7 +7,7 @@ import { invitationMessage } from "../messages/wording.ts";
 import type { Call } from "./call.ts";
 
 const invitationLifetimeMs = 7 * dayMs;
-/** This is longer than for a reset link that is sent by e-mail, because an administrator has to pass it on. */
+/** A reset link that an administrator passes on by hand stays valid longer than a link that is sent by e-mail. */
 const handedLinkLifetimeMs = dayMs;
 
 /** Handles `CreateUser`. */
@@ -16,15 +16,21 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
   requireEmail(request.email);
   requirePassword(password, { email: request.email, mayBeCommon: isForced });
   if (phone !== "" && !isPhoneNumber(phone))
-    throw new HoldfastError("invalidArgument", "A phone number looks like +4915112345678. Nothing was changed.");
+    throw new HoldfastError(
+      "invalidArgument",
+      "Enter the phone number in international format, such as +4915112345678. Nothing was changed.",
+    );
   if (!channels.every(isContactChannel))
-    throw new HoldfastError("invalidArgument", "A channel is 'email' or 'sms'. Nothing was changed.");
+    throw new HoldfastError(
+      "invalidArgument",
+      "The channel for sign-in codes must be 'email' or 'sms'. Nothing was changed.",
+    );
   const email = normalisedEmail(request.email);
   // An administrator must not lose the role by resetting their own password.
   if (isForced && !isAdmin && email === caller.email) {
     throw new HoldfastError(
       "precondition",
-      "You would no longer be an administrator. Nothing was changed; add --admin to stay one.",
+      "This would remove your own administrator role. Nothing was changed. Add --admin to keep the role.",
     );
   }
   const passwordHash = await gateway.passwordHasher.hash(password, accountClient(caller.userId));
@@ -33,7 +39,8 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
 }
 
 /**
- * Handles `InviteUser`. The link is also sent by e-mail. `isSent` is false if the e-mail goes to the outbox instead.
+ * Handles `InviteUser`. The invitation link is returned and also sent by e-mail. `isSent` is false if e-mail is not
+ * configured, in which case the message goes to the outbox.
  */
 export async function inviteUser(request: InviteUserRequest, { gateway, caller, execute, language }: Call) {
   const { name, isAdmin, quotaBytes } = request;
@@ -66,5 +73,8 @@ export async function createPasswordLink({ userId, pageUrl }: CreatePasswordLink
 function requirePageUrl(text: string): string {
   const url = URL.parse(text);
   if (url !== null && /^https?:$/.test(url.protocol)) return `${url.origin}${url.pathname.replace(/\/+$/, "")}`;
-  throw new HoldfastError("invalidArgument", "The address of the page is missing. Nothing was changed.");
+  throw new HoldfastError(
+    "invalidArgument",
+    "The request must include the URL of the web app (pageUrl). Nothing was changed.",
+  );
 }

@@ -37,7 +37,8 @@ export const adminHandlers: Handlers<typeof AdminService> = {
     handle: (_request, { gateway, scope }) =>
       gateway.masters.queries.listUsers(create(ListUsersRequestSchema, { withActivity: true }), scope),
   },
-  // With a stolen session, an attacker would first create an administrator or take over another account.
+  // These requests require the password, because they would let an attacker with a stolen session create an
+  // administrator or take over another account.
   createUser: { requires: ({ isAdmin, isForced }) => confirmedIf(isAdmin || isForced), handle: createUser },
   inviteUser: { requires: ({ isAdmin }) => confirmedIf(isAdmin), handle: inviteUser },
   changeUser: {
@@ -78,7 +79,7 @@ export const adminHandlers: Handlers<typeof AdminService> = {
     },
   },
   listOutbox: {
-    // The texts contain reset links, with which anybody's password can be changed.
+    // Message texts contain password reset links, which would let the reader take over any account.
     requires: ({ withTexts }) => confirmedIf(withTexts),
     async handle({ withTexts }, { gateway, scope }) {
       const messages = await gateway.outbox.list(scope.signal);
@@ -87,7 +88,7 @@ export const adminHandlers: Handlers<typeof AdminService> = {
   },
 
   changeFleet: {
-    requires: ({ command }) => confirmedIf(isForced(command) || givesKeys(command)),
+    requires: ({ command }) => confirmedIf(isForcedCommand(command) || givesClusterKeys(command)),
     handle: ({ command = create(FleetCommandSchema) }, { gateway, caller, scope }) =>
       gateway.fleet.change(caller, command, scope),
   },
@@ -112,7 +113,10 @@ export const adminHandlers: Handlers<typeof AdminService> = {
       if (replacesNodeId === 0)
         return { name: await gateway.localNodes.start(caller, { name, joinSecret: "" }, scope) };
       if (name !== "")
-        throw new HoldfastError("invalidArgument", "Only a new node takes another one's place. Nothing was changed.");
+        throw new HoldfastError(
+          "invalidArgument",
+          "Only a new node can replace another node, so leave out the name. Nothing was changed.",
+        );
       return gateway.startReplacement({ caller, replacesNodeId }, scope);
     },
   },
@@ -127,27 +131,30 @@ function confirmedIf(isDangerous: boolean): Permission {
   return isDangerous ? "confirmedAdministrator" : "administrator";
 }
 
-/** Forced commands are carried out although files may be lost, or unreadable for some time. */
-function isForced(fleet: FleetCommand | undefined): boolean {
+/** Whether a command overrides the safety checks, so that files may be lost or become temporarily unreadable. */
+function isForcedCommand(fleet: FleetCommand | undefined): boolean {
   const value = fleet?.command.value;
   return value !== undefined && "isForced" in value && value.isForced;
 }
 
-/** Whoever controls a master's or a gateway's machine controls the cluster. */
-function givesKeys(fleet: FleetCommand | undefined): boolean {
+/** Whether a command gives a machine the master or gateway role, and with it control over the whole cluster. */
+function givesClusterKeys(fleet: FleetCommand | undefined): boolean {
   const command = fleet?.command;
   if (command?.case === "setRoles") return command.value.master === true || command.value.gateway === true;
   return command?.case === "issueJoinToken" && command.value.givesKeys;
 }
 
-/** Sends a message and waits for the result. `isKept` means that it went to the outbox for lack of a transport. */
+/**
+ * Sends a test message and waits for the result. `isKept` means that no transport is configured, so the message went to
+ * the outbox.
+ */
 async function sendTestMessage({ address }: SendTestMessageRequest, { gateway, caller }: Call) {
   const to = address.trim();
   const channel = channelOf(to);
   if (channel === undefined) {
     throw new HoldfastError(
       "invalidArgument",
-      `"${to}" is neither an e-mail address nor a telephone number such as +4915112345678. Nothing was sent.`,
+      `"${to}" is not an e-mail address or a phone number such as +4915112345678. Nothing was sent.`,
     );
   }
   const outcome = await gateway.messages.sendNow({

@@ -1,10 +1,9 @@
-import { toHex } from "@holdfast/base";
 import type { CommandFields } from "../fs/requester.ts";
 import type { Call } from "./call.ts";
 
 /**
- * Repeats a command that deletes a bounded number of rows, until it finds none left. Returns the total number of
- * deleted rows and the last outcome.
+ * Repeats a command that deletes a limited number of rows each time, until no rows are left. Returns the total number
+ * of deleted rows and the last outcome.
  */
 export async function executeInBatches<K extends "removeGroup" | "removeUser" | "endAccountShares">(
   { gateway, requester }: Call,
@@ -13,7 +12,7 @@ export async function executeInBatches<K extends "removeGroup" | "removeUser" | 
 ) {
   let purgedCount = 0;
   for (;;) {
-    const { outcome } = await requester.with({ requestId: toHex(gateway.random.bytes(16)) }).execute(kind, fields);
+    const { outcome } = await requester.withNewId(gateway.random).execute(kind, fields);
     const count = outcome?.purgedCount ?? 0;
     if (count === 0) return { purgedCount, outcome };
     purgedCount += count;

@@ -11,7 +11,7 @@ import type { Exchange } from "../http/exchange.ts";
 import { languageOf } from "../http/language.ts";
 import type { RequestInfo } from "../http/request-info.ts";
 
-/** A handler for each method of a service. A method or a permission that is missing is a type error. */
+/** A handler for each method of a service. Omitting a method or its permission is a type error. */
 export type Handlers<S extends DescService> = { readonly [Name in keyof S["method"]]: Handler<S["method"][Name]> };
 
 interface Handler<M extends DescMethod> {
@@ -23,7 +23,10 @@ interface Handler<M extends DescMethod> {
   ) => M extends { methodKind: "server_streaming" } ? AsyncIterable<Answer<M>> : Answer<M> | Promise<Answer<M>>;
 }
 
-/** A handler's result. Unknown fields are dropped, so a masters' response with the same field names can be returned. */
+/**
+ * A handler's result. Unknown fields are dropped, so a handler can return a master's response as it is if the field
+ * names match.
+ */
 type Answer<M extends DescMethod> = keyof ResponseFields<M> extends never ? object | void : ResponseFields<M>;
 type ResponseFields<M extends DescMethod> = Omit<MessageInitShape<M["output"]>, "$typeName" | "$unknown">;
 
@@ -35,7 +38,7 @@ export class Call {
   readonly #caller: Caller | undefined;
   readonly #exchange: Exchange | undefined;
 
-  /** Tests and the simulator have no `exchange`. */
+  /** `exchange` is undefined in tests and in the simulator, which do not use HTTP. */
   constructor(gateway: Gateway, caller: Caller | undefined, scope: RequestScope, exchange?: Exchange) {
     this.gateway = gateway;
     this.scope = scope;
@@ -43,9 +46,9 @@ export class Call {
     this.#exchange = exchange;
   }
 
-  /** The authenticated caller. A method with the permission "nobody" has none, and must not read this. */
+  /** The authenticated caller. Handlers with the permission "nobody" have no caller and must not read this property. */
   get caller(): Caller {
-    return must(this.#caller, "a method with a caller requires somebody");
+    return must(this.#caller, "a method that reads its caller requires sign-in");
   }
 
   get files(): FileSystem {

@@ -33,7 +33,7 @@ export const connectCodeByKind = {
   locked: Code.FailedPrecondition,
 } as const satisfies Record<ErrorKind, Code>;
 
-/** The kind and the message of an error as clients get them. */
+/** Returns the kind and the message of an error in the form in which they are sent to clients. */
 export function errorDetailOf(
   error: HoldfastError,
   requestId: string,

@@ -37,7 +37,8 @@ interface ConnectDeps {
   readonly gateway: Gateway;
   readonly logger: Logger;
   /**
-   * Charges a request to its caller while its message is still arriving. A refusal is ignored, as `admit` repeats it.
+   * Identifies the caller while the request body is still arriving, so that its memory is charged to the right client.
+   * Authentication errors are ignored at this point, because `admit` reports them later.
    */
   readonly identify: (exchange: Exchange) => Promise<unknown>;
   readonly admit: Admit;
@@ -47,7 +48,7 @@ interface ConnectDeps {
 export function createConnectMount(gateway: Gateway, config: HttpConfig, logger: Logger): Mount {
   return {
     nameOf: (path) => (methodByPath.has(path) ? path.slice(path.lastIndexOf(".") + 1) : "unknown"),
-    // The permission can depend on the message, so it is checked when that has been read.
+    // The required permission can depend on the request message, so `admit` checks it after the message has been read.
     authenticate: async () => undefined,
     serve: connectServer(config, {
       gateway,
@@ -65,7 +66,7 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   const { exchange, served, request, signal } = call;
   const permission = permissionOfMethod(served.path, served.method.methodKind === "unary" ? request : undefined);
   if (permission === undefined)
-    throw new HoldfastError("denied", `Nobody may call ${served.path}. Nothing was changed.`);
+    throw new HoldfastError("denied", `The method ${served.path} is not available to clients. Nothing was changed.`);
   if (permission === "nobody") return undefined;
   const { info, response } = exchange;
   const { token, ip, requestId } = info;
@@ -80,7 +81,10 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
 
 const exchangeKey = createContextKey<Exchange | undefined>(undefined);
 
-/** Answers Connect requests. The library serves streams, gRPC-Web and whatever else `serveUnary` does not. */
+/**
+ * Answers Connect requests. Ordinary unary calls take the fast path in `serveUnary`. The Connect library serves
+ * everything else, such as streams and gRPC-Web.
+ */
 export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["serve"] {
   const exchanges = new WeakMap<object, Exchange>();
   const handler = connectNodeAdapter({
@@ -98,7 +102,7 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
         answer(deps, { exchange, served, request: message, signal }),
       );
     if (header(request, "expect") !== undefined) response.writeContinue();
-    // Without the pause, counting would start the body's flow before the library reads it.
+    // Pause the request first. Otherwise, counting its bytes would consume the body before the library reads it.
     request.pause();
     chargeForBody(exchange);
     exchanges.set(request, exchange);
@@ -109,7 +113,7 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
   };
   const identifyAndServe: Mount["serve"] = async (exchange) => {
     await deps.identify(exchange).catch(ignoreHoldfastError);
-    // The library would wait forever for a connection that was closed meanwhile.
+    // If the connection has closed in the meantime, the library would wait for it forever.
     if (!exchange.response.destroyed) await serve(exchange);
   };
   return (exchange) => (exchange.request.complete ? serve(exchange) : identifyAndServe(exchange));
@@ -138,8 +142,8 @@ async function answer(deps: ConnectDeps, call: IncomingCall): Promise<Message> {
 }
 
 /**
- * Yields the messages of a streaming call. The caller's permission is checked again before every message, usually in
- * the cache. Heartbeat messages ensure that a revoked session also ends an idle stream.
+ * Yields the messages of a streaming call. The caller's permission is checked again before every message, usually
+ * against the session cache. Idle streams send heartbeats, so they also end when the session is revoked.
  */
 async function* answerAsStream(deps: ConnectDeps, call: IncomingCall): AsyncGenerator<unknown> {
   try {

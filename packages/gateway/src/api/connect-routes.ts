@@ -32,12 +32,12 @@ interface AnyHandler {
 /** A method with its handler. */
 export interface ServedMethod extends AnyHandler {
   readonly method: DescMethod;
-  /** Such as "/holdfast.drive.v1.DriveService/GetEntry". */
+  /** The URL path, such as "/holdfast.drive.v1.DriveService/GetEntry". */
   readonly path: string;
 }
 
 function methodsOf<S extends DescService>(service: S, handlers: Handlers<S>): readonly ServedMethod[] {
-  // A handler only gets requests of its own method.
+  // The cast is safe because each handler receives only requests for its own method.
   const byName = handlers as unknown as Readonly<Record<string, AnyHandler>>;
   return service.methods.map((method) => ({
     method,
@@ -69,7 +69,7 @@ export const servedMethods: readonly ServedMethod[] = [
 /** The served methods by their URL paths. */
 export const methodByPath: ReadonlyMap<string, ServedMethod> = new Map(servedMethods.map((one) => [one.path, one]));
 
-/** The prefixes of those paths, such as "/holdfast.drive.v1.". */
+/** The URL prefixes of all served methods, such as "/holdfast.drive.v1.". */
 export const connectPrefixes = [...new Set(servedMethods.map(({ path }) => path.slice(0, path.lastIndexOf(".") + 1)))];
 
 /** Returns the permission that a method requires, or undefined if nobody may call it. Streams pass no `request`. */

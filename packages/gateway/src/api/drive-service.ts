@@ -10,7 +10,8 @@ import { putFiles } from "./put-files.ts";
 const pageRowsMax = 1000;
 
 /**
- * Handles files and folders. Operations that other protocols share use `files`, and the rest go straight to the leader.
+ * Handles files and folders. Operations that other protocols also need go through `FileSystem`. All others are sent
+ * directly to the leader.
  */
 export const driveHandlers: Handlers<typeof DriveService> = {
   getEntry: {
@@ -21,7 +22,7 @@ export const driveHandlers: Handlers<typeof DriveService> = {
     requires: "read",
     handle({ folderId, offset, limit, cursor }, { files }) {
       if (limit > pageRowsMax)
-        throw new HoldfastError("invalidArgument", `A page has at most ${pageRowsMax} rows. Ask for fewer.`);
+        throw new HoldfastError("invalidArgument", `A page can have at most ${pageRowsMax} items. Use a lower limit.`);
       return files.listPage({ id: folderId }, { offset, limit, cursor });
     },
   },

@@ -1,10 +1,10 @@
 /** Serves everything below a link's URL, `/s/TOKEN`. Sessions and app passwords are ignored here (ADR 47). */
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, must, phrase } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import type { Visit } from "../auth/link-visits.ts";
 import type { Gateway } from "../gateway.ts";
 import { clientOf, type Caller } from "../fs/caller.ts";
-import { sendError } from "../http/error-response.ts";
+import { sendError, unknownUrl } from "../http/error-response.ts";
 import { refuseMethod, type Exchange } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
 import type { HttpDeps, Mount } from "../http/http-handler.ts";
@@ -20,7 +20,10 @@ import {
 } from "./routes/link-routes.ts";
 import { apiRoutes } from "./routes/mount.ts";
 
-/** A "transfer" is recorded as a download or an upload and counts towards the visitor limit. A "look" is not. */
+/**
+ * How a route uses a link. A "transfer" is recorded as a download or an upload and counts towards the visitor limit. A
+ * "look" is neither recorded nor counted.
+ */
 type Use = "look" | "transfer";
 type Allowed = Readonly<Record<"viewer" | "uploader", Readonly<Record<string, Use | undefined>>>>;
 
@@ -53,7 +56,7 @@ const allowed: Allowed = {
 
 const reads = ["GET", "HEAD"];
 
-/** Something that is served below a link's address. */
+/** A route below a link's URL. */
 interface LinkRoute {
   readonly name: string;
   readonly methods: readonly string[];
@@ -76,14 +79,14 @@ export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: Http
   return {
     // The name is logged, so it must not contain the token.
     nameOf: (path) => `Link.${routeAt(path)?.name ?? "unknown"}`,
-    // Each route authenticates its own visitor, because the routes refuse in different ways.
+    // Each route authenticates the visitor itself, because the routes report a failure in different ways.
     authenticate: async () => undefined,
 
     async serve(exchange) {
       const { request, response, url } = exchange;
       response.setHeader("X-Robots-Tag", "noindex, nofollow");
       const route = routeAt(url.pathname);
-      if (route === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+      if (route === undefined) throw unknownUrl();
       if (!route.methods.includes(request.method ?? "")) return refuseMethod(exchange, route.methods);
       const caller = async () => requireCaller(await visitOf(exchange));
       return route.serve({ ...exchange, caller }, splitPath(url.pathname));
@@ -140,7 +143,7 @@ function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps
     const caller = requireCaller(visit);
     const use = allowed[visit.link.isUploadOnly ? "uploader" : "viewer"][name];
     if (use === undefined)
-      throw new HoldfastError("denied", "This can't be done through this link. Nothing was changed.");
+      throw new HoldfastError("denied", phrase("This link does not allow that action. Nothing was changed."));
     if (use === "transfer" && exchange.request.method !== "HEAD") await visit.record({ isTransfer: true });
     return caller;
   };
@@ -164,7 +167,11 @@ function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps
     ...route,
     async serve(exchange, { rest }) {
       await admit(exchange, route.name);
-      await route.serve(gateway, exchange, must(route.pattern.exec(rest), "it matched").slice(1));
+      await route.serve(
+        gateway,
+        exchange,
+        must(route.pattern.exec(rest), "the route was chosen by this pattern").slice(1),
+      );
     },
   }));
   return [...methods, ...plain];

@@ -5,8 +5,8 @@ import { isLinkTokenShaped, tokenSha256 } from "../auth/token.ts";
 import type { Call, Handlers } from "./call.ts";
 
 /**
- * Handles links for the users who manage their entries. Even listing requires write permission, because a link's URL
- * gives access that outlasts the credential.
+ * Handles public links for the users who manage them. Even listing links requires write permission, because a link's
+ * URL would keep working after a read-only app password is revoked.
  */
 export const linkHandlers: Handlers<typeof LinkService> = {
   createLink: {
@@ -48,6 +48,6 @@ function sharingOf({ gateway, caller, scope, info }: Call): Sharing {
 
 function tokenIn(address: string): string {
   const token = address.trim().split(/[/?#]/).findLast(isLinkTokenShaped);
-  if (token === undefined) throw new HoldfastError("invalidArgument", "This is not the address of a link.");
+  if (token === undefined) throw new HoldfastError("invalidArgument", "This is not the URL of a public link.");
   return token;
 }

@@ -175,12 +175,12 @@ test("line 17: only open links have Open Graph, and none is indexed", async () =
   expect(text).toContain(`content="${link.address}/preview"`);
   expect(text).toContain('src="../a.js"');
   // This gateway makes no thumbnails, and says so of the picture.
-  expect((await visitorOf(link).send("/preview")).json["message"]).toBe("Files of this kind have none.");
+  expect((await visitorOf(link).send("/preview")).json["message"]).toBe("No preview is available for this file type.");
   expect([headers.get("x-robots-tag"), headers.get("referrer-policy")]).toEqual(["noindex, nofollow", "no-referrer"]);
   for (const settings of [{ password: "sesame" }, { password: "", visitorsMax: 1 }]) {
     await links.updateLink({ linkId, ...settings });
     expect((await visitorOf(link).send("")).text).not.toContain("og:");
-    expect((await visitorOf(link).send("/preview")).json["message"]).toBe("This link has no picture.");
+    expect((await visitorOf(link).send("/preview")).json["message"]).toBe("This link has no preview image.");
   }
   expect((await links.listLinkVisits({ linkId })).visits).toEqual([]);
 });

@@ -4,11 +4,10 @@ import { refuseMethod } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
 import type { HttpDeps, Mount } from "../http/http-handler.ts";
 import { passkeyDocuments, sendDocument } from "../http/public-documents.ts";
+import { isHealthCheck } from "../http/request-log.ts";
 import { StaticRoute } from "../http/static-route.ts";
 import { trustDocuments } from "../http/tls/trust-page.ts";
 import { serveHealth } from "./routes/health-routes.ts";
-
-const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];
 
 /**
  * Serves everything that needs no sign-in: the web app's files, health checks, and documents derived from the settings.
@@ -18,17 +17,17 @@ export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, m
   const page = new StaticRoute(config.webDirectory, clock);
   const documents = new Map([...passkeyDocuments(publicAddress), ...trustDocuments(tls?.authority, publicAddress)]);
   return {
-    nameOf: (path) => (healthPaths.includes(path) ? path : "page"),
+    nameOf: (path) => (isHealthCheck(path) ? path : "page"),
     authenticate: async () => undefined,
 
     async serve(exchange) {
       const { request, response, url } = exchange;
       const path = url.pathname;
       if (request.method !== "GET" && request.method !== "HEAD") return refuseMethod(exchange, ["GET", "HEAD"]);
-      // Relative URLs in the page depend on the slash at the end.
+      // Relative URLs in the web app's HTML only work if its URL ends with a slash.
       if (`${path}/` === publicAddress?.basePath)
         return void response.writeHead(308, { Location: `${path}/`, "Content-Length": 0 }).end();
-      if (healthPaths.includes(path)) return serveHealth(gateway, metrics, { path, response });
+      if (isHealthCheck(path)) return serveHealth(gateway, metrics, { path, response });
       const document = documents.get(path);
       return document === undefined ? page.serve(exchange) : sendDocument(request, response, document);
     },

@@ -16,11 +16,11 @@ export async function putFiles({ files, folders }: PutFilesRequest, { gateway, c
   if (requestIds.length > itemsMax || new Set(requestIds).size < requestIds.length)
     throw new HoldfastError(
       "invalidArgument",
-      `A request has at most ${itemsMax} files and folders, each with its own request id. Nothing was stored.`,
+      `A request can contain at most ${itemsMax} files and folders, and each needs its own request id. Nothing was stored.`,
     );
   const filesAt = (position: number) =>
     gateway.files(caller, { ...scope, requestId: must(requestIds[position], "each item has a request id") });
-  // One refused item does not fail the others: its error becomes its result.
+  // If one item is refused, its error is returned as its result and the other items are still stored.
   const refusalOf = (error: unknown) => {
     if (!isHoldfastError(error)) throw error;
     return { error: errorDetailOf(error, scope.requestId, language) };

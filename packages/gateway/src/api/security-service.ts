@@ -1,10 +1,10 @@
-import { decodePhrase, HoldfastError } from "@holdfast/base";
+import { decodePhrase, HoldfastError, phrase } from "@holdfast/base";
 import { translatePhrase } from "@holdfast/i18n";
 import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
 import type { Handlers } from "./call.ts";
 import { callbackAddress, singleSignOnOf } from "./sign-in-provider.ts";
 
-/** The most credentials that one `holdfast.master.v1.ConfirmSuspended` command takes. */
+/** The maximum number of credentials in one `holdfast.master.v1.ConfirmSuspended` command. */
 const confirmedAtOnceMax = 200;
 
 /** Handles the security settings of the caller's own account. */
@@ -62,13 +62,16 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
     async handle(request, { requester, scope, query }) {
       const { credentials } = await query("listSuspended", {});
       const suspendedIds = new Set(credentials.map(({ credentialId }) => credentialId));
-      // Only their owners know which shares were revoked, so an administrator has to name other people's shares.
+      // "All" excludes other people's shares. Only their owners know which of them had been revoked, so an
+      // administrator must confirm each one explicitly.
       const allIds = credentials.filter(({ kind }) => kind !== "otherShare").map(({ credentialId }) => credentialId);
       const ids = request.all ? allIds : [...new Set(request.credentialIds)];
       if (ids.some((id) => !suspendedIds.has(id)))
         throw new HoldfastError(
           "notFound",
-          "One of these ids is not in your list of suspended items. Nothing was changed.",
+          phrase(
+            "One of these items is no longer in your list of suspended items. Nothing was changed. Reload the list and try again.",
+          ),
         );
       for (let at = 0; at < ids.length; at += confirmedAtOnceMax) {
         const step = requester.with({ requestId: `${scope.requestId}:${at}` });
@@ -81,7 +84,7 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   getAuthenticator: {
     requires: "person",
     async handle(_request, { gateway, caller, scope }) {
-      const recoveryCodesLeft = await gateway.authenticators.find(caller, scope);
+      const recoveryCodesLeft = await gateway.authenticators.recoveryCodesLeft(caller, scope);
       const codesSentTo = await gateway.authenticators.codesSentTo(caller, scope);
       return { isSet: recoveryCodesLeft !== undefined, recoveryCodesLeft: recoveryCodesLeft ?? 0, codesSentTo };
     },

@@ -13,7 +13,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
     requires: "nobody",
     handle: async (_request, { gateway, scope }) => ({
       providerName: gateway.singleSignOn?.providerName ?? "",
-      // If no master answers, the web app shows the sign-in form, and signing in reports the problem.
+      // If no master answers, the web app shows the sign-in form. The user sees the outage when they try to sign in.
       needsSetUp: (await gateway.sessions.needsSetUp(scope).catch(ignoreHoldfastError)) ?? false,
     }),
   },
@@ -89,7 +89,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
     requires: "person",
     async handle(_request, call) {
       const { gateway, caller, scope, info } = call;
-      // Signing out here must not fail because the identity provider is offline.
+      // Signing out of Holdfast must succeed even if the identity provider is offline.
       const providerAddress = await gateway.singleSignOn?.signOutAddress(caller, scope).catch(ignoreHoldfastError);
       await gateway.sessions.signOut(caller, scope);
       call.setCookies(info.cookiesGone());
@@ -118,7 +118,9 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
   },
 };
 
-/** Returns the response to a successful sign-in. The command line gets the token in it, and a browser gets a cookie. */
+/**
+ * Returns the response to a successful sign-in. The CLI gets its token in the response, and a browser gets a cookie.
+ */
 async function signedIn(call: Call, started: StartedSession) {
   const account = accountOf(started.caller);
   if (started.channel === "cli") return { account, token: started.token };

@@ -1,7 +1,10 @@
 import type { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import type { Handlers } from "./call.ts";
 
-/** Handles shares with people and groups. The masters check roles. App passwords for one folder may not use it. */
+/**
+ * Handles shares with people and groups. The masters check the caller's role. App passwords that are limited to one
+ * folder cannot use this service.
+ */
 export const shareHandlers: Handlers<typeof ShareService> = {
   setShares: { requires: "writeAll", handle: (request, { execute }) => execute("setShares", request) },
   removeShare: { requires: "writeAll", handle: (request, { execute }) => execute("removeShare", request) },

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import type { SingleSignOn } from "../auth/single-sign-on/single-sign-on.ts";
 import type { Gateway } from "../gateway.ts";
 
@@ -10,5 +10,8 @@ export function callbackAddress(address: string): string {
 /** Returns the gateway's single sign-on. Errors: precondition, if no provider is configured. */
 export function singleSignOnOf({ singleSignOn }: Pick<Gateway, "singleSignOn">): SingleSignOn {
   if (singleSignOn !== undefined) return singleSignOn;
-  throw new HoldfastError("precondition", "No sign-in provider is set up here. Sign in with your password.");
+  throw new HoldfastError(
+    "precondition",
+    phrase("Single sign-on is not set up on this server. Sign in with your password."),
+  );
 }

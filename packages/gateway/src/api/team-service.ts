@@ -18,8 +18,8 @@ export const teamHandlers: Handlers<typeof TeamService> = {
 };
 
 /**
- * Handles the administration of groups and team folders. Granting access, or removing it permanently, requires a
- * confirmed password.
+ * Handles the administration of groups and team folders. Requests that grant access or delete something permanently
+ * require a recently confirmed password.
  */
 export const teamAdminHandlers: Handlers<typeof TeamAdminService> = {
   listGroups: {

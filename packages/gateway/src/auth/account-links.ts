@@ -1,9 +1,10 @@
 import { create } from "@bufbuild/protobuf";
-import { accountClient, anonymousClient, HoldfastError, hourMs, toHex, type ClientId } from "@holdfast/base";
+import { accountClient, anonymousClient, HoldfastError, hourMs, phrase, type ClientId } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { IssuePasswordLinkSchema, SetPasswordByLinkSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { Clock, Random } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import type { Messages } from "../messages/messages.ts";
 import { languageOfRecipient, passwordLinkMessage } from "../messages/wording.ts";
 import { findUser } from "./account-lookup.ts";
@@ -13,7 +14,7 @@ import type { PasswordHasher } from "./password-hasher.ts";
 import { normalisedEmail } from "./policy.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
-/** Invitation and password reset links, with which a user who is not signed in sets an account's password. */
+/** Manages invitation links and password reset links, which let a user set a password without being signed in. */
 export interface AccountLinks {
   /**
    * Sends a password reset link if the account exists. Returns before the account is looked up, so that the response
@@ -37,7 +38,7 @@ export interface AccountLinksDeps {
   readonly hasher: PasswordHasher;
   readonly attempts: Attempts;
   readonly messages: Messages;
-  /** Called after a link was used. */
+  /** Called after a password has been set with a link. */
   readonly onUsed: () => void;
   readonly clock: Clock;
   readonly random: Random;
@@ -55,8 +56,8 @@ const passwordLinkLifetimeMs = hourMs;
 export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
   const { masters, hasher, random, clock } = deps;
   const sendPasswordLink = async (email: string, client: ClientId): Promise<void> => {
-    // The request has already ended, so its signal cannot be used. The masters' client has its own deadline.
-    const scope = { signal: new AbortController().signal, requestId: toHex(random.bytes(16)) };
+    // The HTTP request has already ended, so its signal cannot be used. The master client applies its own deadline.
+    const scope = { signal: new AbortController().signal, requestId: newRequestId(random) };
     const user = await findUser(masters, { email }, scope);
     if (user === undefined || user.isDisabled) return;
     const token = newToken(random);
@@ -73,7 +74,9 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
   const userOf = async (token: string, scope: RequestScope): Promise<User> => {
     const user = isTokenShaped(token) && (await findUser(masters, { linkTokenSha256: tokenSha256(token) }, scope));
     if (user) return user;
-    const message = "This link is wrong, was used already or has expired. Nothing was changed; ask for a new one.";
+    const message = phrase(
+      "This link is invalid, has expired or has already been used. Nothing was changed. Ask for a new link.",
+    );
     throw new HoldfastError("denied", message);
   };
   return {

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, toHex } from "@holdfast/base";
+import { HoldfastError, phrase, toHex } from "@holdfast/base";
 import {
   EndAppPasswordSchema,
   ListAppPasswordsRequestSchema,
@@ -12,7 +12,7 @@ import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { SessionCache } from "./session-cache.ts";
 import { appPasswordSha256, newAppPassword } from "./token.ts";
 
-/** What a new app password may be used for. */
+/** The name and the permissions of a new app password. */
 export interface AppPasswordRequest {
   readonly name: string;
   readonly isReadOnly: boolean;
@@ -48,7 +48,7 @@ export interface AppPasswords {
   create(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<string>;
   /** Stores the hash of a password that was generated elsewhere. Returns its name, as chosen by `freeName`. */
   addDevice(caller: Caller, device: DevicePassword, scope: RequestScope): Promise<string>;
-  /** Returns `wanted`, with a number appended if the caller already has a password of that name. */
+  /** Returns the name `wanted`, with a number appended if the caller already has an app password with that name. */
   freeName(caller: Caller, wanted: string, scope: RequestScope): Promise<string>;
   /** Lists the caller's app passwords and S3 keys, newest first, including expired ones. */
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnAppPassword[]>;
@@ -109,7 +109,10 @@ export function createAppPasswords(deps: {
     async end(caller, appPasswordId, scope) {
       const found = (await list(caller, scope)).find((own) => own.appPasswordId === appPasswordId);
       if (found === undefined)
-        throw new HoldfastError("notFound", "There is no such app password or S3 key. It may have been ended already.");
+        throw new HoldfastError(
+          "notFound",
+          phrase("This app password or S3 key does not exist. It may already have been revoked."),
+        );
       const { tokenSha256 } = found.appPassword;
       await new Requester(masters, caller, scope).execute("endAppPassword", { tokenSha256 });
       cache.drop(tokenSha256);

@@ -1,15 +1,27 @@
 import { create } from "@bufbuild/protobuf";
-import { anonymousClient, FairQueue, HoldfastError, networkOf, secondMs, toHex } from "@holdfast/base";
+import {
+  anonymousClient,
+  FairQueue,
+  HoldfastError,
+  networkOf,
+  phrase,
+  secondMs,
+  type Phrase,
+  minuteMs,
+} from "@holdfast/base";
 import { AttemptKeySchema, CountAttemptsSchema, type AttemptKey } from "@holdfast/proto/master/v1/sign_in";
 import { linkAbort, type LinkedAbort, type Random, type Timers } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { ownsDevice } from "./device-token.ts";
 import type { Encryptor } from "./encryptor.ts";
 import { tokenSha256 } from "./token.ts";
 
-/** A request is delayed for up to this time instead of refused, so that several devices can sign in at once. */
+/**
+ * A rate-limited request waits for up to this long before it is refused, so that several devices can sign in at once.
+ */
 const delayMsMax = 4000;
-/** When more requests are delayed, the IP address with the most of them has its newest one refused. */
+/** The maximum number of waiting requests. Beyond it, the newest request of the busiest IP address is refused. */
 const waitingMax = 200;
 
 /** A counter that an attempt is charged to. The masters receive only a hash of `value`. */
@@ -35,7 +47,8 @@ export function keysOf(attempts: readonly Attempt[]): AttemptKey[] {
 }
 
 /**
- * Returns the counters for a sign-in: first that of the known browser, or else the account's, then the IP address's.
+ * Returns the counters that a sign-in is charged to. The first belongs to the browser if it has signed in to this
+ * account before, and otherwise to the account. The second belongs to the IP address.
  */
 export async function attemptsOf(
   deps: { readonly encryptor: Encryptor },
@@ -45,7 +58,9 @@ export async function attemptsOf(
   return [await ownerAttemptOf(deps, client, scope), ...addressAttempts(client.ip)];
 }
 
-/** Returns the counter for sending a code. A known browser has its own counter, which nobody else can use up. */
+/**
+ * Returns the counter for sending a sign-in code. A known browser has its own counter, so attackers cannot exhaust it.
+ */
 export async function codeAttemptOf(
   deps: { readonly encryptor: Encryptor },
   client: SigningInClient,
@@ -71,12 +86,15 @@ export function withAuthenticatorAttempt(attempts: readonly Attempt[], passwordH
   return [...attempts, { kind: "authenticator", value: `${attempts[0]?.value} ${passwordHash}` }];
 }
 
-/** Returns the counters for sending a reset link. Anybody can request one, so links are counted apart from codes. */
+/**
+ * Returns the counters for sending a password reset link. They are separate from the counters for sign-in codes,
+ * because anybody can request a link.
+ */
 export function linkAttempts(email: string, ip: string | undefined): readonly Attempt[] {
   return [{ kind: "message", value: `link to ${email}` }, ...addressAttempts(ip)];
 }
 
-/** Returns the counter of an IP address. There is none behind an untrusted proxy, where all users share one address. */
+/** Returns the counter of an IP address. Returns no counter if an untrusted proxy hides the address. */
 export function addressAttempts(ip: string | undefined): readonly Attempt[] {
   return ip === undefined ? [] : [{ kind: "address", value: networkOf(ip) }];
 }
@@ -90,22 +108,22 @@ export function createAttempts(deps: {
   const { masters, timers, random } = deps;
   const waiting = new FairQueue<LinkedAbort>({ perClientMax: waitingMax, totalMax: waitingMax });
   const wait = async (waitMs: number, attempts: readonly Attempt[], signal: AbortSignal): Promise<void> => {
-    const place = linkAbort(signal);
+    const queued = linkAbort(signal);
     const client = anonymousClient(attempts.find(({ kind }) => kind === "address")?.value);
-    const evicted = waiting.push(client, place);
+    const evicted = waiting.push(client, queued);
     evicted?.abort();
     try {
-      await timers.sleep(waitMs, place.signal);
+      await timers.sleep(waitMs, queued.signal);
     } catch (thrown) {
-      throw signal.aborted ? thrown : tooMany(waitMs, attempts);
+      throw signal.aborted ? thrown : tooManyAttempts(waitMs, attempts);
     } finally {
-      waiting.delete(place);
-      place.release();
+      waiting.delete(queued);
+      queued.release();
     }
   };
   const count = async (attempts: readonly Attempt[], signal: AbortSignal): Promise<number> => {
     const value = create(CountAttemptsSchema, { keys: keysOf(attempts) });
-    const requestId = toHex(random.bytes(16));
+    const requestId = newRequestId(random);
     const { outcome } = await masters.execute(
       { case: "countAttempts", value },
       { signal, requestId, actor: "sign-in" },
@@ -118,7 +136,7 @@ export function createAttempts(deps: {
       for (;;) {
         const waitMs = await count(attempts, signal);
         if (waitMs === 0) return;
-        if (waitMs > leftMs) throw tooMany(waitMs, attempts);
+        if (waitMs > leftMs) throw tooManyAttempts(waitMs, attempts);
         leftMs -= waitMs;
         await wait(waitMs, attempts, signal);
       }
@@ -126,11 +144,23 @@ export function createAttempts(deps: {
   };
 }
 
-function tooMany(waitMs: number, attempts: readonly Attempt[]): HoldfastError {
+/** Longer waits are stated in minutes. */
+const shownSecondsMax = 120;
+
+function tooManyAttempts(waitMs: number, attempts: readonly Attempt[]): HoldfastError {
   const seconds = Math.ceil(waitMs / secondMs);
-  const time = seconds <= 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
-  const advice = attempts.some(({ kind }) => kind === "authenticator")
-    ? "A recovery code works at once. If these attempts were not yours, somebody has your password: change it."
-    : `The ${attempts[0]?.kind === "link" ? "link" : "account"} is not locked.`;
-  return new HoldfastError("tooBusy", `Too many attempts. Wait ${time}, then try again. ${advice}`);
+  // Unit symbols need neither translation nor plural forms.
+  const time = seconds <= shownSecondsMax ? `${seconds} s` : `${Math.ceil(waitMs / minuteMs)} min`;
+  return new HoldfastError("tooBusy", adviceToWait(time, attempts));
+}
+
+function adviceToWait(time: string, attempts: readonly Attempt[]): Phrase {
+  if (attempts.some(({ kind }) => kind === "authenticator"))
+    return phrase(
+      "Too many attempts. Wait {time}, then try again, or use a recovery code now. If you did not make these attempts, someone knows your password and you should change it.",
+      { time },
+    );
+  return attempts[0]?.kind === "link"
+    ? phrase("Too many attempts. Wait {time}, then try again. The link is not locked.", { time })
+    : phrase("Too many attempts. Wait {time}, then try again. The account is not locked.", { time });
 }

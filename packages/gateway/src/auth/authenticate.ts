@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, phrase, toHex, type Phrase } from "@holdfast/base";
 import { GetAppPasswordRequestSchema } from "@holdfast/proto/master/v1/app_passwords";
 import { GetSessionRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
@@ -8,13 +8,13 @@ import { checkPermission, sessionIdleMs, type Permission } from "./policy.ts";
 import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isTokenShaped, plainAppPassword, tokenSha256, tokenSha256Hex } from "./token.ts";
 
-/** A session token or an app password, with the way to look up its owner. */
+/** A session token or an app password, with the function that looks up its owner. */
 interface Credential {
   /** The credential in the form that is hashed. */
   readonly secret: string;
-  /** Returns undefined, or throws notFound, if it gives no access. */
-  readonly ask: (deps: SessionsDeps, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
-  readonly invalidMessage: string;
+  /** Returns undefined, or throws notFound, if the credential is not valid. */
+  readonly findCaller: (deps: SessionsDeps, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
+  readonly invalidMessage: Phrase;
 }
 
 /** The credential of a request, and the permission that it needs. */
@@ -48,12 +48,13 @@ export async function authenticate(
   token: string | undefined,
   scope: RequestScope,
 ): Promise<Caller> {
-  if (token === undefined) throw new HoldfastError("unauthenticated", "Nobody is signed in. Sign in first.");
-  const { secret, ask, invalidMessage } = credentialOf(token);
+  if (token === undefined)
+    throw new HoldfastError("unauthenticated", phrase("You are not signed in. Sign in to continue."));
+  const { secret, findCaller, invalidMessage } = credentialOf(token);
   const cached = deps.cache.get(tokenSha256Hex(secret));
   if (cached !== undefined) return cached;
   const hash = tokenSha256(secret);
-  const caller = await refreshCaller(deps, hash, () => ask(deps, hash, scope));
+  const caller = await refreshCaller(deps, hash, () => findCaller(deps, hash, scope));
   if (caller === undefined) throw new HoldfastError("unauthenticated", invalidMessage);
   return caller;
 }
@@ -89,16 +90,18 @@ function credentialOf(token: string): Credential {
   if (appPassword !== undefined) {
     return {
       secret: appPassword,
-      ask: askForApp,
-      invalidMessage: "This app password is wrong, has expired or was ended. Make a new one on the security page.",
+      findCaller: findAppCaller,
+      invalidMessage: phrase(
+        "This app password is incorrect, has expired or has been revoked. Create a new one in the web app, under Security.",
+      ),
     };
   }
-  const invalidMessage = "Your session has ended. Sign in again.";
+  const invalidMessage = phrase("Your session has ended. Sign in again.");
   if (!isTokenShaped(token)) throw new HoldfastError("unauthenticated", invalidMessage);
-  return { secret: token, ask: askForSession, invalidMessage };
+  return { secret: token, findCaller: findSessionCaller, invalidMessage };
 }
 
-async function askForSession(
+async function findSessionCaller(
   { masters, clock }: SessionsDeps,
   hash: Uint8Array,
   scope: RequestScope,
@@ -116,7 +119,7 @@ async function askForSession(
   });
 }
 
-async function askForApp(
+async function findAppCaller(
   { masters }: SessionsDeps,
   hash: Uint8Array,
   scope: RequestScope,

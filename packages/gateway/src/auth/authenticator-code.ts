@@ -3,7 +3,7 @@ import { Secret, TOTP } from "otpauth";
 /** Codes of the previous and the next time step are accepted too, because clocks differ. */
 const toleratedSteps = 1;
 
-/** The only parameters that every app honours (RFC 6238). */
+/** These are the only TOTP parameters (RFC 6238) that every authenticator app supports. */
 const parameters = { issuer: "Holdfast", algorithm: "SHA1", digits: 6, period: 30 } as const;
 
 /** The length of a new TOTP seed. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, ignoringKinds } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, phrase } from "@holdfast/base";
 import { GetAuthenticatorRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
@@ -14,14 +14,14 @@ import { newRecoveryCode, plainRecoveryCode, tokenSha256 } from "./token.ts";
 /** Manages the authenticator apps (TOTP) of accounts. */
 export interface Authenticators {
   /** Returns the number of unused recovery codes, or undefined if no app is set up. */
-  find(caller: Caller, scope: RequestScope): Promise<number | undefined>;
+  recoveryCodesLeft(caller: Caller, scope: RequestScope): Promise<number | undefined>;
   /** Returns the e-mail addresses and phone numbers to which sign-in codes are sent. */
   codesSentTo(caller: Caller, scope: RequestScope): Promise<string[]>;
-  /** Returns a new secret. It is not stored before `set`. */
+  /** Generates a secret for the user's authenticator app. Nothing is stored until `set` is called. */
   prepare(caller: Caller): { readonly secret: string; readonly uri: string };
   /**
-   * Enables the app that has the secret, and returns ten recovery codes, of which only hashes are stored. Errors:
-   * invalidArgument (the code does not match the secret), precondition.
+   * Turns on the authenticator app that was given the secret, and returns ten recovery codes. Only their hashes are
+   * stored. Errors: invalidArgument (the code does not match the secret), precondition.
    */
   set(
     caller: Caller,
@@ -41,7 +41,7 @@ export function createAuthenticators(
 ): Authenticators {
   const { masters, encryptor, clock, random } = deps;
   return {
-    async find({ userId }, scope) {
+    async recoveryCodesLeft({ userId }, scope) {
       const request = create(GetAuthenticatorRequestSchema, { userId });
       const found = await masters.queries.getAuthenticator(request, scope).catch(ignoringKinds("notFound"));
       return found?.recoveryCodesLeft;
@@ -61,7 +61,9 @@ export function createAuthenticators(
       if (seed === undefined || lastStep === undefined) {
         throw new HoldfastError(
           "invalidArgument",
-          "This is not the code that the app shows now. Nothing was changed. If it stays so, check the clock of the phone.",
+          phrase(
+            "The code does not match. Nothing was changed. Enter the code that your authenticator app shows now. If that fails too, check the time on your phone.",
+          ),
         );
       }
       const recoveryCodes = Array.from({ length: recoveryCodeCount }, () => newRecoveryCode(random));

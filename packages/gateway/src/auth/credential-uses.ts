@@ -3,6 +3,7 @@ import { hourMs, minuteMs, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RecordUseSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Clock, Random } from "@holdfast/runtime";
+import { newRequestId } from "../fs/request-id.ts";
 import { actorOf } from "../fs/requester.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters } from "../fs/ports.ts";
@@ -19,8 +20,8 @@ const intervalMsMin = minuteMs;
 const notedMax = 10_000;
 
 /**
- * Records at the masters when and from where sessions and app passwords are used: once an hour, or at most once a
- * minute if the IP address changes. Requests do not wait for it.
+ * Tells the masters when and from which IP address each session and app password is used. A use is recorded once an
+ * hour, or up to once a minute if the address changes. Requests do not wait for the record to be stored.
  */
 export class CredentialUses {
   readonly #deps: CredentialUsesDeps;
@@ -37,7 +38,8 @@ export class CredentialUses {
     if (address === (ip ?? "") && this.#deps.clock.wallMs() - atMs < sameAddressIntervalMs) return;
     const key = toHex(caller.tokenSha256);
     const nowMs = this.#deps.clock.monotonicMs();
-    if (nowMs - (this.#notedAtMs.get(key) ?? -Infinity) < intervalMsMin) return;
+    const notedAtMs = this.#notedAtMs.get(key);
+    if (notedAtMs !== undefined && nowMs - notedAtMs < intervalMsMin) return;
     if (this.#notedAtMs.size >= notedMax) this.#notedAtMs.clear();
     this.#notedAtMs.set(key, nowMs);
     this.#record(caller, ip ?? "").catch((thrown: unknown) => {
@@ -48,8 +50,8 @@ export class CredentialUses {
   async #record(caller: Caller, address: string): Promise<void> {
     const { masters, random } = this.#deps;
     const value = create(RecordUseSchema, { tokenSha256: caller.tokenSha256, address });
-    // The client's request may end first, so its signal is not used. The masters' client has its own deadline.
-    const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };
+    // The client's request may end first, so its signal is not used. The master client applies its own deadline.
+    const scope = { requestId: newRequestId(random), signal: new AbortController().signal };
     // The command has no principal, because an app password that is limited to a folder may not change accounts.
     await masters.execute({ case: "recordUse", value }, { ...scope, actor: actorOf(caller) });
   }

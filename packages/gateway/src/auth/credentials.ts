@@ -1,18 +1,23 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 import { checkEmail, checkPassword } from "./policy.ts";
 
-/** Checks the password that somebody chooses for an account. Errors: invalidArgument. */
+/** Checks a new account password. Errors: invalidArgument. */
 export function requirePassword(
   password: string,
   { email, mayBeCommon = false }: { readonly email: string; readonly mayBeCommon?: boolean },
 ): void {
-  const problem = checkPassword(password) ?? (mayBeCommon ? undefined : checkCommonPassword(password, email));
-  if (problem !== undefined) throw new HoldfastError("invalidArgument", `${problem} Nothing was changed.`);
+  const problem = checkPassword(password);
+  if (problem !== undefined) throw new HoldfastError("invalidArgument", problem);
+  if (mayBeCommon || checkCommonPassword(password, email) === undefined) return;
+  throw new HoldfastError(
+    "invalidArgument",
+    phrase("This password is too common or too easy to guess. Try a few unrelated words."),
+  );
 }
 
 /** Checks an e-mail address. Errors: invalidArgument. */
 export function requireEmail(email: string): void {
   const problem = checkEmail(email);
-  if (problem !== undefined) throw new HoldfastError("invalidArgument", `${problem} Nothing was changed.`);
+  if (problem !== undefined) throw new HoldfastError("invalidArgument", problem);
 }

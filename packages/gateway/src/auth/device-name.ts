@@ -9,7 +9,10 @@ const knownApps: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/^Mozilla\/5\.0 \((\w+)\) mirall\/.*/, "Sync app on $1"],
 ];
 
-/** Names a device by the user agent of its app, which anybody can choose: only short, printable ASCII is kept. */
+/**
+ * Derives a device name from an app's user agent. Anybody can choose a user agent, so the name is shortened and limited
+ * to printable ASCII.
+ */
 export function deviceNameOf(userAgent: string): string {
   const plain = userAgent.slice(0, userAgentCharactersMax).replaceAll(/[^ -~]|"/g, "");
   const known = knownApps.find(([pattern]) => pattern.test(plain));

@@ -7,6 +7,7 @@ import {
   equalBytes,
   HoldfastError,
   ignoringPrecondition,
+  phrase,
   plainBytes,
 } from "@holdfast/base";
 import { GetSealingKeysRequestSchema } from "@holdfast/proto/master/v1/sign_in";
@@ -26,7 +27,7 @@ export interface Encryptor {
   /** Encrypts with AES-256-GCM. The result is 32 bytes longer. */
   encrypt(purpose: string, clear: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /**
-   * Decrypts data that a client sends back. Only the newest key is accepted, because an older one may have been stolen.
+   * Decrypts data that a client sends back. Only the newest key is accepted, because older keys may have been stolen.
    * Errors: precondition if the data is damaged, or was encrypted with another key or for another purpose.
    */
   decrypt(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
@@ -125,7 +126,8 @@ function sha256(bytes: Uint8Array): Uint8Array {
 }
 
 function unreadable(cause?: unknown): HoldfastError {
-  const message =
-    "What was stored can't be read with this cluster's keys. Nothing was changed. Set it up again, or restore the files authority.pem and sealing.keys.";
+  const message = phrase(
+    "The server cannot decrypt the stored secret. Nothing was changed. Set it up again, or ask your administrator to restore the files authority.pem and sealing.keys.",
+  );
   return new HoldfastError("precondition", message, { reason: "NoUsableKey", cause });
 }

@@ -3,17 +3,20 @@ import type { User } from "@holdfast/proto/master/v1/users";
 
 /** A second factor, with which a user proves their identity after entering the password. */
 export interface Factor {
-  /** A code that is sent, the code of an authenticator app, or a recovery code. */
+  /** "email" and "sms" send a code. The other kinds use a code from an authenticator app or a recovery code. */
   readonly kind: ContactChannel | "authenticator" | "recovery";
   /** The address or number that receives the code. It is empty if the factor sends nothing. */
   readonly to: string;
-  /** `to`, masked so that only its owner recognises it. */
+  /** The value of `to`, masked so that only its owner recognises it. */
   readonly sentTo: string;
 }
 
 type Account = Pick<User, "email" | "phone" | "hasAuthenticator"> & { readonly channels: readonly string[] };
 
-/** Returns the factors of an account, the preferred one first. There are none if its password is enough. */
+/**
+ * Returns the second factors of an account, with the preferred one first. The list is empty if two-factor
+ * authentication is off.
+ */
 export function factorsOf(account: Account): readonly Factor[] {
   const sent = sentFactorsOf(account);
   if (!account.hasAuthenticator) return sent;

@@ -184,7 +184,7 @@ describe("accounts at the start", () => {
     await world.runFor(6000);
     expect(await settle(gateway.readiness.check())).toEqual({
       isReady: false,
-      reason: expect.stringMatching(/^Uploads need 2 running nodes, and the cluster has 1\..*admin replication 1$/),
+      reason: expect.stringMatching(/^Uploads require 2 online nodes, but the cluster has 1\..*admin replication 1$/),
     });
   });
 });

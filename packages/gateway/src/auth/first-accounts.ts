@@ -8,7 +8,6 @@ import {
   isFailedPrecondition,
   isHoldfastError,
   systemClient,
-  toHex,
 } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
@@ -21,6 +20,7 @@ import {
 import { linkAbort, type Random, type Timers } from "@holdfast/runtime";
 import type { ChangeFeed } from "../fs/change-feed.ts";
 import type { CommandCase, Masters } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { findUser } from "./account-lookup.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import { newToken, tokenSha256 } from "./token.ts";
@@ -28,9 +28,12 @@ import type { ImportedAccount } from "./user-store.ts";
 
 /** Port that gives the one-time set-up link to the person who started the cluster. */
 export interface SetupLink {
-  /** Replaces the previous link. The token is a secret. Undefined if this gateway cannot show a link to anybody. */
+  /**
+   * Shows a link with this secret token, replacing the previous link. Undefined if this gateway has no way to show
+   * links.
+   */
   readonly publish?: (token: string) => Promise<void>;
-  /** Removes the link because an account exists. */
+  /** Removes the link once an account exists. */
   withdraw(): Promise<void>;
 }
 
@@ -65,12 +68,12 @@ const recoveryLinkLifetimeMs = hourMs;
 const retrying = { minMs: 100, maxMs: 2000 };
 const attemptTimeoutMs = 10_000;
 
-/** These errors stop once there is a leader. All others need an administrator. */
+/** These errors go away once the masters have elected a leader. Any other error needs an administrator's attention. */
 const temporaryKinds = ["unavailable", "notLeader", "deadline", "tooBusy", "cancelled"] as const;
 
 /**
- * Creates the first accounts and retries until there is a leader. Existing accounts are not changed. If there is no
- * account at all, a set-up token is issued. Returns whether that was the case. Errors: cancelled.
+ * Creates the first accounts, retrying until there is a leader. Existing accounts are not changed. If the cluster still
+ * has no account afterwards, this function issues a set-up token and returns true. Errors: cancelled.
  */
 export async function seedFirstAccounts(
   deps: FirstAccountsDeps,
@@ -78,20 +81,20 @@ export async function seedFirstAccounts(
   signal: AbortSignal,
 ): Promise<boolean> {
   for (const imported of accounts.imported) {
-    await persistently(deps, signal, (inner) =>
+    await withRetries(deps, signal, (inner) =>
       createIfAbsent(deps, { ...imported, channels: [...imported.channels] }, inner),
     );
   }
   const { defaultUser, recovery } = accounts;
   if (defaultUser !== undefined) {
-    await persistently(deps, signal, async (inner) => {
+    await withRetries(deps, signal, async (inner) => {
       if ((await findUser(deps.masters, { email: defaultUser.email }, { signal: inner })) !== undefined) return;
       const passwordHash = await deps.hasher.hash(defaultUser.password, systemClient);
       await createIfAbsent(deps, { email: defaultUser.email, passwordHash, isAdmin: true }, inner);
     });
   }
-  if (recovery !== undefined) await persistently(deps, signal, (inner) => issueRecoveryLink(deps, recovery, inner));
-  const isSetUpNeeded = await persistently(deps, signal, (inner) => needsSetUp(deps.masters, inner));
+  if (recovery !== undefined) await withRetries(deps, signal, (inner) => issueRecoveryLink(deps, recovery, inner));
+  const isSetUpNeeded = await withRetries(deps, signal, (inner) => needsSetUp(deps.masters, inner));
   if (isSetUpNeeded) await issueSetupToken(deps, signal);
   else await deps.setupLink.withdraw();
   return isSetUpNeeded;
@@ -113,10 +116,10 @@ export async function followSetUp(
   );
   const renewals = deps.timers.every(setupTokenLifetimeMs / 2, () => steps.push("renew"));
   cleanup.defer(() => renewals.cancel());
-  // On abort, one more step wakes the loop, whose `persistently` then throws `cancelled`.
+  // On abort, an additional step wakes the loop, and `withRetries` then throws `cancelled`.
   signal.addEventListener("abort", () => steps.push("check"), { once: true });
   for await (const step of steps) {
-    if (!(await persistently(deps, signal, (inner) => needsSetUp(deps.masters, inner)))) break;
+    if (!(await withRetries(deps, signal, (inner) => needsSetUp(deps.masters, inner)))) break;
     if (step === "renew") await issueSetupToken(deps, signal);
   }
   await deps.setupLink.withdraw();
@@ -124,16 +127,16 @@ export async function followSetUp(
 }
 
 async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
-  // A new token would invalidate the link that another gateway has published, so do not issue one in vain.
+  // A new token would invalidate the link that another gateway has published, so issue one only if it can be shown.
   if (deps.setupLink.publish === undefined) return;
   const token = newToken(deps.random);
   const value = create(IssueSetupTokenSchema, {
     tokenSha256: tokenSha256(token),
     lifetimeMs: BigInt(setupTokenLifetimeMs),
   });
-  const requestId = toHex(deps.random.bytes(16));
+  const requestId = newRequestId(deps.random);
   try {
-    await persistently(deps, signal, (inner) => execute(deps, { case: "issueSetupToken", value }, inner, requestId));
+    await withRetries(deps, signal, (inner) => execute(deps, { case: "issueSetupToken", value }, inner, requestId));
   } catch (thrown) {
     // Somebody has created the first account in the meantime.
     if (isFailedPrecondition(thrown, "AlreadySetUp")) return;
@@ -176,8 +179,8 @@ export async function needsSetUp(masters: Masters, signal: AbortSignal): Promise
   return users.length === 0;
 }
 
-/** Retries after temporary errors until it succeeds or the signal aborts. */
-export async function persistently<T>(
+/** Runs `work`, and retries it after temporary errors until it succeeds or the signal aborts. */
+export async function withRetries<T>(
   deps: FirstAccountsDeps,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
@@ -200,11 +203,6 @@ export async function persistently<T>(
 }
 
 /** Executes a command in the gateway's own name. */
-function execute(
-  deps: FirstAccountsDeps,
-  command: CommandCase,
-  signal: AbortSignal,
-  id = toHex(deps.random.bytes(16)),
-) {
+function execute(deps: FirstAccountsDeps, command: CommandCase, signal: AbortSignal, id = newRequestId(deps.random)) {
   return deps.masters.execute(command, { requestId: id, signal, actor: `gateway:${deps.gatewayName}` });
 }

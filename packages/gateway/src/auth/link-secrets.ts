@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, ignoringPrecondition, toHex, type ClientId } from "@holdfast/base";
+import { encodeUtf8, HoldfastError, ignoringPrecondition, phrase, type ClientId } from "@holdfast/base";
 import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/links";
+import { newRequestId } from "../fs/request-id.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 import { newLinkToken, tokenSha256 } from "./token.ts";
 
@@ -44,11 +45,11 @@ export class LinkSecrets {
     const { min, max } = passwordCharacters;
     const { length } = Array.from(password);
     if (length >= min && length <= max) return this.#deps.hasher.hash(password, client);
-    const message = `A link's password has ${min} to ${max} characters. Nothing was changed.`;
+    const message = phrase("The link password must have between {min} and {max} characters.", { min, max });
     throw new HoldfastError("invalidArgument", message);
   }
 
-  /** Encrypts all tokens with the newest key, as `reencryptSeeds` does with seeds. Errors: unavailable, cancelled. */
+  /** Re-encrypts the tokens of all links with the newest encryption key. Errors: unavailable, cancelled. */
   async reencrypt(signal: AbortSignal): Promise<void> {
     const { masters, encryptor, random } = this.#deps;
     let cursor: Uint8Array = new Uint8Array(0);
@@ -60,7 +61,7 @@ export class LinkSecrets {
         if (token === undefined) continue;
         const sealedToken = await encryptor.encrypt(purpose, encodeUtf8(token), signal);
         const value = create(ResealLinkSchema, { linkId: one.link?.linkId ?? 0n, sealedToken });
-        const options = { requestId: toHex(random.bytes(16)), signal, actor: "sealing" };
+        const options = { requestId: newRequestId(random), signal, actor: "sealing" };
         await masters.execute({ case: "resealLink", value }, options);
       }
       ({ cursor } = page);

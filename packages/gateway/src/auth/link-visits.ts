@@ -1,28 +1,31 @@
 import { create } from "@bufbuild/protobuf";
 import {
   anonymousClient,
+  ByteReader,
   dayMs,
   HoldfastError,
   linkClient,
   linkGoneMessage,
   minuteMs,
   must,
+  phrase,
   toHex,
 } from "@holdfast/base";
 import { ResolveLinkRequestSchema, type ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
 import { ForgetAttemptsSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
+import { evictOldest } from "../fs/evict-oldest.ts";
 import type { RequestScope } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
 import { addressAttempts, keysOf, type Attempt } from "./attempts.ts";
 import { decryptState, encryptState } from "./encryptor.ts";
-import { evictOldest } from "./evict-oldest.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 import { isLinkTokenShaped, tokenSha256 } from "./token.ts";
 
-/** How long a visitor's cookie replaces the password. */
+/** How long a visitor can use a link without entering its password again. */
 const unlockedMs = dayMs;
-/** Apps send the password with every request, so a correct one is hashed again only after this time. */
+/** Apps send the password with every request. To save hashing, a correct password is remembered for this long. */
 const rememberedMs = 10 * minuteMs;
 const rememberedMax = 1000;
 
@@ -33,19 +36,20 @@ export interface VisitorRequest {
   readonly cookie: string | undefined;
   /** The password that the request carries, or empty if it has none. */
   readonly password: string;
-  /** Replaces the name in the cookie. */
+  /** A new name for the visitor, which replaces the name in the cookie. */
   readonly senderName?: string | undefined;
   /** The client's address, or undefined if a proxy hides it. */
   readonly ip: string | undefined;
   /** The user agent. */
   readonly client: string;
   /**
-   * With "begin", the visitor will get a cookie. With "resume", the request has a range and may continue a download.
+   * "begin" means that the visitor is about to get a cookie. "resume" means that the request has a range, so it may
+   * continue an earlier download.
    */
   readonly intent?: "begin" | "resume" | undefined;
 }
 
-/** What a visitor's cookie holds, encrypted. */
+/** The content of a visitor's cookie, which is stored encrypted. */
 interface Pass {
   readonly visitorId: number;
   readonly senderName: string;
@@ -102,7 +106,7 @@ export class LinkVisits {
       caller,
       async record({ isTransfer }) {
         if (isTransfer ? link.isTransferRecorded : link.isVisitRecorded) return;
-        const own = { ...scope, requestId: toHex(random.bytes(16)) };
+        const own = { ...scope, requestId: newRequestId(random) };
         const { execute } = new Requester(masters, must(caller, "a visit begins after the password"), own);
         await execute("recordLinkVisit", { isTransfer, ip, client, originId: knownOriginId });
       },
@@ -115,8 +119,9 @@ export class LinkVisits {
 
   /**
    * Looks up the link and chooses the visitor's id. Requests without a cookie count as one visitor if they have the
-   * same origin (IP address and user agent). If the link has a visitor limit or takes uploads, a visitor has rights
-   * that neighbours must not share, so each such request is a new visitor.
+   * same origin (IP address and user agent). The exceptions are upload links and links with a visitor limit. Their
+   * visitors have rights that others on the same network must not inherit, so each such request counts as a new
+   * visitor.
    */
   async #resolve(
     { token, intent }: VisitorRequest,
@@ -153,9 +158,9 @@ export class LinkVisits {
     const counted: readonly Attempt[] = [{ kind: "link", value: String(link.linkId) }, ...addressAttempts(ip)];
     await pace.take(ip === undefined ? key : anonymousClient(ip), () => attempts.admit(counted, scope.signal));
     if (!(await hasher.verify(password, link.passwordHash, linkClient(link.sharerId, link.linkId, ip))))
-      throw new HoldfastError("unauthenticated", "This is not the link's password.");
+      throw new HoldfastError("unauthenticated", phrase("The password is incorrect. Try again."));
     const value = create(ForgetAttemptsSchema, { keys: keysOf(counted) });
-    const options = { signal: scope.signal, requestId: toHex(random.bytes(16)), actor: "sign-in" };
+    const options = { signal: scope.signal, requestId: newRequestId(random), actor: "sign-in" };
     await masters.execute({ case: "forgetAttempts", value }, options);
     this.#remembered.set(key, { hash, untilMs: clock.monotonicMs() + rememberedMs });
     evictOldest(this.#remembered, rememberedMax);
@@ -168,7 +173,7 @@ function passPurpose(token: string): string {
 
 /** Derives an id from 1 to 2^48 from the first six bytes. */
 function idOf(bytes: Uint8Array): number {
-  return bytes.subarray(0, 6).reduce((id, byte) => id * 0x100 + byte, 0) + 1;
+  return new ByteReader(bytes).bigEndian(6) + 1;
 }
 
 function callerOf(

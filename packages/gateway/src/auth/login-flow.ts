@@ -1,25 +1,30 @@
 import { create } from "@bufbuild/protobuf";
-import { fromHex, HoldfastError, ignoringKinds, minuteMs, must, toHex } from "@holdfast/base";
+import { fromHex, HoldfastError, ignoringKinds, minuteMs, must, phrase, toHex } from "@holdfast/base";
 import { GetAppPasswordRequestSchema, RecordUseSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Caller } from "../fs/caller.ts";
+import { evictOldest } from "../fs/evict-oldest.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { actorOf } from "../fs/requester.ts";
 import type { AppPasswords } from "./app-passwords.ts";
 import { deviceNameOf } from "./device-name.ts";
 import { decryptState, encryptState } from "./encryptor.ts";
-import { evictOldest } from "./evict-oldest.ts";
 import { callerOfApp, type SessionsDeps, type SignInOrigin } from "./session-deps.ts";
 import { appPasswordOf, appPasswordSha256, newToken } from "./token.ts";
 
 const requestPurpose = "device request";
 const passwordPurpose = "device password";
 const approvalMsMax = 20 * minuteMs;
-/** Polling may take longer than the approval, because Android polls only when the user returns to the app. */
+/**
+ * An app may poll for longer than the user may take to approve it, because the Android app polls only after the user
+ * has returned to it.
+ */
 const pollMsMax = 30 * minuteMs;
 const requestCharactersMax = 1000;
 const declinedKeptMax = 10_000;
 
-/** An app that waits for approval. It travels encrypted in the address of the approval page. */
+/**
+ * An app's request for access, which is waiting for approval. It is passed, encrypted, in the URL of the approval page.
+ */
 export interface DeviceRequest {
   readonly name: string;
   /** The app's IP address, or empty if a proxy hides it. */
@@ -40,14 +45,17 @@ type LoginFlowDeps = Pick<SessionsDeps, "masters" | "encryptor" | "clock" | "ran
  */
 export class LoginFlow {
   readonly #deps: LoginFlowDeps;
-  /** The `passwordSha256` of the requests that were declined here, oldest first. */
+  /** The `passwordSha256` of each request that was declined at this gateway, oldest first. */
   readonly #declined = new Set<string>();
 
   constructor(deps: LoginFlowDeps) {
     this.#deps = deps;
   }
 
-  /** Returns the app's secret poll token, and a request for the browser that reveals neither token nor password. */
+  /**
+   * Starts a login flow. Returns the app's secret poll token, and an encrypted request for the browser that reveals
+   * neither the token nor the password.
+   */
   async start(
     { client, ip = "" }: SignInOrigin,
     { signal }: RequestScope,
@@ -67,10 +75,14 @@ export class LoginFlow {
     const encrypted = Buffer.from(text.slice(0, requestCharactersMax), "base64url");
     const request = await decryptState<DeviceRequest>(encryptor, requestPurpose, encrypted, scope.signal);
     if (request === undefined || clock.wallMs() - request.startedAtMs > approvalMsMax)
-      throw new HoldfastError("notFound", "This request has expired, or its address is incomplete.");
-    if (this.#declined.has(request.passwordSha256)) throw new HoldfastError("notFound", "This request was declined.");
+      throw new HoldfastError(
+        "notFound",
+        phrase("This request has expired, or its URL is incomplete. Start again in the app."),
+      );
+    if (this.#declined.has(request.passwordSha256))
+      throw new HoldfastError("notFound", phrase("This request was declined."));
     if ((await this.#find(passwordSha256Of(request), scope)) !== undefined)
-      throw new HoldfastError("notFound", "This request was approved already.");
+      throw new HoldfastError("notFound", phrase("This request has already been approved."));
     return request;
   }
 
@@ -92,8 +104,8 @@ export class LoginFlow {
   }
 
   /**
-   * Returns the password once after the approval. Returns undefined at other times, or if the token is wrong or
-   * expired.
+   * Returns the app password the first time that the app polls after the approval. Returns undefined at any other time,
+   * or if the token is wrong or has expired.
    */
   async poll(
     { pollToken, ip = "" }: { readonly pollToken: string; readonly ip: string | undefined },

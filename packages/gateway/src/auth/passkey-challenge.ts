@@ -1,13 +1,13 @@
-import { HoldfastError, minuteMs } from "@holdfast/base";
+import { HoldfastError, minuteMs, phrase } from "@holdfast/base";
 import type { RequestScope } from "../fs/ports.ts";
 import { decryptState, encryptState } from "./encryptor.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
-/** What a browser needs, and what it has to send back with its answer. */
+/** A WebAuthn request for the browser. */
 export interface PasskeyRequest {
   /** JSON for the browser's WebAuthn functions. */
   readonly options: string;
-  /** The challenge, encrypted. */
+  /** The encrypted challenge, which the browser must send back with its response. */
   readonly state: Uint8Array;
 }
 
@@ -23,7 +23,7 @@ const challengeMsMax = 5 * minuteMs;
 /** Separates challenges for signing in from those for new passkeys. */
 export type ChallengePurpose = "passkey sign-in" | "new passkey";
 
-/** Encrypts the challenge in the options. */
+/** Builds the request for the browser, with an encrypted copy of the challenge in `options`. */
 export async function requestOf(
   { encryptor, clock }: SessionsDeps,
   asked: { readonly purpose: ChallengePurpose; readonly options: { readonly challenge: string } },
@@ -43,5 +43,8 @@ export async function challengeOf(
 ): Promise<Challenge> {
   const challenge = await decryptState<Challenge>(encryptor, purpose, state, scope.signal);
   if (challenge !== undefined && clock.wallMs() - challenge.madeAtMs <= challengeMsMax) return challenge;
-  throw new HoldfastError("unauthenticated", "This took too long. Nothing was changed. Try again.");
+  throw new HoldfastError(
+    "unauthenticated",
+    phrase("The passkey request has expired. Nothing was changed. Try again."),
+  );
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, must, parseObject } from "@holdfast/base";
+import { encodeUtf8, HoldfastError, must, parseObject, phrase } from "@holdfast/base";
 import { ListPasskeysRequestSchema, type Passkey } from "@holdfast/proto/master/v1/sign_in";
 import {
   generateAuthenticationOptions,
@@ -126,7 +126,10 @@ async function finishSignIn(
   const counter = passkey && (await verifiedCounter(passkey, response, challenge, answer.address));
   const user = passkey && (await findUser(deps.masters, { userId: passkey.userId }, scope));
   if (passkey === undefined || counter === undefined || user === undefined || user.isDisabled)
-    throw new HoldfastError("unauthenticated", "This passkey opens no account here. Use your password.");
+    throw new HoldfastError(
+      "unauthenticated",
+      phrase("This passkey does not belong to an active account on this server. Sign in with your password."),
+    );
   const { credentialId } = passkey;
   const proof = { credentialId, counter: BigInt(counter), challengeAtMs: BigInt(madeAtMs) };
   return startSession(deps, { ...answer, user, channel: "browser", attempts, passkey: proof }, scope);
@@ -149,7 +152,7 @@ async function verifiedCredential(
   return must(registrationInfo, "a verified passkey has a key").credential;
 }
 
-/** Checks the signature. Returns the authenticator's counter; undefined if it is not valid. */
+/** Verifies the signature and returns the authenticator's counter. Returns undefined if the signature is not valid. */
 async function verifiedCounter(
   passkey: Passkey,
   response: AuthenticationResponseJSON,
@@ -181,12 +184,17 @@ function rpIdOf({ passkeyDomain }: PasskeysDeps, address: string): string {
   return passkeyDomain === "" ? hostname : passkeyDomain;
 }
 
-/** The domain and origin of an address. Browsers allow passkeys only over HTTPS and on localhost, and never for IP addresses. */
+/**
+ * Returns the domain and origin of a URL. Browsers allow passkeys only over HTTPS or on localhost, and never for IP
+ * addresses.
+ */
 function siteOf(address: string): { readonly hostname: string; readonly origin: string } {
   const { hostname, origin, protocol } = new URL(address);
   const isIpAddress = /^[\d.]+$/.test(hostname) || hostname.startsWith("[");
   if ((protocol === "https:" || hostname === "localhost") && !isIpAddress) return { hostname, origin };
-  const message = "Browsers allow passkeys only at an address with a name, over HTTPS. Use your password here.";
+  const message = phrase(
+    "Passkeys require HTTPS and a domain name, so they do not work at this address. Use your password instead.",
+  );
   throw new HoldfastError("precondition", message);
 }
 
@@ -196,7 +204,7 @@ function parseAnswer<T extends { readonly id: string }>(json: string): T {
 }
 
 function refuseAnswer(cause: unknown): never {
-  const message = "This is not the browser's answer for a new passkey. Nothing was changed. Try again.";
+  const message = phrase("The browser sent an invalid passkey response. Nothing was changed. Try again.");
   throw new HoldfastError("invalidArgument", message, { cause });
 }
 

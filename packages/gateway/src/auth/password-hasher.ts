@@ -1,4 +1,4 @@
-import { HoldfastError, type ClientId } from "@holdfast/base";
+import { HoldfastError, phrase, type ClientId } from "@holdfast/base";
 import type { Counter } from "@holdfast/observability";
 import { FairSemaphore } from "@holdfast/runtime";
 
@@ -8,7 +8,9 @@ export interface PasswordHasher {
   hash(password: string, client: ClientId): Promise<string>;
   /** Takes the same time for right and wrong passwords. Returns false for an unreadable hash. Errors: tooBusy. */
   verify(password: string, phc: string, client: ClientId): Promise<boolean>;
-  /** Used for unknown accounts, so that a sign-in takes the same time as for existing ones. */
+  /**
+   * A hash to verify against if the account does not exist, so that the sign-in takes as long as for a real account.
+   */
   readonly dummyHash: string;
 }
 
@@ -41,6 +43,6 @@ export function boundedPasswordHasher(
 export function tooManySignIns(): HoldfastError {
   return new HoldfastError(
     "tooBusy",
-    "Too many people are signing in right now. Nothing was changed. Try again in a moment.",
+    phrase("Too many people are signing in right now. Nothing was changed. Try again in a moment."),
   );
 }

@@ -1,4 +1,5 @@
-import { dayMs, hourMs, minuteMs } from "@holdfast/base";
+import { dayMs, hourMs, minuteMs, phrase, type Phrase } from "@holdfast/base";
+import { isLimitedToFolder, readOnlyMessage } from "../fs/caller.ts";
 
 /** Limits of a session. */
 export interface SessionLifetime {
@@ -52,24 +53,27 @@ const passwordCharactersMax = 256;
  * Returns why a password is not allowed, or undefined if it is. Only its length matters. Source: OWASP ASVS 6.2.1 to
  * 6.2.12.
  */
-export function checkPassword(password: string): string | undefined {
+export function checkPassword(password: string): Phrase | undefined {
   const characters = Array.from(password).length;
-  if (characters < passwordCharactersMin) return `A password has at least ${passwordCharactersMin} characters.`;
-  if (characters > passwordCharactersMax) return `A password has at most ${passwordCharactersMax} characters.`;
+  if (characters < passwordCharactersMin)
+    return phrase("The password must have at least {min} characters.", { min: passwordCharactersMin });
+  if (characters > passwordCharactersMax)
+    return phrase("The password can have at most {max} characters.", { max: passwordCharactersMax });
   return undefined;
 }
 
 const emailCharactersMax = 254;
 
 /** Returns why a text is not an e-mail address, or undefined if it can be one. Only obvious mistakes are refused. */
-export function checkEmail(email: string): string | undefined {
+export function checkEmail(email: string): Phrase | undefined {
   const trimmed = email.trim();
-  if (trimmed.length > emailCharactersMax) return "The e-mail address is too long.";
-  if (!/^[^\s@]+@[^\s@]+$/.test(trimmed) || hasControlCharacter(trimmed)) return "This is not an e-mail address.";
+  if (trimmed.length > emailCharactersMax) return phrase("The e-mail address is too long.");
+  if (!/^[^\s@]+@[^\s@]+$/.test(trimmed) || hasControlCharacter(trimmed))
+    return phrase("This is not a valid e-mail address.");
   return undefined;
 }
 
-/** The form in which addresses are stored and compared. */
+/** Returns an e-mail address in the form in which it is stored and compared. */
 export function normalisedEmail(email: string): string {
   return email.trim().toLowerCase();
 }
@@ -109,7 +113,7 @@ export interface Permitted {
     readonly mayDeletePermanently: boolean;
     readonly folderId: bigint;
   };
-  /** When the password was last given. */
+  /** When the user last entered their password. */
   readonly confirmedAtMs: number;
 }
 
@@ -120,28 +124,34 @@ export function checkPermission(
   permission: Permission,
   caller: Permitted,
   nowMs: number,
-): { readonly kind: "denied" | "passwordNeeded"; readonly message: string } | undefined {
-  const denied = (message: string) => ({ kind: "denied", message: `${message} Nothing was changed.` }) as const;
-  const { isApp, isReadOnly, mayDeletePermanently, folderId } = caller.access;
+): { readonly kind: "denied" | "passwordNeeded"; readonly message: Phrase | string } | undefined {
+  const denied = (message: Phrase | string) => ({ kind: "denied", message }) as const;
+  const { isApp, isReadOnly, mayDeletePermanently } = caller.access;
   const isPurge = permission === "purge" || permission === "purgeAll";
   const isWrite = permission === "write" || permission === "writeAll" || isPurge;
   if (permission === "nobody" || permission === "read") return undefined;
-  if (isWrite && isReadOnly) return denied("This app password can only read.");
+  if (isWrite && isReadOnly) return denied(readOnlyMessage);
   if (isPurge && !mayDeletePermanently) {
     return denied(
-      "This app password may not delete permanently, empty the trash, or delete or unpin versions. Sign in with your own password for this, or make an app password with that permission.",
+      "This app password is not allowed to delete items permanently, empty the trash, or delete or unpin versions. Nothing was changed. Sign in with your account password, or create an app password that has this permission.",
     );
   }
   if (permission === "write" || permission === "purge") return undefined;
   if (permission === "readAll" || permission === "writeAll" || permission === "purgeAll")
-    return folderId === 0n ? undefined : denied("This app password is limited to one folder and can't do this.");
-  if (isApp) return denied("App passwords are only for files. Sign in with your own password for this.");
+    return isLimitedToFolder(caller.access)
+      ? denied("This app password is limited to one folder, so it cannot do this. Nothing was changed.")
+      : undefined;
+  if (isApp)
+    return denied("App passwords can only access files. Nothing was changed. Sign in with your account password.");
   const isForAdmin = permission === "administrator" || permission === "confirmedAdministrator";
-  if (isForAdmin && !caller.isAdmin) return denied("Only administrators may do this.");
-  if (permission === "person" || permission === "administrator" || nowMs - caller.confirmedAtMs <= confirmedMsMax)
-    return undefined;
+  if (isForAdmin && !caller.isAdmin) return denied(phrase("Only administrators can do this. Nothing was changed."));
+  const needsConfirmation = permission === "confirmedPerson" || permission === "confirmedAdministrator";
+  if (!needsConfirmation || nowMs - caller.confirmedAtMs <= confirmedMsMax) return undefined;
   return {
     kind: "passwordNeeded",
-    message: "Give your password again for this: the last time was more than 10 minutes ago. Nothing was changed.",
+    message: phrase(
+      "Enter your password again to continue. You last entered it more than {minutes} minutes ago. Nothing was changed.",
+      { minutes: confirmedMsMax / minuteMs },
+    ),
   };
 }

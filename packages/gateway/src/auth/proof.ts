@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { HoldfastError, ignoringKinds } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, phrase, type Phrase } from "@holdfast/base";
 import { GetAuthenticatorRequestSchema, type ContinueSignInSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { User } from "@holdfast/proto/master/v1/users";
 import type { RequestScope } from "../fs/ports.ts";
@@ -30,13 +30,14 @@ export async function readProof(deps: SessionsDeps, typed: TypedProof, scope: Re
   const { code, way, user, ticketSha256, attempts } = typed;
   if (way === "recovery") {
     const plain = plainRecoveryCode(code);
-    if (plain === undefined) throw malformedCode("A recovery code has 24 letters and digits.");
+    if (plain === undefined)
+      throw malformedCode(phrase("A recovery code has 24 letters and digits. Check the code and try again."));
     return { recoverySha256: tokenSha256(plain) };
   }
   const digits = typedCode(code);
-  if (digits === undefined) throw malformedCode("A code has six digits.");
+  if (digits === undefined) throw malformedCode(phrase("The code must have six digits. Check the code and try again."));
   if (way !== "authenticator") return { codeMac: await codeMacOf(deps, { ticketSha256, code: digits }, scope) };
-  // An attacker can restart a sign-in at will, so its limit of five tries is not enough.
+  // The limit of five tries per sign-in is not enough, because an attacker can start a new sign-in at any time.
   await deps.attempts.admit(attempts, scope.signal);
   const seed = await findSeed(deps, user, scope);
   const step = seed && stepOfCode(seed, digits, deps.clock.wallMs());
@@ -63,6 +64,6 @@ async function findSeed(
   return found && encryptor.decryptStored(seedPurpose, found.sealedSeed, scope.signal);
 }
 
-function malformedCode(sentence: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `${sentence} This was not counted.`);
+function malformedCode(message: Phrase): HoldfastError {
+  return new HoldfastError("invalidArgument", message);
 }

@@ -1,16 +1,17 @@
 import { create } from "@bufbuild/protobuf";
-import { isFailedPrecondition, isHoldfastError, toHex } from "@holdfast/base";
+import { isFailedPrecondition, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { GetAuthenticatorRequestSchema, ResealAuthenticatorSchema } from "@holdfast/proto/master/v1/sign_in";
 import { ListUsersRequestSchema } from "@holdfast/proto/master/v1/users";
+import { newRequestId } from "../fs/request-id.ts";
 import { seedPurpose } from "./authenticators.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
 type ReencryptDeps = Pick<SessionsDeps, "masters" | "encryptor" | "random"> & { readonly logger: Logger };
 
 /**
- * Encrypts the seeds of all authenticator apps with the newest encryption key, so that older keys can be given up. It may be
- * interrupted, repeated, and run by several gateways at once. Errors: unavailable, cancelled.
+ * Re-encrypts the seeds of all authenticator apps with the newest encryption key, so that older keys can be retired. It
+ * is safe to interrupt it, repeat it, or run it on several gateways at once. Errors: unavailable, cancelled.
  */
 export async function reencryptSeeds(deps: ReencryptDeps, signal: AbortSignal): Promise<void> {
   const { users } = await deps.masters.queries.listUsers(create(ListUsersRequestSchema), { signal });
@@ -38,7 +39,7 @@ async function reencryptSeed(
   const seed = await encryptor.decryptStored(seedPurpose, formerSealedSeed, signal);
   const sealedSeed = await encryptor.encrypt(seedPurpose, seed, signal);
   const value = create(ResealAuthenticatorSchema, { userId, formerSealedSeed, sealedSeed });
-  const requestId = toHex(random.bytes(16));
+  const requestId = newRequestId(random);
   await masters.execute({ case: "resealAuthenticator", value }, { requestId, signal, actor: "sealing" });
   return true;
 }

@@ -74,5 +74,5 @@ test("a recovery link changes nothing until it is used, and then opens the accou
   const password = "a newer passphrase";
   await sessions().setPasswordByLink({ token, password });
   expect((await signIn(password)).account?.isAdmin).toBe(true);
-  await expect(sessions().setPasswordByLink({ token, password })).rejects.toThrow("was used already");
+  await expect(sessions().setPasswordByLink({ token, password })).rejects.toThrow("has already been used");
 });

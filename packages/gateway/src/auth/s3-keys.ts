@@ -7,11 +7,12 @@ import {
 } from "@holdfast/proto/master/v1/app_passwords";
 import { FairSemaphore } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
+import { evictOldest } from "../fs/evict-oldest.ts";
 import type { RequestScope } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
 import type { AppPasswordRequest } from "./app-passwords.ts";
 import { refreshCaller } from "./authenticate.ts";
-import { evictOldest } from "./evict-oldest.ts";
 import { callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isAccessKeyIdShaped, newS3Key, s3KeySha256 } from "./token.ts";
 
@@ -27,8 +28,8 @@ type S3KeysDeps = Pick<SessionsDeps, "masters" | "encryptor" | "cache" | "uses" 
 /** Invalid key ids are remembered for up to this time, so that the masters are not asked about them again. */
 const periodMs = 2000;
 /**
- * Limits the lookups of key ids that have not been valid before. The queue has room for every connection, so a flood
- * delays a real key from the same address but does not refuse it.
+ * Limits the lookups of key ids that this gateway has never seen to be valid. The queue has room for every connection,
+ * so a flood of invalid ids delays a valid key from the same IP address but does not cause it to be refused.
  */
 const firstLookupLimits = { runningMax: 2, waiting: { perClientMax: 2000, totalMax: 2000 } } as const;
 const knownMax = 10_000;
@@ -82,7 +83,8 @@ export class S3Keys {
     const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs - this.#period.beganAtMs >= periodMs) this.#period = newPeriod(nowMs);
     if (this.#period.absentIds.has(accessKeyId)) return undefined;
-    // Other requests share this lookup, so it must outlive this one. The masters' client has its own deadline.
+    // Other requests share this lookup, so it must not be cancelled with this request. The master client applies its
+    // own deadline.
     const shared = { ...scope, signal: new AbortController().signal };
     const ask = () => this.#refresh(accessKeyId, shared);
     const answer = this.#known.has(accessKeyId) ? ask() : this.#firstLookups.run(anonymousClient(ip), ask);
@@ -96,7 +98,7 @@ export class S3Keys {
     this.#deps.uses.note(caller, ip);
   }
 
-  /** Encrypts all secrets with the newest key, as `reencryptSeeds` does with seeds. Errors: unavailable, cancelled. */
+  /** Re-encrypts the secrets of all S3 keys with the newest encryption key. Errors: unavailable, cancelled. */
   async reencrypt(signal: AbortSignal): Promise<void> {
     const { masters, encryptor, random } = this.#deps;
     let cursor: Uint8Array = new Uint8Array(0);
@@ -108,7 +110,7 @@ export class S3Keys {
         if (secret === undefined) continue;
         const sealedSecret = await encryptor.encrypt(purposeOf(accessKeyId), secret, signal);
         const value = create(ResealS3KeySchema, { tokenSha256: s3KeySha256(accessKeyId), sealedSecret });
-        const options = { requestId: toHex(random.bytes(16)), signal, actor: "sealing" };
+        const options = { requestId: newRequestId(random), signal, actor: "sealing" };
         await masters.execute({ case: "resealS3Key", value }, options);
       }
       ({ cursor } = page);
@@ -152,7 +154,7 @@ function newPeriod(beganAtMs: number) {
 }
 
 function tooManyUnknown(): HoldfastError {
-  return new HoldfastError("tooBusy", "Too many requests with unknown access keys. Try again in a moment.");
+  return new HoldfastError("tooBusy", "There are too many requests with unknown access keys. Try again in a moment.");
 }
 
 /** The purpose includes the key id, so that an encrypted secret is useless in the row of another key. */

@@ -2,14 +2,14 @@ import { toHex } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Clock } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
-import { evictOldest } from "./evict-oldest.ts";
+import { evictOldest } from "../fs/evict-oldest.ts";
 
 export interface SessionCacheLimits {
   /** Older entries are refreshed from the masters. */
   readonly freshMsMax: number;
   /**
-   * While the masters cannot be reached, entries are used for up to this time. So a revoked session can stay valid at
-   * most this long.
+   * While the masters are unreachable, entries are used for up to this long. This is also the longest that a revoked
+   * session can stay valid.
    */
   readonly staleMsMax: number;
   readonly sessionsMax: number;
@@ -23,16 +23,18 @@ interface Cached {
 const goneKeptMax = 10_000;
 
 /**
- * Caches sessions and app passwords, so that not every request has to ask the masters. Revoked ones are removed as soon
- * as the change feed reports them. The age limits cover interruptions of the feed.
+ * Caches sessions and app passwords, so that most requests need no query to the masters. A revoked credential is
+ * removed as soon as the change feed reports it. The age limits apply in case the feed is interrupted.
  */
 export class SessionCache {
   readonly #clock: Clock;
   readonly #limits: SessionCacheLimits;
   readonly #sessions = new Map<string, Cached>();
-  /** The sessions that have ended, oldest first. A delayed answer of the masters must not add them again. */
+  /**
+   * The sessions that have ended, oldest first. They are remembered so that a delayed response cannot add them again.
+   */
   readonly #gone = new Set<string>();
-  /** The monotonic time at which an account last changed. Answers to earlier questions may be outdated. */
+  /** The monotonic time at which any account last changed. Responses to earlier queries may be outdated. */
   #accountChangedAtMs = -Infinity;
 
   constructor(clock: Clock, limits: SessionCacheLimits) {

@@ -1,7 +1,7 @@
 import type { Clock, Random } from "@holdfast/runtime";
 import type { AppPassword } from "@holdfast/proto/master/v1/app_passwords";
 import type { User } from "@holdfast/proto/master/v1/users";
-import type { Access, Caller } from "../fs/caller.ts";
+import { isLimitedToFolder, type Access, type Caller } from "../fs/caller.ts";
 import type { Masters } from "../fs/ports.ts";
 import type { CredentialUses } from "./credential-uses.ts";
 import type { Messages } from "../messages/messages.ts";
@@ -32,7 +32,7 @@ export interface SessionsDeps {
 export interface SignInOrigin {
   /** The client's address, for counting attempts; undefined if a proxy hides it. */
   readonly ip: string | undefined;
-  /** User agent, shown in the list of sessions. */
+  /** The user agent, which is shown in the list of sessions. */
   readonly client: string;
 }
 
@@ -74,7 +74,7 @@ export function callerOfApp(user: User, appPassword: AppPassword): Caller {
     userId: user.userId,
     email: user.email,
     isAdmin: false,
-    rootEntryId: folderId === 0n ? user.rootEntryId : folderId,
+    rootEntryId: isLimitedToFolder(appPassword) ? folderId : user.rootEntryId,
     access: { isApp: true, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects, folderId },
     appPasswordCreatedAtMs: Number(appPassword.createdAtMs),
     desktopSync: { isFirstSyncRecorded: appPassword.isFirstSyncRecorded, isPaused: appPassword.isSyncPaused },

@@ -186,7 +186,7 @@ test("a disabled account gets the same message as a wrong password", async () =>
     await settle(masters.execute(command, { ...scope(), actor: "setup" }));
   await expect(signIn()).rejects.toMatchObject({
     kind: "unauthenticated",
-    message: expect.stringContaining("password is wrong"),
+    message: expect.stringContaining("password is incorrect"),
   });
   await world.runFor(11_000);
   expect(await ask()).toBe("unauthenticated");

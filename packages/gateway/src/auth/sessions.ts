@@ -1,9 +1,10 @@
 import { create } from "@bufbuild/protobuf";
-import { accountClient, equalBytes, HoldfastError, toHex } from "@holdfast/base";
+import { accountClient, equalBytes, HoldfastError, phrase, toHex } from "@holdfast/base";
 import { ListSessionsRequestSchema, type AttemptKey, type Session } from "@holdfast/proto/master/v1/sign_in";
 import { ListAccountHistoryRequestSchema, type AccountIncident } from "@holdfast/proto/master/v1/users";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { keysOf } from "./attempts.ts";
@@ -24,13 +25,14 @@ export interface OwnSession {
 /** Signs users in and out, authenticates requests, and manages the caller's own sessions and password. */
 export interface Sessions {
   /**
-   * Starts a session, or two-factor authentication if the account has it. Errors: unauthenticated (same message and duration for
-   * unknown accounts), tooBusy, unavailable.
+   * Starts a session, or begins two-factor authentication if the account requires it. Errors: unauthenticated (with the
+   * same message and timing whether or not the account exists), tooBusy, unavailable.
    */
   signIn(attempt: SignInAttempt, scope: RequestScope): Promise<StartedSession | TwoFactorChallenge>;
   /**
-   * Sends another code, and returns the ms until the next one can be sent by the same factor. Errors: notFound (begin
-   * again), precondition (too early), tooBusy (too many codes), invalidArgument, unavailable.
+   * Sends another code, and returns the number of milliseconds until the next one can be sent the same way. Errors:
+   * notFound (the sign-in has expired), precondition (too early), tooBusy (too many codes), invalidArgument,
+   * unavailable.
    */
   sendCode(request: CodeRequest, scope: RequestScope): Promise<number>;
   /**
@@ -54,7 +56,7 @@ export interface Sessions {
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnSession[]>;
   /** Ends one of the caller's sessions. Errors: notFound. */
   revoke(caller: Caller, sessionId: string, scope: RequestScope): Promise<void>;
-  /** Ends all sessions of the account except the caller's. Returns how many. */
+  /** Signs out all other sessions of the caller's account, and returns their number. */
   revokeOthers(caller: Caller, scope: RequestScope): Promise<number>;
   /**
    * Verifies the caller's password again, which allows sensitive changes for some minutes. Errors: denied (wrong
@@ -108,7 +110,8 @@ export function createSessions(deps: SessionsDeps): Sessions {
     async needsSetUp({ signal }) {
       hasAccounts ||= !(await needsSetUp(masters, signal));
       if (hasAccounts) return false;
-      // The default user may still be being created. Waiting before the first query would delay the page in an outage.
+      // The default user may not have been created yet, so wait and ask again. Waiting before the first query would
+      // delay the sign-in page during an outage.
       await deps.readiness.untilAccountsSeeded();
       hasAccounts ||= !(await needsSetUp(masters, signal));
       return !hasAccounts;
@@ -122,14 +125,17 @@ export function createSessions(deps: SessionsDeps): Sessions {
     async revoke(caller, sessionId, scope) {
       const found = (await list(caller, scope)).find((own) => own.sessionId === sessionId);
       if (found === undefined)
-        throw new HoldfastError("notFound", "There is no such session. It may have ended already.");
+        throw new HoldfastError(
+          "notFound",
+          phrase("This session does not exist. It may already have been signed out."),
+        );
       await end(caller, found.session.tokenSha256, scope);
     },
 
     async revokeOthers(caller, scope) {
       const others = (await list(caller, scope)).filter(({ isCurrent }) => !isCurrent);
       for (const { session } of others)
-        await end(caller, session.tokenSha256, { ...scope, requestId: toHex(deps.random.bytes(16)) });
+        await end(caller, session.tokenSha256, { ...scope, requestId: newRequestId(deps.random) });
       return others.length;
     },
 
@@ -166,17 +172,20 @@ async function changePassword(
   cache.clear();
 }
 
-/** Checks the password of somebody who is signed in. Returns the attempts that succeeded. Errors: denied, tooBusy. */
+/**
+ * Checks the password of a signed-in user. Returns the attempt counters to report as successful. Errors: denied,
+ * tooBusy.
+ */
 async function requireOwnPassword(
   deps: SessionsDeps,
   { caller, password }: { readonly caller: Caller; readonly password: string },
   scope: RequestScope,
 ): Promise<AttemptKey[]> {
-  // Attempts are counted per session, so that somebody who finds it open cannot lock the owner out.
+  // Attempts are counted per session, so that someone who finds an unattended browser cannot lock the owner out.
   const attempts = [{ kind: "device", value: toHex(caller.tokenSha256) }] as const;
   await deps.attempts.admit(attempts, scope.signal);
   const user = await findUser(deps.masters, { userId: caller.userId }, scope);
   const phc = user?.passwordHash ?? deps.hasher.dummyHash;
   if (await deps.hasher.verify(password, phc, accountClient(caller.userId))) return keysOf(attempts);
-  throw new HoldfastError("denied", "This is not your current password. Nothing was changed. Try again.");
+  throw new HoldfastError("denied", phrase("Your current password is incorrect. Nothing was changed. Try again."));
 }

@@ -64,7 +64,7 @@ export class Sharing {
     return this.link(outcome?.linkId || linkId);
   }
 
-  /** Makes the caller the link's creator, which starts a stopped link again. */
+  /** Makes the caller the link's creator, so that a stopped link works again. */
   async takeOverLink(linkId: bigint): Promise<Numbered<Link>> {
     await this.#requester.execute("takeOverLink", { linkId, ...this.#credential() });
     return this.link(linkId);
@@ -90,7 +90,7 @@ export class Sharing {
     return { links: await withAddresses(links), inheritedLinks: await withAddresses(inheritedLinks), policy };
   }
 
-  /** Returns what administrators require of links. */
+  /** Returns the rules that administrators have set for links. */
   async linkPolicy(): Promise<LinkPolicy | undefined> {
     const { query, caller } = this.#requester;
     return (await query("listLinks", { entryId: caller.rootEntryId })).policy;
@@ -117,14 +117,17 @@ export class Sharing {
     return this.#requester.query("findShare", { shareNumber });
   }
 
-  /** Finds the person with this e-mail address or the group with this name. Apps may not browse the accounts. */
+  /**
+   * Finds the person with exactly this e-mail address, or the group with exactly this name. Partial matches are
+   * ignored, because apps may not browse the accounts.
+   */
   async granteeNamed(text: string): Promise<Profile | undefined> {
     const wanted = text.trim().toLowerCase();
     const { grantees } = await this.#requester.query("findGrantees", { text });
     return grantees.find(({ email, name }) => (email || name).toLowerCase() === wanted);
   }
 
-  /** The caller's own entries that have shares or links. */
+  /** Yields the caller's own entries that have shares or links. */
   async *sharedByMe(): AsyncGenerator<ListedEntry> {
     let cursor: Uint8Array = new Uint8Array(0);
     do {
@@ -134,7 +137,7 @@ export class Sharing {
     } while (cursor.length > 0);
   }
 
-  /** The entries of "Shared with me". */
+  /** Returns the entries in "Shared with me". */
   async sharedWithMe(): Promise<readonly ReceivedShare[]> {
     return (await this.#requester.query("listSharedWithMe", {})).shares.filter(({ isHidden }) => !isHidden);
   }

@@ -8,16 +8,18 @@ export interface SignInPaceLimits {
   readonly perSecond: number;
 }
 
-/** Half of the bucket is reserved for clients that took fewer tokens than this in the current period. */
+/** Clients that have used up their first tries may use only this share of the bucket. */
+const repeatedTriesShare = 0.5;
+/** The number of tokens per period for which a client may use the whole bucket. */
 const firstTriesMax = 3;
-/** The same limit for all addresses of a network, because one party can own thousands of them. */
+/** The corresponding limit for a whole network, because an attacker can own thousands of addresses. */
 const networkFirstTriesMax = 30;
 const periodMs = 10 * minuteMs;
 const clientsMax = 10_000;
 
 /**
- * Limits how many passwords are checked while files are transferred, as a token bucket. A check takes a core for tens of
- * milliseconds, and anybody can ask for one.
+ * A token bucket that limits the rate of password checks while files are being transferred. Each check occupies a core
+ * for tens of milliseconds, and anybody can trigger one.
  */
 export class SignInPace {
   readonly #limits: SignInPaceLimits;
@@ -35,8 +37,9 @@ export class SignInPace {
   }
 
   /**
-   * Takes a token and calls `admit`. If `admit` fails, the token is returned, so that rate-limited attackers use up
-   * none. `client` is a `ClientId`, or any other name without slashes. Errors: tooBusy, and those of `admit`.
+   * Takes a token and calls `admit`. If `admit` fails, the token is put back, so that attackers who are already
+   * rate-limited cannot empty the bucket. `client` is a `ClientId`, or any other name without slashes. Errors: tooBusy,
+   * and those of `admit`.
    */
   async take(client: string, admit: () => Promise<void>): Promise<void> {
     if (!this.#isTransferring()) return admit();
@@ -50,7 +53,8 @@ export class SignInPace {
     const networkCount = this.#taken.counts.get(network) ?? 0;
     const isFirstTry = count < firstTriesMax && networkCount < networkFirstTriesMax;
     const intervalMs = secondMs / this.#limits.perSecond;
-    const usableMs = this.#limits.burstMax * intervalMs * (isFirstTry ? 1 : 0.5);
+    // The bucket is measured in time: each token that is taken delays the moment when it is full by one interval.
+    const usableMs = this.#limits.burstMax * intervalMs * (isFirstTry ? 1 : repeatedTriesShare);
     if (this.#fullAtMs + intervalMs > nowMs + usableMs) throw tooManySignIns();
     this.#taken.counts.set(client, count + 1).set(network, networkCount + 1);
     this.#fullAtMs = Math.max(this.#fullAtMs, nowMs) + intervalMs;

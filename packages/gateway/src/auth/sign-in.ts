@@ -1,8 +1,9 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { accountClient, anonymousClient, HoldfastError, must, toHex } from "@holdfast/base";
+import { accountClient, anonymousClient, HoldfastError, must, phrase, toHex } from "@holdfast/base";
 import { StartSessionSchema, type PasskeyProofSchema } from "@holdfast/proto/master/v1/sign_in";
 import { CreateUserSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { RequestScope } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts, attemptsOf, keysOf, type Attempt } from "./attempts.ts";
 import { factorsOf } from "./factors.ts";
@@ -20,11 +21,11 @@ export interface SignInAttempt extends SignInOrigin {
   readonly password: string;
   readonly channel: SessionChannel;
   readonly keepSignedIn: boolean;
-  /** From an earlier sign-in of the same browser; see `issueDeviceToken`. */
+  /** The token from an earlier sign-in in the same browser; see `issueDeviceToken`. */
   readonly deviceToken?: string | undefined;
 }
 
-/** The first account, with the token of the set-up link. */
+/** A request to create the first account, with the token from the set-up link. */
 export interface SetUpRequest extends SignInOrigin {
   readonly token: string;
   readonly email: string;
@@ -46,7 +47,7 @@ export async function signIn(
   await (isKnownBrowser ? admit() : deps.pace.take(client, admit));
   const areAccountsSeeded = await deps.readiness.untilAccountsSeeded();
   const user = await findUser(deps.masters, { email }, scope);
-  // A browser that has signed in before does not queue with strangers, who may share its address.
+  // A browser that has signed in before gets its own hashing queue, because strangers may share its IP address.
   const hashingClient = isKnownBrowser && user !== undefined ? accountClient(user.userId) : anonymousClient(attempt.ip);
   const isCorrect = await deps.hasher.verify(
     attempt.password,
@@ -61,10 +62,12 @@ export async function signIn(
 /** Unknown addresses and wrong passwords get the same error, so that it does not reveal which accounts exist. */
 function signInRefusal(areAccountsSeeded: boolean): HoldfastError {
   return areAccountsSeeded
-    ? new HoldfastError("unauthenticated", "The e-mail address or the password is wrong. Try again.")
+    ? new HoldfastError("unauthenticated", phrase("The e-mail address or password is incorrect. Try again."))
     : new HoldfastError(
         "unavailable",
-        "Accounts are still being created. If address and password are right, try again in a minute.",
+        phrase(
+          "The server is still creating its accounts. If your e-mail address and password are correct, try again in a minute.",
+        ),
       );
 }
 
@@ -75,7 +78,10 @@ export async function setUp(deps: SessionsDeps, request: SetUpRequest, scope: Re
   const attempts = addressAttempts(request.ip);
   if (attempts.length > 0) await deps.attempts.admit(attempts, scope.signal);
   if (!isTokenShaped(request.token))
-    throw new HoldfastError("denied", "This set-up link is not valid. Use the newest one that the cluster printed.");
+    throw new HoldfastError(
+      "denied",
+      phrase("This set-up link is not valid. Use the most recent link that Holdfast printed at startup."),
+    );
   const passwordHash = await deps.hasher.hash(request.password, anonymousClient(request.ip));
   const value = create(CreateUserSchema, {
     email: normalisedEmail(request.email),
@@ -88,12 +94,12 @@ export async function setUp(deps: SessionsDeps, request: SetUpRequest, scope: Re
   const userId = must(done.outcome, "a created account has an outcome").userId;
   const user = must(
     await findUser(deps.masters, { userId, atLeastIndex: done.index }, scope),
-    "the account that was just made is there",
+    "the account that was just created exists",
   );
   return startSession(deps, { ...request, user, channel: "browser", keepSignedIn: false, attempts }, scope);
 }
 
-/** Starts a session for somebody who has proven who they are. */
+/** Starts a session for a user who has been authenticated. */
 export async function startSession(
   deps: SessionsDeps,
   start: SignInOrigin & {
@@ -128,7 +134,7 @@ export async function startSession(
   // The device token is issued first, so that a failure leaves no session behind.
   const deviceToken = await issueDeviceToken(deps, user.email, scope.signal);
   // The scope's request id may already have been used, for example to create the account.
-  const requestId = toHex(deps.random.bytes(16));
+  const requestId = newRequestId(deps.random);
   await deps.masters.execute(
     { case: "startSession", value },
     { signal: scope.signal, requestId, actor: `user:${user.userId}` },

@@ -22,17 +22,20 @@ export function newAppPassword(random: Random): string {
   return appPasswordOf(random.bytes(appPasswordBytes));
 }
 
-/** Writes the first 160 of these secret bits as an app password. */
+/** Formats the first 160 bits of a secret as an app password. */
 export function appPasswordOf(secret: Uint8Array): string {
   return `hf-${inGroupsOfFour(toBase32(secret.subarray(0, appPasswordBytes)))}`;
 }
 
-/** The hash by which the masters know an app password. */
+/** Returns the hash under which the masters store an app password. */
 export function appPasswordSha256(password: string): Uint8Array {
   return tokenSha256(plainAppPassword(password) ?? "");
 }
 
-/** Creates the two parts of an S3 key, as long as Amazon's: an id of 88 random bits after "HF", and a secret of 200. */
+/**
+ * Creates an S3 key whose parts are as long as Amazon's. The id is "HF" followed by 88 random bits, and the secret has
+ * 200 random bits.
+ */
 export function newS3Key(random: Random): { readonly accessKeyId: string; readonly secretAccessKey: string } {
   return {
     accessKeyId: `HF${toBase32(random.bytes(accessKeyIdBytes)).toUpperCase()}`,
@@ -40,17 +43,23 @@ export function newS3Key(random: Random): { readonly accessKeyId: string; readon
   };
 }
 
-/** Whether a text has the form of an access key id. Others are refused without asking the masters. */
+/** Whether a text has the form of an access key id. Malformed ids are refused without a query to the masters. */
 export function isAccessKeyIdShaped(text: string): boolean {
   return /^HF[A-Z2-7]{18}$/.test(text);
 }
 
-/** The hash by which the masters know an S3 key. No token or app password has a colon, so none has such a hash. */
+/**
+ * Returns the hash under which the masters store an S3 key. The colon prevents collisions with tokens and app
+ * passwords, which never contain one.
+ */
 export function s3KeySha256(accessKeyId: string): Uint8Array {
   return tokenSha256(`s3:${accessKeyId}`);
 }
 
-/** Creates the token of a link: 128 random bits as 26 letters and digits, which no chat program cuts short. */
+/**
+ * Creates the token of a public link from 128 random bits. It has only letters and digits, so that chat apps do not cut
+ * the URL short.
+ */
 export function newLinkToken(random: Random): string {
   return toBase32(random.bytes(linkTokenBytes));
 }
@@ -92,7 +101,7 @@ function toBase32(bytes: Uint8Array): string {
   return heldBits === 0 ? text : text + base32Digits.charAt((held << (digitBits - heldBits)) & 0b11111);
 }
 
-/** Whether a text has the form of a token. Others are refused without asking the masters. */
+/** Whether a text has the form of a token. Malformed tokens are refused without a query to the masters. */
 export function isTokenShaped(text: string): boolean {
   return /^[A-Za-z0-9_-]{43}$/.test(text);
 }

@@ -144,7 +144,7 @@ describe("an account with an authenticator app", () => {
     const set = (code: string) => edge.settle(authenticators.set(caller, { secret, code }, edge.scope()));
     await expect(set(wrong(shown(secret)))).rejects.toMatchObject({ kind: "invalidArgument" });
     const recoveryCodes = await set(shown(secret));
-    expect(await edge.settle(authenticators.find(caller, edge.scope()))).toBe(10);
+    expect(await edge.settle(authenticators.recoveryCodesLeft(caller, edge.scope()))).toBe(10);
     return { secret, recoveryCodes };
   }
 

@@ -5,7 +5,7 @@ import {
   ignoringKinds,
   minuteMs,
   must,
-  toHex,
+  phrase,
   type ContactChannel,
 } from "@holdfast/base";
 import {
@@ -18,6 +18,7 @@ import {
 import type { User } from "@holdfast/proto/master/v1/users";
 import type { CommandOptions, RequestScope } from "../fs/ports.ts";
 import { codeMessage, languageOfRecipient } from "../messages/wording.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./attempts.ts";
 import { factorsOf, type Factor } from "./factors.ts";
 import { issueDeviceToken } from "./device-token.ts";
@@ -27,7 +28,7 @@ import { codeMacOf, readProof } from "./proof.ts";
 import { callerOfNewSession, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
-/** The answer to a correct password if the account also requires a code. */
+/** The response to a correct password if the account also requires a code. */
 export interface TwoFactorChallenge {
   /** A secret that identifies this sign-in in its later requests. */
   readonly ticket: string;
@@ -39,7 +40,7 @@ export interface TwoFactorChallenge {
   readonly nextCodeInMs: number;
 }
 
-/** Asks for another code. */
+/** A request for another code. */
 export interface CodeRequest {
   readonly ticket: string;
   /** See `Factor.kind`. */
@@ -47,7 +48,7 @@ export interface CodeRequest {
   readonly deviceToken?: string | undefined;
 }
 
-/** A code as it was typed. */
+/** A code as the user typed it. */
 export interface CodeProof extends Omit<SignInOrigin, "client"> {
   readonly ticket: string;
   readonly code: string;
@@ -100,7 +101,10 @@ export async function sendCode(deps: SessionsDeps, request: CodeRequest, scope: 
   const user = must((await findSignIn(deps, request.ticket, scope)).user, "a sign-in has an account");
   const factor = factorsOf(user).find(({ kind }) => kind === request.way);
   if (factor === undefined || !isSent(factor))
-    throw new HoldfastError("invalidArgument", "This account gets no codes that way. Nothing was sent.");
+    throw new HoldfastError(
+      "invalidArgument",
+      phrase("This account cannot receive codes by that method. No code was sent."),
+    );
   return issueCode(deps, { ...request, user, factor }, scope);
 }
 
@@ -161,15 +165,16 @@ export async function continueSignIn(
 }
 
 function wrongCode(factor: string, triesLeft: number): HoldfastError {
-  if (triesLeft === 0 && (factor === "authenticator" || factor === "recovery"))
-    return new HoldfastError("notFound", "This code was wrong, too. Begin again with your password.");
-  if (triesLeft === 0)
-    return new HoldfastError(
-      "precondition",
-      "This code was wrong, too, and does not work any more. Ask for another one.",
-    );
-  const tries = triesLeft === 1 ? "one more try" : `${triesLeft} more tries`;
-  return new HoldfastError("unauthenticated", `This code is wrong. You have ${tries}.`);
+  if (triesLeft > 0) {
+    const message =
+      triesLeft === 1
+        ? phrase("This code is incorrect. You have one more try.")
+        : phrase("This code is incorrect. You have {count} more tries.", { count: triesLeft });
+    return new HoldfastError("unauthenticated", message);
+  }
+  return factor === "authenticator" || factor === "recovery"
+    ? new HoldfastError("notFound", phrase("You entered too many incorrect codes. Sign in again with your password."))
+    : new HoldfastError("precondition", phrase("You entered too many incorrect codes. Request a new code."));
 }
 
 async function findSignIn({ masters }: SessionsDeps, ticket: string, scope: RequestScope): Promise<GetSignInResponse> {
@@ -177,10 +182,10 @@ async function findSignIn({ masters }: SessionsDeps, ticket: string, scope: Requ
   const found =
     isTokenShaped(ticket) && (await masters.queries.getSignIn(request, scope).catch(ignoringKinds("notFound")));
   if (found) return found;
-  throw new HoldfastError("notFound", "This took too long. Begin again with your password.");
+  throw new HoldfastError("notFound", phrase("The sign-in took too long. Sign in again with your password."));
 }
 
-/** Each command has its own request id, because one request of a client leads to several. */
+/** Returns options with a new request id, because one request from a client leads to several commands. */
 function optionsFor({ random }: SessionsDeps, { userId }: User, { signal }: RequestScope): CommandOptions {
-  return { requestId: toHex(random.bytes(16)), signal, actor: `user:${userId}` };
+  return { requestId: newRequestId(random), signal, actor: `user:${userId}` };
 }

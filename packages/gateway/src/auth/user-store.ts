@@ -5,7 +5,7 @@ import { checkEmail, normalisedEmail } from "./policy.ts";
 /** An account in the accounts file. */
 export interface ImportedAccount {
   readonly email: string;
-  /** PHC string of argon2id. */
+  /** An Argon2id hash in the PHC string format. */
   readonly passwordHash: string;
   readonly phone: string;
   readonly channels: readonly string[];
@@ -32,7 +32,7 @@ export function parseUserStore(text: string): Result<readonly ImportedAccount[],
   const emails = new Set<string>();
   for (const [index, account] of accounts.entries()) {
     if (account.email !== "" && emails.has(account.email))
-      problems.push(`users[${index}].email: ${account.email} is there twice`);
+      problems.push(`users[${index}].email: ${account.email} is listed twice`);
     emails.add(account.email);
   }
   return problems.length > 0 ? refused(problems) : ok(accounts);

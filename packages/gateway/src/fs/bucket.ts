@@ -44,7 +44,7 @@ import { saveContent } from "./write/save-content.ts";
 import { writeFile } from "./write/write-file.ts";
 
 export type BucketInfo = PlainOf<WireBucket>;
-/** ETags have no quotes. See `holdfast.model.v1.ObjectConditions`. */
+/** The conditions of a request, with ETags that have no quotes. See `holdfast.model.v1.ObjectConditions`. */
 export type ObjectConditions = Partial<PlainOf<WireConditions>>;
 /** Headers, tags, checksum and parts. See `holdfast.model.v1.ObjectMetadata`. */
 export type StatedMetadata = MessageInitShape<typeof ObjectMetadataSchema>;
@@ -75,7 +75,7 @@ export interface ObjectBody extends Pick<FileBody, "source" | "lengthBytes" | "s
   readonly lock?: ObjectLock | undefined;
 }
 
-/** What is known of an object when its multipart upload begins. */
+/** The properties of an object that are known when its multipart upload begins. */
 export interface PlannedObject extends Pick<FileBody, "modifiedAtMs"> {
   readonly metadata: StatedMetadata;
   readonly lock?: ObjectLock | undefined;
@@ -106,11 +106,11 @@ export interface ObjectToDelete {
   readonly versionId?: string | undefined;
 }
 
-/** A refusal, or the id of the delete marker that was added or removed, if any. */
+/** The result of deleting one object: an error, or the id of any delete marker that was added or removed. */
 export type Deletion = HoldfastError | { readonly markerId: string | undefined };
 
 export interface DeleteOptions {
-  /** It takes effect only for the owner, with a key that may delete permanently. */
+  /** Overrides retention in governance mode. Only the owner can do this, with a key that may delete permanently. */
   readonly bypassesGovernance?: boolean | undefined;
 }
 
@@ -132,7 +132,7 @@ export interface ObjectPage {
 }
 
 const pageKeysMax = 1000;
-/** The masters accept no more deletions in one command. */
+/** The maximum number of deletions that the masters accept in one command. */
 const deletedAtOnceMax = 250;
 
 /** Implements `FileSystem.listBuckets`. */
@@ -141,8 +141,9 @@ export async function listBuckets({ query }: Requester): Promise<readonly Bucket
 }
 
 /**
- * A folder as an S3 bucket (ADR 63). What `FileSystem` says about requests, changes and errors holds here too. An error's
- * `reason`, given in brackets below, tells S3's error code. Every call but `create` may fail with notFound (NoSuchBucket).
+ * A folder as an S3 bucket (ADR 63). The rules of `FileSystem` about requests, changes and errors also apply here. An
+ * error's `reason`, shown in brackets below, is its S3 error code. Every method except `create` can fail with notFound
+ * (NoSuchBucket).
  */
 export class Bucket {
   readonly #deps: FileSystemDeps;
@@ -160,14 +161,14 @@ export class Bucket {
     await this.#requester.execute("createBucket", { bucket: this.#name, hasObjectLock });
   }
 
-  /** The bucket with its settings. */
+  /** Returns the bucket with its settings. */
   async stat(): Promise<
     BucketInfo & { readonly settings: BucketSettings; readonly versioning: Versioning | undefined }
   > {
     const { bucket, settings, versioning } = await this.#requester.query("getBucket", { bucket: this.#name });
     return {
       ...plainOf(BucketSchema, must(bucket, "a found bucket is in the answer")),
-      settings: must(settings, "so are its settings"),
+      settings: must(settings, "a found bucket has settings"),
       versioning: versioning && plainOf(VersioningSchema, versioning),
     };
   }
@@ -199,7 +200,7 @@ export class Bucket {
     }
   }
 
-  /** As `list`, with the versions and delete markers of each key, newest first. */
+  /** Like `list`, but returns the versions and delete markers of each key, newest first. */
   async listVersions(
     options: ListOptions & { readonly afterVersionId?: string | undefined } = {},
   ): Promise<ListObjectVersionsResponse> {
@@ -216,7 +217,7 @@ export class Bucket {
     await step.execute("indexKeys", { entryId }).catch(ignoringKinds("notFound"));
   }
 
-  /** Sets Object Lock if `hasObjectLock`, or else versioning. Errors: denied, precondition (InvalidBucketState). */
+  /** Sets Object Lock if `hasObjectLock`, otherwise versioning. Errors: denied, precondition (InvalidBucketState). */
   async setVersioning(versioning: Versioning): Promise<void> {
     await this.#requester.execute("setVersioning", {
       bucket: this.#name,
@@ -234,12 +235,12 @@ export class Bucket {
     await this.#requester.execute("setObjectLock", { ...fields, lock: messageOf(ObjectLockSchema, lock) });
   }
 
-  /** An object's metadata, with its tags; or a delete marker. Errors: notFound (NoSuchKey, NoSuchVersion). */
+  /** Returns an object's metadata and tags, or a delete marker. Errors: notFound (NoSuchKey, NoSuchVersion). */
   head(key: string, versionId?: string): Promise<ObjectInfo> {
     return this.#get(key, versionId, { withLayout: false });
   }
 
-  /** As `head`, with the content. Errors: notFound (NoSuchKey), dataLoss. */
+  /** Like `head`, but also opens the content. Errors: notFound (NoSuchKey), dataLoss. */
   open(key: string, versionId?: string): Promise<OpenObject> {
     return this.#get(key, versionId, { withLayout: true });
   }
@@ -247,7 +248,7 @@ export class Bucket {
   async #get(key: string, wanted: string | undefined, { withLayout }: { withLayout: boolean }): Promise<OpenObject> {
     const answer = await this.#requester.query("getObject", { bucket: this.#name, key, versionId: wanted, withLayout });
     const { versionId, layout } = answer;
-    // The file may be below a delete marker, where only S3 finds it.
+    // Access is rechecked through the bucket, because a delete marker may hide the file from all other queries.
     const recheck = (requester: Requester) =>
       requester.query("getObject", { bucket: this.#name, key, versionId, isContinuing: wanted === undefined });
     const options = layout && versionId !== undefined ? { versionId: layout.versionId, recheck } : {};
@@ -265,8 +266,8 @@ export class Bucket {
   }
 
   /**
-   * Stores an object, and makes the folders of its key. Errors: those of `FileSystem.write`, invalidArgument
-   * (KeyTooLongError, or none), nameTaken (ExistingObjectIsDirectory, ObjectParentIsFile, KeySpellingConflict),
+   * Stores an object, and creates the folders in its key. Errors: those of `FileSystem.write`, invalidArgument
+   * (KeyTooLongError, or no reason), nameTaken (ExistingObjectIsDirectory, ObjectParentIsFile, KeySpellingConflict),
    * versionConflict (PreconditionFailed), notFound (NoSuchKey, with `ifMatch`).
    */
   async put(key: string, body: ObjectBody, conditions?: ObjectConditions): Promise<StoredFile> {
@@ -312,17 +313,19 @@ export class Bucket {
     return must((await this.#requester.execute("createMultipartUpload", fields)).outcome, "an upload has an id").name;
   }
 
-  /** A multipart upload, which need not exist. */
+  /** Returns a handle for a multipart upload, without checking that the upload exists. */
   upload(key: string, uploadId: string): MultipartUpload {
     return new MultipartUpload(this.#deps, this.#requester, { bucket: this.#name, key, uploadId });
   }
 
-  /** A page of the caller's own multipart uploads. With `afterUploadId`, also the later ones of the key `after`. */
+  /** Lists a page of the caller's own multipart uploads, starting after the given key and upload id. */
   listUploads(options: ListOptions & { readonly afterUploadId?: string } = {}): Promise<ListMultipartUploadsResponse> {
     return this.#requester.query("listMultipartUploads", { limit: pageKeysMax, ...options, bucket: this.#name });
   }
 
-  /** Checks the key here too, so that the masters do not refuse it after a long upload. */
+  /**
+   * Describes a write to a key. The key is validated here, so that the masters do not refuse it after a long upload.
+   */
   #writeTo(key: string, conditions: ObjectConditions | undefined, lock?: ObjectLock): ObjectWrite {
     const malformed = checkKey(key);
     if (malformed !== undefined)
@@ -339,7 +342,9 @@ export class Bucket {
     return (await this.#requester.execute("setObjectTags", fields)).outcome?.objectResults[0]?.taggedVersionId;
   }
 
-  /** Deletes an object. A missing one counts as deleted despite any conditions. Errors: versionConflict, denied. */
+  /**
+   * Deletes an object. Deleting a missing object succeeds, whatever the conditions. Errors: versionConflict, denied.
+   */
   async delete(key: string, conditions?: ObjectConditions): Promise<void> {
     const [result] = await this.deleteMany([{ key, conditions }]);
     if (result instanceof HoldfastError) throw result;
@@ -354,7 +359,7 @@ export class Bucket {
         results.push(...(await this.#deleteSome(some, results.length, options)));
         count = Math.min(2 * count, deletedAtOnceMax);
       } catch (error) {
-        // A lock or a running copy refuses a whole command. Halving finds the key that it is about.
+        // One locked or currently copied object makes the whole command fail. Halve the batch until that key is found.
         if (!isHoldfastError(error, "locked", "precondition")) throw error;
         if (some.length === 1) results.push(error);
         count = Math.ceil(some.length / 2);

@@ -59,3 +59,11 @@ export interface Caller {
 export function clientOf({ userId, visitor }: Caller): ClientId {
   return visitor?.client ?? accountClient(userId);
 }
+
+/** The error message for a change that is attempted with a read-only app password. */
+export const readOnlyMessage = "This app password is read-only. Nothing was changed.";
+
+/** Whether the caller may use only one folder. */
+export function isLimitedToFolder({ folderId }: Pick<Access, "folderId">): boolean {
+  return folderId !== 0n;
+}

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { assert, backOffMs, errorMessageOf, FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
+import { assert, backOffMs, errorMessageOf, FairQueue, HoldfastError, phrase, type ClientId } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { WatchResponseSchema, type WatchResponse } from "@holdfast/proto/master/v1/watch";
@@ -11,9 +11,11 @@ import type { Masters } from "./ports.ts";
 export interface ChangeFeedLimits {
   /** The number of recent messages that are kept for watchers that reconnect. */
   readonly replayMessagesMax: number;
-  /** If a watcher is further behind, it is told to reload everything. */
+  /** A watcher that falls more than this many messages behind is told to reload everything. */
   readonly behindMessagesMax: number;
-  /** Beyond this number, the client with the most watchers loses its newest one. */
+  /**
+   * The maximum number of watchers. Beyond it, the newest watcher of the client with the most watchers is disconnected.
+   */
   readonly watchersMax: number;
   /** After this time without a message, the connection is assumed to be dead and the feed subscribes again. */
   readonly silenceMsMax: number;
@@ -31,8 +33,9 @@ export interface ChangeFeedDeps {
 const resubscribeBackOff = { minMs: 100, maxMs: 2000 };
 
 /**
- * Shares one subscription to the masters' changes among all watchers of this gateway. After a change of leader it
- * continues from the last index. It keeps recent messages for watchers that reconnect, and never waits for slow ones.
+ * Shares one subscription to the masters' changes among all watchers of this gateway. After a change of leader, the
+ * feed resumes from the last index. It keeps recent messages for watchers that reconnect, and never waits for a slow
+ * watcher.
  */
 export class ChangeFeed {
   readonly #deps: ChangeFeedDeps;
@@ -70,7 +73,10 @@ export class ChangeFeed {
     await this.#running;
   }
 
-  /** Calls `listener` with every message, in order, before the watchers get it. Returns a function that ends this. */
+  /**
+   * Calls `listener` with every message, in order, before the watchers get it. Returns a function that removes the
+   * listener.
+   */
   listen(listener: (message: WatchResponse) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -87,8 +93,12 @@ export class ChangeFeed {
    */
   async whenReady(signal: AbortSignal): Promise<bigint> {
     while (this.#lastIndex === undefined) {
-      if (this.#stop.signal.aborted) throw new HoldfastError("unavailable", "This gateway is stopping. Connect again.");
-      if (signal.aborted) throw new HoldfastError("cancelled", "The caller ended the request.");
+      if (this.#stop.signal.aborted)
+        throw new HoldfastError(
+          "unavailable",
+          phrase("The server is shutting down or restarting. Try again in a moment."),
+        );
+      if (signal.aborted) throw new HoldfastError("cancelled", "The request was cancelled.");
       await new Promise<void>((resolve) => {
         const wake = (): void => {
           this.#waitingForIndex.delete(wake);
@@ -103,9 +113,9 @@ export class ChangeFeed {
   }
 
   /**
-   * Registers a watcher for all messages after an index (0 = from now on). If the feed does not have all of them, the
-   * first message is a reset. Call `leave` at the end. Errors: tooBusy. The mailbox fails with the same error if
-   * the watcher later loses its place to another client.
+   * Registers a watcher for all messages after `fromIndex`, or for all future messages if that is 0. If the feed no
+   * longer has all of them, the first message is a reset. Call `leave` at the end. Errors: tooBusy. The mailbox fails
+   * with the same error if the watcher is later disconnected to make room for another client.
    */
   join(client: ClientId, fromIndex: bigint, isWanted: (message: WatchResponse) => boolean): Mailbox<WatchResponse> {
     const lastIndex = this.#lastIndex;
@@ -146,7 +156,7 @@ export class ChangeFeed {
       } catch (thrown) {
         this.#deps.logger.warn("gateway.watch_broke", { reason: errorMessageOf(thrown) });
       }
-      // A change of leader ends the streams of all gateways at once. They must not all reconnect at the same moment.
+      // A change of leader ends the streams of all gateways at once, so a random pause spreads out their reconnections.
       const pauseMs = backOffMs(resubscribeBackOff, failureCount++, this.#deps.random.fraction());
       await this.#deps.timers.sleep(pauseMs, this.#stop.signal).catch((thrown: unknown) => {
         assert(this.#stop.signal.aborted, `only a stop ends the pause between two subscriptions: ${String(thrown)}`);
@@ -216,7 +226,9 @@ export class ChangeFeed {
 function tooManyWatchers(): HoldfastError {
   return new HoldfastError(
     "tooBusy",
-    "This gateway has too many watchers. Nothing is wrong with your files. Try again later.",
+    phrase(
+      "Too many clients are receiving live updates from this server. Your files are not affected. Try again later.",
+    ),
   );
 }
 

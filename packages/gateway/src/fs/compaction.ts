@@ -8,14 +8,17 @@ import type { FileSystemDeps } from "./deps.ts";
  */
 const lowOnSpacePauseMs = 1000;
 
-/** Rewrites damaged packs and packs with dead bytes from time to time. The signal ends a run; `stop` waits for it. */
+/**
+ * Periodically rewrites packs that are damaged or contain deleted data. The signal cancels a run, and `stop` waits
+ * until it has ended.
+ */
 export function startCompaction(
   { bytes, timers, clock, logger }: Pick<FileSystemDeps, "bytes" | "timers" | "clock" | "logger">,
   intervalMs: number,
   signal: AbortSignal,
 ): Pick<RecurringWork, "stop"> {
-  // Compaction and salvage have separate timers, so that neither waits for the other or fails with it. A repeated
-  // reason for postponing is logged only once.
+  // Compaction and salvage have separate timers, so that a delay or failure in one does not affect the other. If a run
+  // is postponed repeatedly for the same reason, that is logged only once.
   const repeat = (run: () => Promise<void>, logPostponed: (reason: string) => void): RecurringWork => {
     let lastReason: string | undefined;
     const work = new RecurringWork({ timers, clock }, intervalMs, async () => {

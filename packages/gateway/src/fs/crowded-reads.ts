@@ -1,5 +1,5 @@
 /** Paces the clients that have very many downloads, so that the gateway stays responsive for everybody else (ADR 76). */
-import { HoldfastError, type ClientId } from "@holdfast/base";
+import { HoldfastError, phrase, type ClientId } from "@holdfast/base";
 import { FairSemaphore, type Clock, type Timers } from "@holdfast/runtime";
 
 export interface CrowdedReadsDeps {
@@ -17,17 +17,18 @@ const busyShareMax = 0.5;
 const pauseMsMax = 40;
 
 /**
- * Lets such clients fetch their pieces in turn, and leaves the event loop idle between them. The idle time matters
- * because Node accepts only one connection in each turn: with long turns, a new client would wait for seconds.
+ * Lets clients with very many downloads fetch their pieces in turn, and leaves the event loop idle between pieces. The
+ * idle time matters because Node accepts only one connection per event loop iteration. With long iterations, a new
+ * client would wait for seconds.
  */
 export class CrowdedReads {
   readonly #deps: CrowdedReadsDeps;
   // Each waiting read holds a download slot, which limits their number.
   readonly #semaphore = new FairSemaphore(
     { runningMax, waiting: { perClientMax: Infinity, totalMax: Infinity } },
-    () => new HoldfastError("tooBusy", "Too many downloads are in progress. Try again in a moment."),
+    () => new HoldfastError("tooBusy", phrase("Too many downloads are in progress. Try again in a moment.")),
   );
-  /** The previous reading of the clocks, and how long the event loop then had to be idle to be within its share. */
+  /** The previous reading of both clocks, and the pause that was then needed to stay within `busyShareMax`. */
   #previous = { atMs: 0, busyMs: 0, pauseMs: 0 };
 
   constructor(deps: CrowdedReadsDeps) {

@@ -7,13 +7,13 @@ import type { Caller } from "./caller.ts";
 import type { FileBytes, Masters } from "./ports.ts";
 import type { SharedLayouts } from "./shared-layouts.ts";
 
-/** A file that has just been given content. */
+/** A file whose content has just been stored. */
 export interface StoredNote {
   readonly entryId: bigint;
   readonly name: string;
 }
 
-/** What all requests for files at one gateway share. */
+/** The services and limits that all file requests at one gateway share. */
 export interface FileSystemDeps {
   readonly masters: Masters;
   readonly bytes: FileBytes;
@@ -22,14 +22,15 @@ export interface FileSystemDeps {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
-  /** Called after each upload, by whichever protocol. It must be quick. */
+  /** Called after each upload, whatever its protocol. It must return quickly. */
   readonly onStored: (caller: Caller, file: StoredNote) => void;
   /** The memory of all uploads, in bytes. */
   readonly uploadMemory: FairBudget;
   /** Every read of more than a short range needs a slot, which entitles it to one small piece at a time. */
   readonly downloadSlots: FairBudget;
+  /** Paces the clients that have very many downloads. */
   readonly crowdedReads: CrowdedReads;
-  /** The memory for reading ahead, in bytes. Nothing waits for it. */
+  /** The memory for reading ahead, in bytes. A download that gets none continues without it instead of waiting. */
   readonly readAheadMemory: FairBudget;
   readonly layouts: SharedLayouts;
   /** The memory of one download at full speed. */
@@ -39,8 +40,8 @@ export interface FileSystemDeps {
   /** Largest size of a part of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;
   /**
-   * Longer files are stored as an upload in parts, because chunk grants expire after minutes and a long upload can take
-   * hours. A multiple of the chunk size.
+   * Longer files are stored in parts of this size, because chunk grants expire after minutes and a long upload can take
+   * hours. It is a multiple of the chunk size.
    */
   readonly segmentBytes: number;
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must, type FileKind } from "@holdfast/base";
+import { HoldfastError, must, phrase, type FileKind } from "@holdfast/base";
 import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { NewestPageSchema, SearchFilterSchema } from "@holdfast/proto/master/v1/search";
 import type { Entry, Version } from "@holdfast/proto/model/v1/model";
@@ -25,10 +25,7 @@ export interface NewestQuery {
 /** The largest page that the masters return. */
 const pageEntriesMax = 1000;
 
-/**
- * The lists of a caller's entries that are not folders: stars, search results, the trash and versions. Errors: as for
- * `FileSystem`.
- */
+/** Gives access to a caller's starred entries, search results, trash and file versions. Errors: as for `FileSystem`. */
 export class EntryLists {
   readonly #requester: Requester;
 
@@ -42,8 +39,8 @@ export class EntryLists {
   }
 
   /**
-   * Returns the ids of all starred entries, for marking a listing. Never reveal them, because the caller may have lost
-   * access to some.
+   * Returns the ids of all starred entries, so that they can be marked in a listing. Never send these ids to the
+   * client, because the caller may have lost access to some of the entries.
    */
   async starredIds(): Promise<ReadonlySet<bigint>> {
     const { entryIds } = await this.#requester.query("listStarred", { isIdsOnly: true });
@@ -56,8 +53,8 @@ export class EntryLists {
   }
 
   /**
-   * Yields all matches, most recently modified first. It throws `unavailable` rather than omit any while the leader's
-   * index is incomplete.
+   * Yields all matches, most recently modified first. While the leader's index is incomplete, this method throws
+   * `unavailable` rather than omit matches.
    */
   async *newest(query: NewestQuery, pageEntries: number): AsyncGenerator<ListedEntry> {
     const { text = "", kinds = [], modifiedFromMs = 0, modifiedBeforeMs = Infinity, belowFolderId = 0n } = query;
@@ -70,9 +67,9 @@ export class EntryLists {
     for (;;) {
       const { entries, isIncomplete, knowsNewest } = await this.#requester.query("search", { text, filter, newest });
       if (isIncomplete || !knowsNewest)
-        throw new HoldfastError("unavailable", "The cluster is starting. Search again in a moment.");
+        throw new HoldfastError("unavailable", phrase("The server is still starting. Search again in a moment."));
       yield* entries.map(listed);
-      // Entries that were deleted meanwhile make a page short, so only an empty one is the end.
+      // A page can be short because entries were deleted in the meantime, so only an empty page marks the end.
       const last = entries.at(-1)?.entry;
       if (last === undefined) return;
       const after = { afterModifiedAtMs: last.modifiedAtMs, afterEntryId: last.entryId };
@@ -81,8 +78,8 @@ export class EntryLists {
   }
 
   /**
-   * Yields pages of a trashed folder, or of the trash itself for the id 0. `folderPath` is empty if the original folder
-   * is gone.
+   * Yields the content of a trashed folder page by page. The id 0 stands for the trash itself. `folderPath` is empty if
+   * an entry's original folder no longer exists.
    */
   async *trash(folderId: bigint): AsyncGenerator<readonly ListedEntry[]> {
     let cursor: Uint8Array = new Uint8Array(0);
@@ -93,7 +90,7 @@ export class EntryLists {
     } while (cursor.length > 0);
   }
 
-  /** Puts an entry of the trash back at its former path. A name that is taken gets a number. */
+  /** Restores an entry from the trash to its former path. If its name is in use there, a number is added. */
   async restore(entryId: bigint): Promise<Entry> {
     return entryAfter(await this.#requester.execute("restoreEntry", { entryId }));
   }
@@ -109,13 +106,14 @@ export class EntryLists {
   }
 }
 
-/** The path of an entry that was found. */
+/** Returns the full path of a listed entry. */
 export function pathOf({ entry, folderPath }: ListedEntry): string {
   return `${folderPath === "/" ? "" : folderPath}/${entry.name}`;
 }
 
 /**
- * Returns the path of the last of these ancestors. They begin with the caller's top folder, as in `FileSystem.stat`.
+ * Returns the path of the folder that contains an entry. `ancestors` must begin with the caller's top folder, as
+ * returned by `FileSystem.stat`.
  */
 export function folderPathOf(ancestors: readonly Entry[]): string {
   const names = ancestors.slice(1).map(({ name }) => name);

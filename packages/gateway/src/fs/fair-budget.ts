@@ -1,11 +1,11 @@
-import { assert, ClientTree, FairQueue, HoldfastError, sumOf, type ClientId } from "@holdfast/base";
+import { assert, ClientTree, FairQueue, HoldfastError, phrase, sumOf, type ClientId } from "@holdfast/base";
 import type { Clock, Timer, Timers } from "@holdfast/runtime";
 import type { LimitCounters } from "./limit-metrics.ts";
 
 export interface FairBudgetLimits {
   /** The size of the budget, in bytes or slots. */
   readonly capacity: number;
-  /** The most requests that may wait. One client may use half of these places. */
+  /** The maximum number of waiting requests. One client may have half of them. */
   readonly waitingMax: number;
   /** A request that waits longer is refused. */
   readonly waitMsMax: number;
@@ -56,10 +56,12 @@ const roundMax = { reclaims: 64, clients: 16 } as const;
 /**
  * Divides a fixed amount of memory or slots between clients (ADR 76).
  *
- * A client may hold less than what remains free, so one client gets up to half of the budget and a newcomer finds room.
- * The second and third levels of a client, such as a link and its visitor, get up to a third and a quarter. Requests
- * beyond that wait in round-robin order. While they wait, leases are reclaimed from stalled transfers, and from clients
- * that hold much more than the waiting one.
+ * A client must always hold less than the amount that remains free, so it gets at most half of the budget and a new
+ * client always finds room. A `ClientId` has up to three levels, such as an account, its link and a visitor. The second
+ * level gets at most a third of the budget, and the third level a quarter.
+ *
+ * Requests beyond these limits wait in round-robin order. While they wait, leases are reclaimed from stalled transfers,
+ * and from clients that hold much more than the waiting client.
  */
 export class FairBudget {
   readonly #limits: FairBudgetLimits;
@@ -100,7 +102,10 @@ export class FairBudget {
     return this.#fits(claim) ? this.#grant(claim) : this.#wait(claim, signal);
   }
 
-  /** For optional uses, such as reading ahead. Returns undefined if the share has no room or any request is waiting. */
+  /**
+   * Acquires a lease for an optional use, such as reading ahead, without waiting. Returns undefined if the client's
+   * share has no room or another request is waiting.
+   */
   tryAcquire(client: ClientId, amount: number): Lease | undefined {
     const claim = this.#claimOf(client, amount, undefined);
     return this.#waiting.size === 0 && this.#fits(claim) ? this.#grant(claim) : undefined;
@@ -168,7 +173,9 @@ export class FairBudget {
     }
   }
 
-  /** Makes room for the waiting clients that hold the least. The transfers that have stalled longest go first. */
+  /**
+   * Reclaims leases for the waiting clients that hold the least, starting with the transfers that have stalled longest.
+   */
   #reclaim(): void {
     const nowMs = this.#deps.clock.monotonicMs();
     const candidates = [...this.#held.items()]
@@ -187,24 +194,24 @@ export class FairBudget {
         if (request === undefined) break;
         const at = candidates.findIndex(({ holding, stalledMs }) => this.#yieldsTo(request, holding, stalledMs));
         if (at < 0) break;
-        for (const { holding } of candidates.splice(at, 1)) this.#takeBack(holding);
+        for (const { holding } of candidates.splice(at, 1)) this.#revoke(holding);
       }
   }
 
   /**
-   * Two clients are compared at the first level at which they differ. A client can therefore never cause the closing of
-   * a transfer whose owner holds less than it does.
+   * Whether a lease may be reclaimed for a waiting request. The two clients are compared at the first level at which
+   * their ids differ. A client can therefore never displace a transfer whose owner holds less than it does.
    */
   #yieldsTo({ client: waiter, amount }: Waiting, { client }: Holding, stalledMs: number): boolean {
     const isStalled = stalledMs >= graceMs;
     if (client === waiter) return isStalled;
     const names = client.split("/");
     const level = waiter.split("/").findIndex((name, at) => name !== names[at]);
-    const [theirs = 0, own = 0] = [client, waiter].map((one) => this.#held.weightsOf(one)[level]);
-    return isStalled ? theirs >= own : theirs > 2 * (own + amount);
+    const [heldByHolder = 0, heldByWaiter = 0] = [client, waiter].map((id) => this.#held.weightsOf(id)[level]);
+    return isStalled ? heldByHolder >= heldByWaiter : heldByHolder > 2 * (heldByWaiter + amount);
   }
 
-  #takeBack(holding: Holding): void {
+  #revoke(holding: Holding): void {
     if (!this.#held.delete(holding)) return;
     this.#deps.counters.reclaimed.add();
     holding.reclaimable?.onReclaimed();
@@ -219,6 +226,6 @@ function cancelled(): HoldfastError {
 function tooBusy(): HoldfastError {
   return new HoldfastError(
     "tooBusy",
-    "Too many transfers are in progress for this account or link. Nothing was changed. Try again in a moment.",
+    phrase("Too many transfers are in progress for this account or link. Nothing was changed. Try again in a moment."),
   );
 }

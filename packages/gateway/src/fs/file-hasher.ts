@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError, toHex } from "@holdfast/base";
+import { isHoldfastError } from "@holdfast/base";
 import { SaveVersionHashSchema } from "@holdfast/proto/master/v1/content";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { Semaphore } from "@holdfast/runtime";
@@ -9,15 +9,16 @@ import { FileSystem } from "./file-system.ts";
 import type { Caller } from "./caller.ts";
 import type { RequestScope } from "./ports.ts";
 import type { OpenFile } from "./read-file.ts";
+import { newRequestId } from "./request-id.ts";
 
 /** After this many bytes of one account's file, the other accounts get their turn. */
 const sliceBytes = 8 * 2 ** 20;
 const slicesAtOnceMax = 2;
-/** Additional files are skipped until a client lists them again. */
+/** The maximum length of an account's queue. Additional files are skipped until a client lists them again. */
 const filesPerAccountMax = 1000;
-/** While the gateway is busy, each slice is followed by a pause that is this many times as long. */
+/** While the gateway is busy, the hasher pauses after each slice for this multiple of the time that the slice took. */
 const pauseFactor = 3;
-/** A request does not wait for an account whose queue holds more than this. */
+/** A request does not wait for checksums if its account has more than this many bytes queued. */
 const awaitedBytesMax = 2n ** 30n;
 
 export interface FileHasherDeps extends FileSystemDeps {
@@ -64,7 +65,10 @@ export class FileHasher {
     this.#deps = deps;
   }
 
-  /** Queues the files, waits for at most `waitMsMax`, and sets the checksums in those that are finished. Never rejects. */
+  /**
+   * Queues the files, waits for at most `waitMsMax`, and adds the checksums that are ready to the entries in `files`.
+   * Never rejects.
+   */
   async fill(caller: Caller, files: readonly Entry[], { algorithm, waitMsMax }: HashRequest): Promise<void> {
     if (files.length === 0 || this.#stopping.signal.aborted) return;
     const isIdle = !this.#queues.has(caller.userId);
@@ -109,7 +113,7 @@ export class FileHasher {
 
   async #run({ caller, entryId, versionId, algorithm }: Job): Promise<Checksums | undefined> {
     const { masters, random, logger, gatewayName } = this.#deps;
-    const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
+    const scope = { requestId: newRequestId(random), signal: this.#stopping.signal };
     if (scope.signal.aborted) return undefined;
     try {
       const file = await this.#slots.run(() => new FileSystem(this.#deps, caller, scope).open({ id: entryId }));

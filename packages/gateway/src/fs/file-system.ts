@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, HoldfastError, must } from "@holdfast/base";
+import { backOffMs, HoldfastError, must, phrase } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
 import { PropertyChangeSchema } from "@holdfast/proto/events/v1/events";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
@@ -17,6 +17,7 @@ import type { RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
 import {
   clientIdOf,
+  currentVersionId,
   entryFields,
   folderFields,
   targetFields,
@@ -38,7 +39,7 @@ import type { FileBody, StoredFile } from "./write/file-commit.ts";
 import { saveContent } from "./write/save-content.ts";
 import { writeFile } from "./write/write-file.ts";
 
-/** An entry with the folders above it, the caller's top folder first. */
+/** An entry with its ancestors, starting with the caller's top folder. */
 export interface EntryInPlace {
   readonly entry: Entry;
   readonly ancestors: Entry[];
@@ -67,11 +68,11 @@ export type RemoveOptions = SavingRules & { readonly ifEtag?: string | undefined
 /** The attributes that clients can set. Omitted ones do not change. Times are in milliseconds since 1970. */
 export interface Attributes {
   readonly modifiedAtMs?: bigint | undefined;
-  /** Its creation time. */
+  /** The creation time. */
   readonly birthAtMs?: bigint | undefined;
   /** The checksums of a file, such as "SHA1:value MD5:value". */
   readonly clientChecksums?: string | undefined;
-  /** Dead properties, which are set in this order. One without a value is removed. */
+  /** Dead properties, which are set in this order. A property without a value is removed. */
   readonly properties?: readonly {
     readonly namespace: string;
     readonly name: string;
@@ -94,11 +95,15 @@ export interface Transferred {
 const copyPauses = { minMs: 20, maxMs: 500 };
 
 /**
- * The files of one caller for one request, shared by all protocols. Each call is one atomic request to the leader,
- * except for large writes and copies. An entry that the caller may not access is `notFound`. The mount checks whether
- * the caller may write at all. A change resolves when it is committed, and is idempotent by the scope's request id, so
- * one object makes only one change; use `next` for another. Every call can fail with notFound, invalidArgument (a name
- * or path), unavailable or cancelled. Every change can fail with locked, unless the scope has the lock's token.
+ * Gives one caller access to files for the duration of one request. All protocols use this class.
+ *
+ * Each call is one atomic request to the leader, except for large writes and copies. An entry that the caller may not
+ * access is `notFound`, but the mount must check whether the caller may write at all. A change resolves when it is
+ * committed. It is idempotent by the scope's request id, so each instance can make only one change; call `next` to make
+ * another.
+ *
+ * Every call can fail with notFound, invalidArgument (a name or path), unavailable or cancelled. Every change can also
+ * fail with locked, unless the scope has the lock's token.
  */
 export class FileSystem {
   readonly #deps: FileSystemDeps;
@@ -112,8 +117,8 @@ export class FileSystem {
   }
 
   /**
-   * Returns an object for one more change. Its request id is derived from this one's, so a retry of the request gets
-   * the same id.
+   * Returns an instance for one more change. Its request id is derived from the current id, so a retry of the request
+   * gets the same id again.
    */
   next(): FileSystem {
     const { caller, scope } = this.#requester;
@@ -142,9 +147,9 @@ export class FileSystem {
   }
 
   /**
-   * Lists a consistent snapshot of a folder in one or more pages. A root folder includes "Shared with me" unless that
-   * is empty. Errors: notFound (by default also for a file), unavailable. They are thrown before the first page, except
-   * for a folder with more than 100,000 entries or while the gateway is short of memory.
+   * Lists a consistent snapshot of a folder in one or more pages. A root folder includes "Shared with me" if that
+   * folder has content. Errors: notFound (by default also for a file), unavailable. Errors are thrown before the first
+   * page, unless the folder has more than 100,000 entries or the gateway is short of memory.
    */
   list(folder: Ref, options: ListOptions = {}): AsyncGenerator<ListingPage> {
     return listFolder(this.#deps, this.#requester, folder, options);
@@ -157,7 +162,7 @@ export class FileSystem {
   }
 
   /**
-   * Sets all of the attributes or none. It makes no version, and a file keeps its ETag. Errors: denied, versionConflict,
+   * Sets the attributes atomically. No version is created, and a file keeps its ETag. Errors: denied, versionConflict,
    * quotaExceeded (too many or too large properties).
    */
   async setAttributes(at: Ref, attributes: Attributes, { ifEtag }: Pick<TransferRules, "ifEtag"> = {}): Promise<Entry> {
@@ -182,20 +187,20 @@ export class FileSystem {
   }
 
   /**
-   * Opens a version of a file. The default, 0, is the current version, which is the only one that viewers and links may
+   * Opens a version of a file. The default is the current version, which is the only one that viewers and links may
    * read. Errors: invalidArgument (a folder), dataLoss.
    */
-  async open(file: Ref, versionId = 0n): Promise<OpenFile> {
+  async open(file: Ref, versionId = currentVersionId): Promise<OpenFile> {
     const opened = await openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
-    // A leader before feature level 10 leaves this to the gateway.
+    // Leaders before feature level 10 do not stop link visitors from reading old versions, so the gateway checks too.
     if (this.#requester.caller.visitor !== undefined && opened.versionId !== opened.entry.versionId)
-      throw new HoldfastError("notFound", "The version does not exist (any more).");
+      throw new HoldfastError("notFound", phrase("This version no longer exists."));
     return opened;
   }
 
   /**
-   * Stores a whole file. After an error it is not visible, except that after `unavailable` or `deadline` it may be.
-   * Errors: nameTaken, versionConflict, checksumMismatch, quotaExceeded, noSpace, tooBusy.
+   * Stores a whole file. If the call fails, the file has not been stored, except after `unavailable` or `deadline`,
+   * when the outcome is unknown. Errors: nameTaken, versionConflict, checksumMismatch, quotaExceeded, noSpace, tooBusy.
    */
   async write(to: Target, body: FileBody, rules: WriteRules = {}): Promise<StoredFile> {
     return writeFile(this.#deps, this.#requester, writeFields(this.#requester.caller, to, rules), body);
@@ -206,7 +211,7 @@ export class FileSystem {
     const requester = this.#requester;
     const { caller, scope } = requester;
     const fields = { ...options, ...targetFields(caller, to, options) };
-    // A command that makes parents can't share a log entry with others.
+    // A command that creates parent folders cannot share a log entry with other commands.
     const done = await (fields.createParents === true
       ? requester.execute("createFolder", fields)
       : this.#deps.bytes.groups.execute(requester.command("createFolder", fields), onBehalfOf(caller, scope)));
@@ -242,7 +247,9 @@ export class FileSystem {
     return transferred(await saveContent(this.#deps, requester, "copyEntry", fields));
   }
 
-  /** Settles when a move or a copy is complete. Errors: precondition (it ended incomplete; the message says why). */
+  /**
+   * Waits until a move or a copy is complete. Errors: precondition (it stopped early; the message gives the reason).
+   */
   async untilCopied({ entry: { entryId }, isCopying }: Transferred): Promise<void> {
     const { query, scope } = this.#requester;
     for (let count = 0, isRunning = isCopying; isRunning; count++) {
@@ -251,7 +258,10 @@ export class FileSystem {
     }
   }
 
-  /** Moves to the trash, or deletes permanently. Errors: notEmpty, versionConflict, precondition, invalidArgument (a root). */
+  /**
+   * Moves an entry to the trash, or deletes it permanently. Errors: notEmpty, versionConflict, precondition,
+   * invalidArgument (a root folder).
+   */
   async remove(at: Ref, options: RemoveOptions = {}): Promise<void> {
     const { ifEtag: ifTag, onlyIfEmpty = false, onlyIfTrashed, isPermanent } = options;
     const { execute, caller } = this.#requester;
@@ -276,25 +286,26 @@ export class FileSystem {
     return this.#deps.bytes.withVerificationTimes(await query("getFileReplicas", { entryId }), scope);
   }
 
-  /** Space used by the caller's files, and what is left for more. */
+  /** Returns the space that the caller's files use, and the free space. */
   usage(): Promise<OwnUsage> {
     return readOwnUsage(this.#requester);
   }
 
   /**
-   * Streams the caller's changes after an index (0 = from now on). The first message has the starting index. An empty
-   * message comes every 5 s. `isReset`: changes were missed and everything must be reloaded. Errors: tooBusy.
+   * Streams the caller's changes after `fromIndex`, or all future changes if that is 0. The first message has the
+   * starting index, and an idle stream sends an empty message every 5 seconds. A message with `isReset` means that
+   * changes were missed and the client must reload everything. Errors: tooBusy.
    */
   watch(fromIndex: bigint): AsyncIterable<WatchResponse> {
     return watchChanges(this.#deps, this.#requester, fromIndex);
   }
 
-  /** The folders in the caller's top folder as S3 buckets, by name. */
+  /** Lists the folders in the caller's top folder as S3 buckets, sorted by name. */
   listBuckets(): Promise<readonly BucketInfo[]> {
     return listBuckets(this.#requester);
   }
 
-  /** The S3 bucket of this name, which need not exist. */
+  /** Returns a handle for the S3 bucket with this name, without checking that the bucket exists. */
   bucket(name: string): Bucket {
     return new Bucket(this.#deps, this.#requester, name);
   }
@@ -311,7 +322,10 @@ export class FileSystem {
     return new Uploads(this.#deps, this.#requester);
   }
 
-  /** The upload that the caller's client has given this name, or will. Errors: invalidArgument (the name). */
+  /**
+   * Returns a handle for an upload that the client names itself. It need not exist yet. Errors: invalidArgument (the
+   * name).
+   */
   namedUpload(name: string): NamedUpload {
     return new NamedUpload(this.#deps, this.#requester, name);
   }

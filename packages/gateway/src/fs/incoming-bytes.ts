@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { equalBytes, HoldfastError, joinBytes } from "@holdfast/base";
+import { equalBytes, HoldfastError, joinBytes, phrase } from "@holdfast/base";
 
 /** The result of `peekBytes`. */
 export interface PeekedBytes {
@@ -26,7 +26,7 @@ export async function peekBytes(source: AsyncIterable<Uint8Array>, bytesMax: num
   return { whole: undefined, source: continued(head, iterator) };
 }
 
-/** A stream of one piece. */
+/** Returns a stream that consists of one piece. */
 export async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
@@ -40,13 +40,13 @@ async function* continued(head: readonly Uint8Array[], rest: AsyncIterator<Uint8
   }
 }
 
-/** Passes a stream on, up to a maximum length. Errors: tooLarge. */
+/** Passes a stream through, and throws tooLarge if it exceeds `bytesMax`. */
 export async function* atMost(source: AsyncIterable<Uint8Array>, bytesMax: number): AsyncGenerator<Uint8Array> {
   let total = 0;
   for await (const bytes of source) {
     total += bytes.length;
     if (total > bytesMax)
-      throw new HoldfastError("tooLarge", `The body is larger than ${bytesMax} bytes. Nothing of it was stored.`);
+      throw new HoldfastError("tooLarge", `The request body is larger than ${bytesMax} bytes. Nothing was stored.`);
     yield bytes;
   }
 }
@@ -73,21 +73,21 @@ export async function collect(source: AsyncIterable<Uint8Array>): Promise<readon
   return pieces;
 }
 
-/** SHA-256 of the bytes. */
+/** Returns the SHA-256 of the bytes. */
 export function sha256Of(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(hash("sha256", bytes, "buffer"));
 }
 
-/** Throws checksumMismatch if the client has stated another hash. */
+/** Throws checksumMismatch if the client has stated a hash and it differs from the actual hash. */
 export function requireSha256(announced: Uint8Array | undefined, actual: Uint8Array): void {
   if (announced === undefined || equalBytes(announced, actual)) return;
   throw new HoldfastError(
     "checksumMismatch",
-    "The bytes that arrived do not match the checksum that was announced. Nothing was stored. Send them again.",
+    phrase("The uploaded data does not match its checksum. Nothing was stored. Upload the file again."),
   );
 }
 
 /** Throws cancelled if the client has disconnected, so that nothing is committed for it. */
-export function requireCaller(signal: AbortSignal): void {
-  if (signal.aborted) throw new HoldfastError("cancelled", "The caller ended the request. Nothing was stored.");
+export function requireConnected(signal: AbortSignal): void {
+  if (signal.aborted) throw new HoldfastError("cancelled", "The request was cancelled. Nothing was stored.");
 }

@@ -12,7 +12,7 @@ export type LimitedResource =
   | "watches"
   | "password_checks";
 
-/** Counts what a limit does to clients. */
+/** Counts the requests that a limit has refused, and the resources that it has reclaimed. */
 export interface LimitCounters {
   readonly refused: Counter;
   readonly reclaimed: Counter;

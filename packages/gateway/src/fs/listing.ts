@@ -9,15 +9,15 @@ import type { Requester } from "./requester.ts";
 
 export interface ListOptions {
   readonly withProperties?: boolean;
-  /** A file gives one page with itself as `folder`, and no entries. */
+  /** If the entry is a file, the listing has one page with the file as its `folder` and no entries. */
   readonly acceptsFile?: boolean;
   /** The root folder lists "Shared with me" even when it is empty, provided that the account has had a share. */
   readonly keepsSharedFolder?: boolean;
-  /** "Shared with me" comes with `absentFolderNames`. */
+  /** Fills in `absentFolderNames` when "Shared with me" is listed. */
   readonly withAbsentFolders?: boolean;
-  /** `ancestors` may be empty. That saves most of the work for a folder deep in a tree. */
+  /** Allows `ancestors` to be empty, which saves most of the work for a folder deep in a tree. */
   readonly omitsAncestors?: boolean;
-  /** The most entries on a page. Default: as many as the masters send. */
+  /** The maximum number of entries to fetch from the masters at once. The default is the most that they send. */
   readonly pageEntries?: number;
 }
 
@@ -29,11 +29,11 @@ export interface ListingPage {
   /** A page has at most a few hundred entries. */
   readonly entries: readonly Entry[];
   /**
-   * With `withProperties`, the dead properties by entry id. It covers at least this page's entries, and on the first
-   * page also the folder.
+   * The dead properties by entry id, if `withProperties` is set. The map covers at least this page's entries, and on
+   * the first page also the folder.
    */
   readonly properties: ReadonlyMap<bigint, readonly DeadProperty[]>;
-  /** See `holdfast.master.v1.ListFolderResponse`. They may be repeated on later pages. */
+  /** See `holdfast.master.v1.ListFolderResponse`. The names may be repeated on later pages. */
   readonly absentFolderNames: readonly string[];
 }
 
@@ -41,6 +41,8 @@ export interface ListingPage {
 const aheadBytesMax = 16 * 2 ** 20;
 /** The typical size of a packed entry with a checksum. */
 const entryBytes = 160;
+/** The largest page that the masters send. */
+const pageEntriesMax = 16_000;
 const attemptsMax = 3;
 /** Entries are unpacked in small batches, because V8's garbage collector copies all that are still in use. */
 const unpackedEntriesMax = 200;
@@ -53,15 +55,16 @@ export async function* listFolder(
   deps: FileSystemDeps,
   { query, caller }: Requester,
   at: Ref,
-  { pageEntries: limit = 16_000, ...options }: ListOptions,
+  { pageEntries: limit = pageEntriesMax, ...options }: ListOptions,
 ): AsyncGenerator<ListingPage> {
   const request = { ...folderFields(caller, at), ...options, isListing: true, limit };
   const pageAfter = async (page: ListFolderResponse): Promise<ListFolderResponse> => {
     const next = await query("listFolder", { ...request, cursor: page.cursor, snapshotId: page.snapshotId });
-    if (next.index === page.index || (next.folder?.tag && next.folder.tag === page.folder?.tag)) return next;
-    throw new HoldfastError("unavailable", "The folder changed while it was listed. List it again.", {
-      cause: interrupted,
-    });
+    const isSameSnapshot = next.index === page.index;
+    const isUnchanged = Boolean(next.folder?.tag) && next.folder?.tag === page.folder?.tag;
+    if (isSameSnapshot || isUnchanged) return next;
+    const message = "The folder changed while it was being listed. Try again.";
+    throw new HoldfastError("unavailable", message, { cause: interrupted });
   };
   let release: (() => void) | undefined;
   const fetchAhead = async (): Promise<ListFolderResponse[]> => {
@@ -70,7 +73,8 @@ export async function* listFolder(
     if (last.cursor.length === 0) return pages;
     const wantedBytes = Math.min(aheadBytesMax, last.totalCount * entryBytes + 2 * sizeOf(last));
     release ??= deps.readAheadMemory.tryAcquire(clientOf(caller), wantedBytes)?.release;
-    for (let leftBytes = release ? wantedBytes - sizeOf(last) : 0; last.cursor.length > 0 && leftBytes > 0;) {
+    let leftBytes = release === undefined ? 0 : wantedBytes - sizeOf(last);
+    while (last.cursor.length > 0 && leftBytes > 0) {
       last = await pageAfter(last);
       pages.push(last);
       leftBytes -= sizeOf(last);

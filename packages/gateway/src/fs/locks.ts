@@ -3,6 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { activeLocks, HoldfastError, ignoringKinds, must } from "@holdfast/base";
 import type { ListLockedResponse } from "@holdfast/proto/master/v1/locks";
 import { LockSchema, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
+import { readOnlyMessage } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import { clientIdOf, entryFields, folderFields, type Ref } from "./refs.ts";
@@ -12,7 +13,7 @@ export interface LockRequest {
   readonly isShared?: boolean;
   /** Whether the lock also covers everything below a folder (Depth: infinity). */
   readonly isDeep?: boolean;
-  /** It is stored and returned verbatim, and has at most `lockOwnerBytesMax` bytes. */
+  /** The client's description of the lock's owner. It is stored verbatim, and has at most `lockOwnerBytesMax` bytes. */
   readonly ownerXml?: string;
   /** The masters grant 1.5 times this duration, but at most 90 minutes, which is also the default. */
   readonly timeoutSeconds?: number | undefined;
@@ -28,15 +29,17 @@ export interface GrantedLock {
 
 type Stat = (at: Ref) => Promise<{ readonly entry: Entry; readonly ancestors: readonly Entry[] }>;
 
-/** The tokens of locks that are not stored begin like this. */
+/** The prefix of the tokens of nominal locks, which are not stored. */
 const nominalPrefix = "opaquelocktoken:00000000-0000-";
 const nominalSeconds = 3600;
 
 /**
- * Write locks (RFC 4918, sections 6 and 7). A request presents its tokens in `RequestScope.lockTokens`. Entries include
- * their locks: `activeLocks` returns those that protect an entry, and `coveringLocks` those whose tokens count for it.
- * Windows Explorer also locks files that it only reads. A caller who may not write therefore gets a nominal lock, which
- * is not stored and blocks nobody, and a mount requires only the permission to read for `lock`, `refresh` and `unlock`.
+ * Manages write locks (RFC 4918, sections 6 and 7). A request presents its tokens in `RequestScope.lockTokens`. Entries
+ * include their locks; see `activeLocks` and `coveringLocks`.
+ *
+ * Windows Explorer also locks files that it only reads. A read-only caller therefore gets a nominal lock, which is not
+ * stored and blocks nobody. For the same reason, a mount requires only read permission for `lock`, `refresh` and
+ * `unlock`.
  */
 export class Locks {
   readonly #deps: FileSystemDeps;
@@ -50,8 +53,8 @@ export class Locks {
   }
 
   /**
-   * Locks an entry. If only the last name of a path is missing, it makes an empty file. Errors: locked, notFound (the
-   * folder), denied (the file can't be made), quotaExceeded, tooBusy (too many locks).
+   * Locks an entry. If the folder exists but the file does not, an empty file is created. Errors: locked, notFound (the
+   * folder), denied (the file cannot be created), quotaExceeded, tooBusy (too many locks).
    */
   async lock(at: Ref, request: LockRequest = {}): Promise<GrantedLock> {
     const { caller, scope, execute } = this.#requester;
@@ -76,8 +79,8 @@ export class Locks {
   }
 
   /**
-   * Extends the lock that covers an entry and whose token the scope has, also a lapsed one. Errors: precondition (there is
-   * none), locked.
+   * Extends a lock on an entry, even if the lock has expired. The scope must have the lock's token. Errors:
+   * precondition (there is no such lock), locked.
    */
   async refresh(at: Ref, timeoutSeconds?: number): Promise<GrantedLock> {
     const token = this.#requester.scope.lockTokens?.find(isNominalToken);
@@ -87,25 +90,31 @@ export class Locks {
     return this.#granted(done.outcome?.lock, false);
   }
 
-  /** Ends a lock that covers an entry. Errors: precondition (none has this token), denied (it is another account's). */
+  /**
+   * Releases a lock on an entry. Errors: precondition (no lock has this token), denied (another account holds the
+   * lock).
+   */
   async unlock(at: Ref, token: string): Promise<void> {
     if (isNominalToken(token)) return;
     this.#requireWriter();
     await this.#requester.execute("unlockEntry", { ...entryFields(at), token });
   }
 
-  /** Ends the locks that cover an entry, without their tokens. Errors: denied (not the holder, the owner or a manager). */
+  /**
+   * Removes the locks on an entry without their tokens. Errors: denied (the caller is not the holder, the owner or a
+   * manager).
+   */
   async break(entryId: bigint): Promise<Entry> {
     return entryAfter(await this.#requester.execute("breakLocks", { entryId }));
   }
 
-  /** The locks that protect an entry: its own, then those of the folders above it. */
+  /** Returns the locks that protect an entry: first its own, then the locks of its ancestors. */
   async of(at: Ref): Promise<Lock[]> {
     const { entry, ancestors } = await this.#stat(at);
     return activeLocks(entry, ancestors);
   }
 
-  /** The first locked entries below a folder, and how many there are. */
+  /** Returns the first few locked entries below a folder, and their total number. */
   below(folderId: bigint): Promise<ListLockedResponse> {
     return this.#requester.query("listLocked", folderFields(this.#requester.caller, { id: folderId }));
   }
@@ -121,7 +130,8 @@ export class Locks {
     fields: Partial<Pick<Lock, "token" | "isShared" | "isDeep" | "ownerXml">>,
   ): Promise<GrantedLock> {
     const found = await this.#stat(at).catch(ignoringKinds("notFound"));
-    if (found === undefined) throw new HoldfastError("denied", "You may not make a file here. Nothing was changed.");
+    if (found === undefined)
+      throw new HoldfastError("denied", "You do not have permission to create a file here. Nothing was changed.");
     const { userId: holderId, email } = this.#requester.caller;
     const createdAtMs = BigInt(Math.floor(this.#deps.clock.wallMs()));
     const times = { createdAtMs, expiresAtMs: createdAtMs + BigInt(1000 * nominalSeconds) };
@@ -131,12 +141,13 @@ export class Locks {
   }
 
   #requireWriter(): void {
-    if (this.#requester.caller.access.isReadOnly)
-      throw new HoldfastError("denied", "This app password can only read. Nothing was changed.");
+    if (this.#requester.caller.access.isReadOnly) throw new HoldfastError("denied", readOnlyMessage);
   }
 }
 
-/** Whether a token is that of a nominal lock. No entry has it, but a condition that names it holds. */
+/**
+ * Whether a token belongs to a nominal lock. No entry has such a token, but a condition that names it counts as true.
+ */
 export function isNominalToken(token: string): boolean {
   return token.startsWith(nominalPrefix);
 }
@@ -147,7 +158,7 @@ function tokenOf(requestId: string): string {
   return `opaquelocktoken:${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(12, 15)}-a${hex.slice(15, 18)}-${hex.slice(18, 30)}`;
 }
 
-/** On the wire 0 means "as long as possible". */
+/** Converts a timeout to the command's field, in which 0 means "as long as possible". */
 function timeoutFields(seconds: number | undefined): { readonly timeoutSeconds: number } {
   return { timeoutSeconds: seconds === undefined || seconds >= 2 ** 32 ? 0 : Math.max(1, Math.floor(seconds)) };
 }

@@ -22,7 +22,7 @@ export class Mailbox<T> implements AsyncIterable<T> {
     return this.#held.length === 0;
   }
 
-  /** Never waits. Ignores messages after `close` or `fail`. */
+  /** Adds a message without waiting. Messages are ignored after `close` or `fail`. */
   push(message: T): void {
     if (this.#isClosed) return;
     if (this.#held.length >= this.#messagesMax) this.#held = [...this.#overflow(this.#held, message)];
@@ -36,7 +36,7 @@ export class Mailbox<T> implements AsyncIterable<T> {
     this.#wakeReader();
   }
 
-  /** Makes the iteration throw at once. */
+  /** Discards the queued messages and makes the iteration throw immediately. */
   fail(thrown: unknown): void {
     if (this.#isClosed) return;
     this.#held = [];

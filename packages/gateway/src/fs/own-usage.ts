@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { UsageSchema, type GetUsageResponse } from "@holdfast/proto/master/v1/usage";
+import { isLimitedToFolder } from "./caller.ts";
 import type { Requester } from "./requester.ts";
 
 /** See `holdfast.drive.v1.GetUsageResponse`. */
@@ -14,10 +15,11 @@ export async function readOwnUsage({ query, caller }: Requester): Promise<OwnUsa
   const { files, oldVersions, trash, quotaBytes, limits, idFloor } = usage;
   const usedBytes = [files, oldVersions, trash].reduce((sum, part) => sum + (part?.bytes ?? 0n), 0n);
   const leftBytes = quotaBytes > usedBytes ? quotaBytes - usedBytes : 0n;
-  const isLimited = quotaBytes > 0n && leftBytes < usage.freeBytes;
-  const freeBytes = isLimited ? leftBytes : usage.freeBytes;
+  const isQuotaTighter = quotaBytes > 0n && leftBytes < usage.freeBytes;
+  const freeBytes = isQuotaTighter ? leftBytes : usage.freeBytes;
   const { folderId } = caller.access;
-  if (folderId === 0n) return { files, oldVersions, trash, quotaBytes, usedBytes, freeBytes, limits, idFloor };
+  if (!isLimitedToFolder(caller.access))
+    return { files, oldVersions, trash, quotaBytes, usedBytes, freeBytes, limits, idFloor };
   const { treeFileCount = 0n, treeBytes = 0n } = (await query("getEntry", { entryId: folderId })).entry ?? {};
   const inFolder = create(UsageSchema, { fileCount: treeFileCount, bytes: treeBytes });
   return { files: inFolder, usedBytes: treeBytes, quotaBytes: 0n, freeBytes, idFloor };

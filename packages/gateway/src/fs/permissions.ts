@@ -20,9 +20,9 @@ const none: Permissions = { mayAdd: false, mayEdit: false, mayMove: false, mayRe
 const sharedFolderId = BigInt(sharedWithMeId);
 
 /**
- * Predicts what the masters would let a caller do with the entries of one folder, using their rule without sending a
- * request. `parent` is the last of an entry's ancestors, or the folder of a listing; undefined for the caller's top
- * folder.
+ * Predicts what the masters would let a caller do with the entries of one folder. It applies the masters' own rules
+ * without sending a request. `parent` is the folder that contains the entries, or undefined if the entry is the
+ * caller's top folder itself.
  */
 export function permissionsIn(caller: Caller, parent: Entry | undefined): (entry: Entry) => Permissions {
   if (caller.access.isReadOnly || caller.visitor !== undefined) return () => none;
@@ -39,7 +39,7 @@ function judge({ userId, access }: Caller, parent: Entry | undefined, entry: Ent
   const folderId = Number(access.folderId);
   const target = {
     entryId: Number(entry.entryId),
-    // The caller was shown the entry, so it is within their folder.
+    // The caller can see the entry, so it must be inside the folder to which they are limited.
     ancestorIds: [folderId],
     ownerId: Number(entry.ownerId),
     isInTrash: false,

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { assert, equalBytes, HoldfastError, must, sumOf, systemClient, type ClientId } from "@holdfast/base";
+import { assert, equalBytes, HoldfastError, must, phrase, sumOf, systemClient, type ClientId } from "@holdfast/base";
 import { smallExtentBytesMax } from "@holdfast/client";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
@@ -8,6 +8,7 @@ import type { FileSystemDeps } from "./deps.ts";
 import type { Lease } from "./fair-budget.ts";
 import { collect, once, sha256Of } from "./incoming-bytes.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
+import { currentVersionId } from "./refs.ts";
 import type { Requester } from "./requester.ts";
 import { checkOfOwner, isCheckDue, whileAllowed } from "./while-allowed.ts";
 
@@ -15,21 +16,21 @@ import { checkOfOwner, isCheckDue, whileAllowed } from "./while-allowed.ts";
 export interface OpenFile {
   readonly entry: Entry;
   /**
-   * Whether the caller owns the file. Anyone else's access can end at any moment, so nothing may be cached for them.
+   * Whether the caller owns the file. Anyone else can lose access at any moment, so their browser must not cache it.
    */
   readonly isOwn: boolean;
-  /** The client that has opened it. */
+  /** The client that has opened the file. */
   readonly client: ClientId;
   readonly versionId: bigint;
   readonly sizeBytes: number;
   /** Modification time of this version, or the time of its upload if unknown. */
   readonly modifiedAtMs: number;
   /**
-   * Identifies the content for caches: the same for equal content of one owner. It differs between owners, because
-   * otherwise response times would reveal what files others have. Hex digits.
+   * Returns a cache key in hex. Files with the same content and the same owner have the same key. Keys differ between
+   * owners, because otherwise response times would reveal which files other users have.
    */
   contentKey(): string;
-  /** The SHA-256 of each chunk, or of the whole content if it has none. */
+  /** Returns the SHA-256 of each chunk, or of the whole content if the file is stored inline. */
   hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
   /**
    * Reads a range, which must be within the file. Errors (while iterating): dataLoss, notFound (access has ended),
@@ -52,9 +53,9 @@ export async function openFile(
 ): Promise<OpenFile> {
   const layout = await requester.query("getFileLayout", { readsExtents: true, ...which });
   const { entryId, versionId } = which;
-  const isHistory = versionId !== 0n && versionId !== layout.entry?.versionId && which.isContinuing !== true;
-  if (!isHistory) return openLayout(deps, requester, layout, { versionId });
-  // An editor who becomes a viewer keeps the file, but loses its earlier versions.
+  const isOldVersion = versionId !== currentVersionId && versionId !== layout.entry?.versionId;
+  if (!isOldVersion || which.isContinuing === true) return openLayout(deps, requester, layout, { versionId });
+  // An editor who is downgraded to a viewer can still read the file, but not its earlier versions.
   const recheck = async ({ query }: Requester) => {
     await query("getEntry", { entryId: layout.entry?.entryId ?? entryId });
     await query("getTree", { versionIds: [versionId], isCheck: true });
@@ -74,12 +75,12 @@ export function openLayout(
   deps: FileSystemDeps,
   requester: Requester,
   layout: GetFileLayoutResponse,
-  { versionId = 0n, recheck }: LayoutOptions = {},
+  { versionId = currentVersionId, recheck }: LayoutOptions = {},
 ): OpenFile {
   const { caller } = requester;
   const entry = must(layout.entry, "a layout names its file");
   if (entry.kind !== EntryKind.FILE)
-    throw new HoldfastError("invalidArgument", "A folder has no content of its own. Open one of its files.");
+    throw new HoldfastError("invalidArgument", phrase("This is a folder, not a file. Open one of the files in it."));
   verifyInlineContent(layout);
   deps.layouts.share(layout);
   const sizeBytes = layoutSizeBytes(layout);
@@ -105,7 +106,7 @@ export function openLayout(
     entry,
     isOwn,
     client,
-    versionId: versionId === 0n ? entry.versionId : versionId,
+    versionId: versionId === currentVersionId ? entry.versionId : versionId,
     sizeBytes,
     modifiedAtMs: Number(layout.modifiedAtMs),
     contentKey: () => contentKeyOf(entry.ownerId, layout),
@@ -156,7 +157,8 @@ export async function* boundedRead(
 ): AsyncGenerator<Uint8Array> {
   const endBytes = range.offsetBytes + range.lengthBytes;
   let slot: Lease | undefined;
-  // A stalled download stops reading by itself. One that loses its slot to another client queues for a new one.
+  // A stalled download stops reading automatically. If a download loses its slot to another client, it queues for a new
+  // slot.
   const reclaimable = { stalledMs: () => 0, onReclaimed: () => (slot = undefined) };
   try {
     for (let offsetBytes = range.offsetBytes; offsetBytes < endBytes;) {
@@ -180,12 +182,17 @@ export async function* boundedRead(
   }
 }
 
-/** Waiting downloads count too, because a client gets only a few slots while others hold many. */
+/**
+ * Counts a client's downloads. Waiting downloads are included, because a client gets only a few slots while others hold
+ * many.
+ */
 function downloadCountOf({ downloadSlots }: FileSystemDeps, client: ClientId): number {
   return downloadSlots.heldBy(client) + downloadSlots.waitingCountOf(client);
 }
 
-/** Chooses the longest read for which there is memory: all the rest, the rest of one chunk, or one small piece. */
+/**
+ * Chooses the longest read for which there is memory: the rest of the range, the rest of one chunk, or one small piece.
+ */
 function nextRead(
   deps: FileSystemDeps,
   client: ClientId,
@@ -210,12 +217,17 @@ function nextRead(
   return reserve(Math.min(leftBytes, chunkEndBytes - offsetBytes)) ?? lean;
 }
 
-/** Chunks are verified by whoever reads them. A very small file has none, and comes with the master's answer. */
+/**
+ * Verifies the content of a very small file, which arrives with the master's response. Larger files are verified chunk
+ * by chunk as they are read.
+ */
 function verifyInlineContent({ inlineContent, inlineSha256 }: GetFileLayoutResponse): void {
   if (inlineSha256.length === 0 || equalBytes(sha256Of(inlineContent), inlineSha256)) return;
   throw new HoldfastError(
     "dataLoss",
-    "This file is damaged, so it is not sent. Restore an earlier version or upload it again, and tell your administrator.",
+    phrase(
+      "This file is damaged and cannot be downloaded. Restore an earlier version or upload the file again, and tell your administrator.",
+    ),
   );
 }
 

@@ -3,10 +3,13 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Caller } from "./caller.ts";
 
 /**
- * A file or folder. A path begins with "/", the caller's top folder. Where only a folder can be meant, the id 0 is that
- * folder, too.
+ * Identifies a file or folder. A path begins with "/", which is the caller's top folder. Where a folder is expected,
+ * the id 0 also stands for the top folder.
  */
 export type Ref = { readonly id: bigint } | { readonly path: string };
+
+/** Where a version id is expected, this value stands for the file's current version. */
+export const currentVersionId = 0n;
 
 /** The destination of a new, moved or copied entry. The name is stored in NFC. */
 export interface Target {
@@ -16,8 +19,9 @@ export interface Target {
 
 export interface SavingRules {
   /**
-   * Set by mounts, where a change may be one step of an application's save (ADR 57). A file that is removed or renamed
-   * to a backup, and stored again within moments, keeps its identity. Temporary files leave no trace.
+   * Set by mounts, where a change may be one of the steps in which an application saves a file (ADR 57). If a file is
+   * deleted or renamed to a backup and then stored again within moments, it keeps its identity. Temporary files leave
+   * no trace.
    */
   readonly isSaving?: boolean;
 }
@@ -25,14 +29,14 @@ export interface SavingRules {
 export interface TargetRules extends SavingRules {
   /** What to do if the name is taken. Default: fail. */
   readonly onConflict?: ConflictPolicy;
-  /** Missing folders of the parent's path are made in the same step. */
+  /** Creates any missing folders in the parent's path in the same step. */
   readonly createParents?: boolean;
 }
 
 export interface WriteRules extends TargetRules {
   /**
-   * Replaces the file only if it has this version, which its ETag names; 0 matches any version. It overrides
-   * `onConflict`.
+   * Replaces the file only if it has this version, which is taken from its ETag. The value 0 matches any existing
+   * version. This rule overrides `onConflict`.
    */
   readonly ifVersionId?: bigint | undefined;
 }
@@ -45,30 +49,36 @@ export interface TransferRules extends WriteRules {
    * in the same step.
    */
   readonly overwrites?: boolean;
-  /** The modification time and the creation time that it gets, in ms since 1970. */
+  /** The new modification time and creation time, in milliseconds since 1970. */
   readonly modifiedAtMs?: bigint | undefined;
   readonly birthAtMs?: bigint | undefined;
 }
 
-/** The target id of a move or copy by path. It is part of the request's fingerprint, so all gateways must send the same. */
+/**
+ * The placeholder for the target id when a move or copy names its target by path. It is part of the request's
+ * fingerprint, so all gateways must send the same value.
+ */
 const noFolderId = 2n ** 48n - 1n;
 
-/** The fields of a request that name an entry. Errors: invalidArgument. */
+/** Returns the request fields that identify an entry. Errors: invalidArgument. */
 export function entryFields(at: Ref): { readonly entryId: bigint; readonly path?: string } {
   return "id" in at ? { entryId: at.id } : { entryId: 0n, path: validPath(at.path) };
 }
 
-/** The fields of a request that name a folder. Errors: invalidArgument. */
+/** Returns the request fields that identify a folder. Errors: invalidArgument. */
 export function folderFields(caller: Caller, at: Ref): { readonly folderId: bigint; readonly path?: string } {
   return "id" in at ? { folderId: at.id || caller.rootEntryId } : { folderId: 0n, path: validPath(at.path) };
 }
 
-/** See `CommitFile.client_id`. It is six bytes of the hash of the session or the app password. */
+/**
+ * Returns the `CommitFile.client_id` of a save, which is the first six bytes of the hash of the session or app
+ * password.
+ */
 export function clientIdOf({ tokenSha256 }: Caller, { isSaving }: SavingRules): bigint | undefined {
   return isSaving === true ? BigInt(new ByteReader(tokenSha256).bigEndian(6)) : undefined;
 }
 
-/** The fields of a command that makes an entry. Errors: invalidArgument. */
+/** Returns the fields of a command that creates an entry. Errors: invalidArgument. */
 export function targetFields(caller: Caller, to: Target, rules: TargetRules) {
   const { folderId, path } = folderFields(caller, to.parent);
   const createParents = path === undefined ? undefined : rules.createParents;
@@ -76,17 +86,23 @@ export function targetFields(caller: Caller, to: Target, rules: TargetRules) {
   return { parentId: folderId, parentPath: path, createParents, name: validName(to.name), clientId };
 }
 
-/** The fields of a command that stores a file. Errors: invalidArgument. */
+/** Returns the fields of a command that stores a file. Errors: invalidArgument. */
 export function writeFields(caller: Caller, to: Target, rules: WriteRules) {
   return { ...targetFields(caller, to, rules), ...conflictFields(rules) };
 }
 
-/** A condition replaces the conflict policy. The policy is then always FAIL, because it is part of the request's fingerprint. */
+/**
+ * A version condition overrides the conflict policy. The policy is then always sent as FAIL, because it is part of the
+ * request's fingerprint.
+ */
 function conflictFields({ onConflict = ConflictPolicy.FAIL, ifVersionId }: WriteRules) {
   return { conflict: ifVersionId === undefined ? onConflict : ConflictPolicy.FAIL, ifVersionId };
 }
 
-/** The fields of a move or a copy. What `to` leaves out stays as it is. Errors: invalidArgument. */
+/**
+ * Returns the fields of a move or a copy. If `to` omits the folder or the name, that part does not change. Errors:
+ * invalidArgument.
+ */
 export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, rules: TransferRules) {
   const { folderId = 0n, path } = to.parent === undefined ? {} : folderFields(caller, to.parent);
   return {

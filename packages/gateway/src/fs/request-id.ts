@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, toHex } from "@holdfast/base";
+import type { Random } from "@holdfast/runtime";
 
 /**
  * Parses the request id that a client uses for all its retries: 32 hex digits or a UUID. Undefined if the text is
@@ -9,10 +10,18 @@ export function parseRequestId(text: string): string | undefined {
   if (text === "") return undefined;
   const digits = text.replaceAll("-", "").toLowerCase();
   if (/^[0-9a-f]{32}$/.test(digits)) return digits;
-  throw new HoldfastError("invalidArgument", "A request id is 32 random hex digits or a UUID. Nothing was changed.");
+  throw new HoldfastError(
+    "invalidArgument",
+    "A request id must be 32 random hex digits or a UUID. Nothing was changed.",
+  );
 }
 
 /** Derives a request id from a text, so that every attempt with the same text has the same id on every gateway. */
 export function derivedRequestId(text: string): string {
   return hash("sha256", text).slice(0, 32);
+}
+
+/** Returns a random request id. */
+export function newRequestId(random: Random): string {
+  return toHex(random.bytes(16));
 }

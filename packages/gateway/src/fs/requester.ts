@@ -1,5 +1,5 @@
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
-import { must, toHex } from "@holdfast/base";
+import { ByteReader, must } from "@holdfast/base";
 import { CommandSchema, type ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { PrincipalSchema, type Principal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -7,7 +7,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { Random } from "@holdfast/runtime";
 import type { Caller } from "./caller.ts";
 import type { CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";
-import { derivedRequestId } from "./request-id.ts";
+import { derivedRequestId, newRequestId } from "./request-id.ts";
 
 /** The fields of a message. Any object with fields of the same names fits, such as a request of the public API. */
 type Fields<M> = Partial<Omit<M, "$typeName" | "$unknown">>;
@@ -42,10 +42,12 @@ export class Requester {
 
   /** Returns a requester with a random request id, for a command that a retry of the request must execute again. */
   withNewId(random: Random): Requester {
-    return this.with({ requestId: toHex(random.bytes(16)) });
+    return this.with({ requestId: newRequestId(random) });
   }
 
-  /** Adds to a layout what is needed to query it again if its replicas fail. */
+  /**
+   * Adds the caller's identity to a file layout, so that the reader can fetch the layout again if its replicas fail.
+   */
   located(layout: LocatedFile["layout"]): LocatedFile {
     const { userId, visitor } = this.caller;
     return { layout, userId, visitor: visitor && principalOf(this.caller, this.scope) };
@@ -73,7 +75,7 @@ export class Requester {
   };
 }
 
-/** The options of a command for a caller. */
+/** Returns the options for a command that is sent on behalf of a caller. */
 export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions {
   const { requestId, signal, retryForMs } = scope;
   return {
@@ -85,14 +87,14 @@ export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions 
   };
 }
 
-/** How the event log names a caller. */
+/** Returns the name of a caller in the event log. */
 export function actorOf({ userId, visitor }: Caller): string {
   return `${visitor === undefined ? "user" : "link"}:${userId}`;
 }
 
 /**
- * Scopes a request id to a caller. The masters answer a known id with its first outcome, and ids are not secret, so
- * without this someone could learn the outcome of another caller's request.
+ * Scopes a request id to a caller. The masters answer a repeated id with the stored outcome, and ids are not secret.
+ * Without the scope, a user could learn the outcome of another user's request.
  */
 export function ownRequestId({ userId, access, visitor }: Caller, requestId: string): string {
   return derivedRequestId(`${userId}:${visitor?.visitorId ?? access.folderId}:${requestId}`);
@@ -124,8 +126,11 @@ function createPrincipal(caller: Caller, lockTokens: readonly string[] = []): Pr
   return create(PrincipalSchema, { kind: { case: "account", value: account } });
 }
 
-/** Identifies an app password that may not delete permanently, by the first six bytes of its hash. Never 0. */
+/**
+ * Returns the id of an app password that may not delete permanently, or undefined for any other caller. The id is
+ * derived from the first six bytes of the password's hash, and is never 0.
+ */
 function restrictedId({ access, tokenSha256 }: Caller): bigint | undefined {
   if (access.mayDeletePermanently) return undefined;
-  return BigInt(tokenSha256.subarray(0, 6).reduce((id, byte) => id * 0x100 + byte, 0) + 1);
+  return BigInt(new ByteReader(tokenSha256).bigEndian(6) + 1);
 }

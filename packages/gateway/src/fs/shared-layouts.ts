@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 
-/** A shorter list takes less memory than the buffers of a connection. */
+/** Shorter chunk lists are not shared, because they take less memory than the buffers of a connection. */
 const sharedChunksMin = 64;
 
 /**
@@ -14,7 +14,10 @@ export class SharedLayouts {
     if (this.#byKey.get(key)?.deref() === undefined) this.#byKey.delete(key);
   });
 
-  /** Replaces the list in a new layout with the shared one, which takes over its newer locations. */
+  /**
+   * Replaces the chunk list in a new layout with the shared list, and updates the shared list with the newer replica
+   * locations.
+   */
   share(layout: GetFileLayoutResponse): void {
     const { chunks } = layout;
     if (chunks.length < sharedChunksMin) return;
@@ -27,7 +30,7 @@ export class SharedLayouts {
   }
 }
 
-/** Equal only for the same bytes in the same chunks, as in copies of a file. */
+/** Returns a key that is equal only for the same bytes in the same chunks, as in copies of a file. */
 function keyOf(chunks: readonly ChunkLayout[]): string {
   const hash = createHash("sha256");
   for (const { chunkId, offsetBytes, lengthBytes, sha256 } of chunks)

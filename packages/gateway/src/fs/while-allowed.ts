@@ -1,7 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 
-/** How long one permission check of the masters stays valid. A revocation therefore takes effect within a second. */
+/** How long a permission check stays valid. This makes a revocation take effect within a second. */
 export const recheckIntervalMs = 500;
 /** How long an owner's download waits for a permission check before it continues. */
 const ownerWaitMs = 250;
@@ -40,8 +40,8 @@ export interface Refusal {
 }
 
 /**
- * Runs the check of a download that should survive an election. Returns the error that must end the download, or
- * undefined if access was confirmed or the masters did not answer.
+ * Runs the permission check for a download that should continue during a leader election. Returns the error that must
+ * end the download, or undefined if access was confirmed or the masters did not answer.
  */
 export async function refusalBy(check: () => Promise<unknown>): Promise<Refusal | undefined> {
   try {
@@ -53,8 +53,9 @@ export async function refusalBy(check: () => Promise<unknown>): Promise<Refusal 
 }
 
 /**
- * Wraps the check for an owner's download; an owner can lose a file through a transfer. It throws only after the
- * masters have refused. While they are slow or unreachable, the download continues with one check pending.
+ * Wraps the permission check for a download by the file's owner, who can lose access through a transfer of ownership.
+ * The wrapper throws only after the masters have refused. While they are slow or unreachable, the download continues
+ * with one check pending.
  */
 export function checkOfOwner(check: () => Promise<unknown>, timers: Timers): () => Promise<void> {
   let refusal: Refusal | undefined;

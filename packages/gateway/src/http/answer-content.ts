@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import { smallExtentBytesMax } from "@holdfast/client";
 import type { ByteRange } from "../fs/ports.ts";
 import type { OpenFile } from "../fs/read-file.ts";
@@ -32,7 +32,7 @@ export async function answerContent(exchange: Exchange, content: Content, tag: s
   if (verdict === "failed")
     throw new HoldfastError(
       "precondition",
-      "The file has another version than the one you asked for. Nothing was read.",
+      phrase("The file has changed since the version that you requested. Start the download again."),
     );
   if (verdict === "notModified") return void response.writeHead(304).end();
   const requested = isRangeWanted(conditions, tag)
@@ -40,7 +40,7 @@ export async function answerContent(exchange: Exchange, content: Content, tag: s
     : ({ kind: "whole" } as const);
   if (requested.kind === "unsatisfiable") {
     response.setHeader("Content-Range", `bytes */${sizeBytes}`);
-    const message = "The range lies outside the file.";
+    const message = "The requested range is outside the file.";
     return sendJson(response, 416, { kind: "invalidArgument", message, requestId: info.requestId });
   }
   const range = requested.kind === "part" ? requested.range : { offsetBytes: 0, lengthBytes: sizeBytes };

@@ -1,6 +1,6 @@
 /**
- * The session token or app password in an `Authorization` header: as `Bearer`, or as the password of `Basic`. Undefined if
- * there is none.
+ * Returns the session token or app password in an `Authorization` header, which is either the `Bearer` token or the
+ * `Basic` password. Returns undefined if the header has neither.
  */
 export function credentialOf(header: string | undefined): string | undefined {
   const [, scheme, value] = /^(Bearer|Basic) +([^\s]+)$/i.exec(header ?? "") ?? [];

@@ -9,6 +9,8 @@ export interface ReadConditions {
   readonly ifRange: string | undefined;
 }
 
+/** As a condition of a write, this version id matches any existing version. */
+const anyVersionId = 0n;
 /** Returns the part of an ETag that identifies its cluster. It is empty in clusters from before feature level 10. */
 export function clusterPartOf(tag: string): string {
   return /-c[0-9a-f]{12}/.exec(tag)?.[0] ?? "";
@@ -33,16 +35,16 @@ export function isNotModified(ifNoneMatch: string | undefined, tag: string): boo
 }
 
 /**
- * Whether to use the `Range` header: yes without `If-Range`, or if that has the current tag. Dates in `If-Range` never
- * match.
+ * Whether the `Range` header applies. It does if there is no `If-Range` header, or if that header has the current ETag.
+ * Dates in `If-Range` never match.
  */
 export function isRangeWanted(conditions: ReadConditions, tag: string): boolean {
   return conditions.ifRange === undefined || conditions.ifRange.trim() === tag;
 }
 
 /**
- * The conditions of a PUT as rules for `FileSystem.write`. The caller checks the tag's `clusterPartOf`. Errors:
- * invalidArgument, precondition (a tag that no version has).
+ * Converts the conditional headers of a PUT to rules for `FileSystem.write`. The caller must check the ETag's
+ * `clusterPartOf`. Errors: invalidArgument, precondition (the ETag cannot belong to any version).
  */
 export function writeConditionOf(
   ifMatch: string | undefined,
@@ -53,14 +55,14 @@ export function writeConditionOf(
   if (ifMatch === undefined || ifNoneMatch !== undefined || ifMatch.includes(","))
     throw new HoldfastError(
       "invalidArgument",
-      "A PUT takes If-Match with one tag or *, or If-None-Match: *. Nothing was stored.",
+      "A PUT accepts either If-Match with one ETag or *, or If-None-Match: *. Nothing was stored.",
     );
-  // Version 0 stands for any existing version.
-  const digits = ifMatch === "*" ? "0" : /^"v([1-9][0-9]{0,15})(?:-c[0-9a-f]{12})?(?:-t[0-9]+)?"$/.exec(ifMatch)?.[1];
+  if (ifMatch === "*") return { ifVersionId: anyVersionId };
+  const digits = /^"v([1-9][0-9]{0,15})(?:-c[0-9a-f]{12})?(?:-t[0-9]+)?"$/.exec(ifMatch)?.[1];
   if (digits !== undefined) return { ifVersionId: BigInt(digits) };
   throw new HoldfastError(
     "precondition",
-    "If-Match is not the ETag of a file. Nothing was stored. Send the ETag with its quotes.",
+    "The If-Match header does not contain the ETag of a file. Nothing was stored. Send the ETag with its quotes.",
   );
 }
 

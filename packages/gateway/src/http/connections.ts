@@ -6,13 +6,14 @@ import { plainAddress } from "./trusted-proxies.ts";
 
 /** The connection of a request. */
 export interface Connection {
-  /** Makes it the most recently used connection of a client. It stays charged to that client while it is idle. */
+  /** Marks this as the client's most recently used connection. It stays charged to that client while it is idle. */
   chargeTo(client: ClientId): void;
 }
 
 /**
- * The open connections of one port. A new connection is never refused, because behind a proxy its address does not say
- * who is calling. When the port is full, the client with the most connections loses its least recently used one.
+ * Tracks the open connections of one port. A new connection is never refused, because behind a proxy its IP address
+ * does not identify the caller. Instead, when the limit is reached, the least recently used connection of the client
+ * with the most connections is closed.
  */
 export class Connections {
   readonly #open = new ClientTree<Socket>();

@@ -1,7 +1,7 @@
 import { extensionOf } from "@holdfast/base";
 import mime from "mime";
 
-/** The media type by a file name's extension; unknown ones are `application/octet-stream`. */
+/** Returns the media type for a file name's extension, or `application/octet-stream` if the extension is unknown. */
 export function contentTypeOf(name: string): string {
   const extension = extensionOf(name);
   // ".ts" is registered as MPEG transport stream, but in users' folders it is usually TypeScript.
@@ -11,9 +11,9 @@ export function contentTypeOf(name: string): string {
 }
 
 /**
- * The `Content-Security-Policy` for showing a user's file in the browser. The file comes from our own origin, so
- * scripts in it must not run; most files get a sandbox. Browsers' PDF viewers do not work in a sandbox, and neither do
- * media players, because the sandbox has another origin.
+ * Returns the `Content-Security-Policy` for showing a user's file in the browser. The file is served from the web app's
+ * origin, so its scripts must not run, and most files are sandboxed. PDF files, audio and video are not, because the
+ * browsers' viewers do not work in a sandbox.
  */
 export function inlinePolicyOf(contentType: string): string {
   if (/^(audio|video)\//.test(contentType))

@@ -12,24 +12,27 @@ export interface SessionCookies {
   /** Reads the session token. */
   read(header: string | undefined): ReceivedToken | undefined;
   /** Returns a `Set-Cookie` value that stores the token. */
-  give(session: ReceivedToken, maxAgeMs: number): string;
+  storeSession(session: ReceivedToken, maxAgeMs: number): string;
   /**
    * Returns the `Set-Cookie` values that delete the cookies in a `Cookie` header. There can be two, one set with TLS
    * and one without.
    */
-  take(header: string | undefined): readonly string[];
+  deleteSessions(header: string | undefined): readonly string[];
   /** Reads the token that identifies a browser which has signed in before; see `issueDeviceToken`. */
   readDevice(header: string | undefined): string | undefined;
-  /** Returns the `Set-Cookie` value that stores that token. It stays when the session ends. */
-  giveDevice(device: ReceivedToken): string;
+  /** Returns the `Set-Cookie` value that stores the device token. This cookie outlives the session. */
+  storeDevice(device: ReceivedToken): string;
   /** Reads the state of a sign-in with a provider; see `SingleSignOn.begin`. */
   readJourney(header: string | undefined): string | undefined;
-  /** Returns the `Set-Cookie` value that stores that state. An empty token deletes the cookie. */
-  giveJourney(journey: ReceivedToken): string;
+  /**
+   * Returns the `Set-Cookie` value that stores the state of a sign-in with a provider. An empty token deletes the
+   * cookie.
+   */
+  storeJourney(journey: ReceivedToken): string;
   /** Reads the pass of a link's visitor; see `LinkVisits`. */
   readVisit(header: string | undefined): string | undefined;
-  /** Returns the `Set-Cookie` value that stores that pass. */
-  giveVisit(visit: ReceivedToken): string;
+  /** Returns the `Set-Cookie` value that stores the pass of a link's visitor. */
+  storeVisit(visit: ReceivedToken): string;
 }
 
 /** A visitor's cookie lasts as long as an upload can be resumed. */
@@ -42,12 +45,12 @@ const journeyCookieMs = 10 * minuteMs;
 const deviceCookieMs = 400 * dayMs;
 
 /**
- * Creates the session cookies for a Drive under a path. With TLS their name has a prefix, so that only this host can
- * set them over TLS. With `isAlwaysSecure` no other cookie is accepted. Source: OWASP Session Management Cheat Sheet,
- * RFC 6265bis 4.1.3.
+ * Creates the cookies for a web app that is served under `basePath`. With TLS, the session cookie's name has a prefix
+ * that stops browsers from accepting it over plain HTTP. With `isAlwaysSecure`, cookies without the prefix are ignored.
+ * Source: OWASP Session Management Cheat Sheet, RFC 6265bis 4.1.3.
  */
 export function sessionCookies(site: { readonly basePath: string; readonly isAlwaysSecure: boolean }): SessionCookies {
-  // `__Host-` requires the path "/", which would also send the token to other programs on the host.
+  // `__Host-` requires the path "/", which would also send the token to other applications on the same host.
   const prefix = site.basePath === "/" ? "__Host-" : "__Secure-";
   const secureName = `${prefix}sid`;
   const plainName = "holdfast-sid";
@@ -67,21 +70,21 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
   };
   return {
     read: (header) => received(header, secureName, plainName),
-    give: ({ token, isSecure }, maxAgeMs) => format(token, maxAgeMs, isSecure),
-    take: (header) =>
+    storeSession: ({ token, isSecure }, maxAgeMs) => format(token, maxAgeMs, isSecure),
+    deleteSessions: (header) =>
       [true, false]
         .filter((isSecure) => valueOf(header, isSecure ? secureName : plainName) !== undefined)
         .map((isSecure) => format("", 0, isSecure)),
     readDevice: (header) => valueOf(header, deviceName),
     readJourney: (header) => received(header, secureJourneyName, plainJourneyName)?.token,
     // The provider redirects back from another site, and browsers then omit `SameSite=Strict` cookies.
-    giveJourney: ({ token, isSecure }) =>
+    storeJourney: ({ token, isSecure }) =>
       `${isSecure ? secureJourneyName : plainJourneyName}=${token}; ${attributes(token === "" ? 0 : journeyCookieMs, isSecure, "Lax")}`,
     readVisit: (header) => valueOf(header, visitName),
     // Without `Path`, the cookie applies to the request's folder. That is the link's URL, even behind a proxy.
-    giveVisit: ({ token, isSecure }) =>
+    storeVisit: ({ token, isSecure }) =>
       `${visitName}=${token}; Max-Age=${visitCookieMs / secondMs}; HttpOnly; SameSite=Lax${isSecure ? "; Secure" : ""}`,
-    giveDevice: ({ token, isSecure }) => `${deviceName}=${token}; ${attributes(deviceCookieMs, isSecure)}`,
+    storeDevice: ({ token, isSecure }) => `${deviceName}=${token}; ${attributes(deviceCookieMs, isSecure)}`,
   };
 }
 

@@ -4,14 +4,14 @@ const weekdays = "Sun Mon Tue Wed Thu Fri Sat".split(" ");
 const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
 
-/** Formats ms since 1970 as HTTP does: "Sun, 06 Nov 1994 08:49:37 GMT". */
+/** Formats milliseconds since 1970 as an HTTP date, such as "Sun, 06 Nov 1994 08:49:37 GMT". */
 export const httpDateOf = bySecond((date) => {
   if (!hasUsualYear(date)) return date.toUTCString();
   const day = `${twoDigits[date.getUTCDate()]} ${months[date.getUTCMonth()]} ${date.getUTCFullYear()}`;
   return `${weekdays[date.getUTCDay()]}, ${day} ${timeOfDay(date)} GMT`;
 });
 
-/** Formats ms since 1970 as ISO 8601 does, in UTC but without the zone: "1994-11-06T08:49:37". */
+/** Formats milliseconds since 1970 in ISO 8601, in UTC but without the time zone, such as "1994-11-06T08:49:37". */
 export const isoDateTimeOf = bySecond((date) => {
   if (!hasUsualYear(date)) return date.toISOString().slice(0, -5);
   return `${date.getUTCFullYear()}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}T${timeOfDay(date)}`;

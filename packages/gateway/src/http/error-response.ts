@@ -1,5 +1,5 @@
 import type { ServerResponse } from "node:http";
-import { HoldfastError, stackOf, type ErrorKind } from "@holdfast/base";
+import { HoldfastError, phrase, stackOf, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { languageOf, messageIn } from "./language.ts";
 
@@ -34,11 +34,16 @@ export const statusByKind = {
 /** Converts any error to one for clients. Unexpected errors become `internal` without details. */
 export function outsideError(thrown: unknown): HoldfastError {
   if (thrown instanceof HoldfastError) return thrown;
-  const message =
-    "Something went wrong on our side. What was stored is safe. Try again; if it stays, tell the request id to your administrator.";
+  const message = phrase(
+    "Something went wrong on the server. Your stored files are safe. Try again, and if the problem continues, give the request ID to your administrator.",
+  );
   return new HoldfastError("internal", message, { cause: thrown });
 }
 
+/** Returns the error for a URL that no route serves. */
+export function unknownUrl(cause?: unknown): HoldfastError {
+  return new HoldfastError("notFound", phrase("There is nothing at this address."), { cause });
+}
 /** Logs an error unless it is an expected refusal. */
 export function logUnexpected(logger: Logger, thrown: unknown, requestId: string): void {
   if (thrown instanceof HoldfastError && thrown.kind !== "internal") return;
@@ -64,7 +69,8 @@ const headersOfFiles = [
 ];
 
 /**
- * Removes the headers of a file that is not sent after all. A failed condition or range keeps the file's ETag and size.
+ * Removes the headers that describe a file, because another response is sent instead. After a failed condition or an
+ * invalid range, the file's ETag and size are kept.
  */
 export function removeContentHeaders(response: ServerResponse, status: number): void {
   for (const name of headersOfFiles) response.removeHeader(name);

@@ -1,5 +1,5 @@
 import { STATUS_CODES, type IncomingMessage, type ServerResponse } from "node:http";
-import { HoldfastError, joinBytes } from "@holdfast/base";
+import { HoldfastError, joinBytes, type Phrase } from "@holdfast/base";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import type { RequestInfo } from "./request-info.ts";
@@ -99,12 +99,12 @@ function askForBody({ request, response }: BareExchange): void {
 }
 
 function brokenBody(cause?: unknown): HoldfastError {
-  const message = "The connection broke before the whole body arrived. Nothing of it was stored.";
+  const message = "The connection was lost before the whole request had arrived. Nothing was stored.";
   return new HoldfastError("cancelled", message, { cause });
 }
 
 /** Reads a short body as UTF-8. Errors: tooLarge, with the message `refusal`; those of `bodyOf`. */
-export async function readBodyText(exchange: Exchange, bytesMax: number, refusal: string): Promise<string> {
+export async function readBodyText(exchange: Exchange, bytesMax: number, refusal: Phrase | string): Promise<string> {
   const body = await readBody(exchange, bytesMax);
   if (body === undefined) throw new HoldfastError("tooLarge", refusal);
   return Buffer.from(body).toString("utf8");
@@ -116,21 +116,21 @@ export function contentLengthOf(request: IncomingMessage): number | undefined {
   if (encoding !== undefined && encoding !== "identity") {
     throw new HoldfastError(
       "invalidArgument",
-      "A body with Content-Encoding is not taken. Send the bytes as they are. Nothing was stored.",
+      "Request bodies with a Content-Encoding are not supported. Nothing was stored. Send the data uncompressed.",
     );
   }
   const text = header(request, "content-length");
   if (text === undefined) return header(request, "transfer-encoding") === undefined ? 0 : undefined;
   const length = Number(text);
   if (!Number.isSafeInteger(length) || length < 0)
-    throw new HoldfastError("invalidArgument", "Content-Length is not a length. Nothing was stored.");
+    throw new HoldfastError("invalidArgument", "The Content-Length header is not a valid length. Nothing was stored.");
   return length;
 }
 
 /** Parses an id in a URL. Errors: invalidArgument. */
 export function idOf(text: string): bigint {
   if (/^[0-9]{1,19}$/.test(text)) return BigInt(text);
-  throw new HoldfastError("invalidArgument", "An id is a decimal number. Nothing was changed.");
+  throw new HoldfastError("invalidArgument", "An id must be a decimal number. Nothing was changed.");
 }
 
 /** Decodes a query parameter and refuses invalid UTF-8 instead of replacing it. Errors: invalidArgument. */
@@ -143,7 +143,7 @@ export function queryText(url: URL, name: string): string | undefined {
     try {
       return decodeURIComponent((equals < 0 ? "" : pair.slice(equals + 1)).replaceAll("+", " "));
     } catch (cause) {
-      const message = `The query's ${name} is not percent-encoded UTF-8. Nothing was stored.`;
+      const message = `The query parameter "${name}" is not percent-encoded UTF-8. Nothing was stored.`;
       throw new HoldfastError("invalidArgument", message, { cause });
     }
   }

@@ -3,7 +3,7 @@ import type { BusboyInstance } from "@fastify/busboy";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { bodyOf, header, type BareExchange } from "./exchange.ts";
 
-/** A `multipart/form-data` body up to its field "file". What follows that is ignored. */
+/** A `multipart/form-data` body up to and including its field "file". Any later fields are ignored. */
 export interface Form {
   /** The fields before the file, in their order and with their names as they were sent. */
   readonly fields: readonly (readonly [name: string, value: string])[];
@@ -92,11 +92,12 @@ async function createParser(contentType: string): Promise<BusboyInstance> {
 }
 
 function malformed(): HoldfastError {
-  const message = 'The body is not complete multipart/form-data with a field "file". Nothing was stored.';
+  const message =
+    'The request body must be complete multipart/form-data with a field named "file". Nothing was stored.';
   return new HoldfastError("invalidArgument", message);
 }
 
 function tooLarge(): HoldfastError {
-  const message = `A form has at most ${partsMax} fields, with ${fieldsBytesMax} bytes before its file. Nothing was stored.`;
+  const message = `A form can have at most ${partsMax} fields, and at most ${fieldsBytesMax} bytes before its file. Nothing was stored.`;
   return new HoldfastError("tooLarge", message);
 }

@@ -7,21 +7,21 @@ export interface HttpConfig {
   readonly host: string;
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
-  /** URL for users, if configured. */
+  /** The URL at which users reach the web app, if it is configured. */
   readonly publicAddress: PublicAddress | undefined;
-  /** Origin for S3 programs; empty if it is not configured. */
+  /** The origin at which S3 clients reach the gateway, or empty if it is not configured. */
   readonly s3PublicUrl: string;
   /** Addresses and networks of proxies whose `Forwarded` headers are trusted. */
   readonly trustedProxies: readonly string[];
   /** Set if the gateway itself uses TLS. `authority` is the certificate that people have to trust first, in PEM. */
   readonly tls: (ServerCertificate & { readonly authority?: string | undefined }) | undefined;
-  /** Folder of the built page. */
+  /** The folder that contains the built web app. */
   readonly webDirectory: string;
   /** An inactive connection is closed after this time, except for paused downloads. */
   readonly idleTimeoutMs: number;
   /**
    * A connection without requests is closed after this time. It must be longer than the timeouts of proxies, so that
-   * they do not send into a closing connection.
+   * they never send a request on a connection that is being closed.
    */
   readonly keepAliveTimeoutMs: number;
   readonly memory: HttpMemoryLimits;
@@ -30,7 +30,7 @@ export interface HttpConfig {
   readonly headerBytesMax: number;
   /** Maximum size of a Connect message. */
   readonly messageBytesMax: number;
-  /** The most open connections of one port. */
+  /** The maximum number of open connections per port. */
   readonly connectionsMax: number;
   /** How long requests may continue after the gateway was told to stop. */
   readonly stopGraceMs: number;
@@ -47,7 +47,7 @@ export const defaultHttpConfig = {
   trustedProxies: [],
   tls: undefined,
   idleTimeoutMs: 60_000,
-  // Caddy and Go keep connections for 90 to 120 s.
+  // Caddy and other proxies written in Go keep idle connections for 90 to 120 seconds.
   keepAliveTimeoutMs: 130_000,
   memory: {
     pauseMsMin: 5000,

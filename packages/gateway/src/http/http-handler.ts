@@ -1,16 +1,17 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { anonymousClient, HoldfastError, must, toHex } from "@holdfast/base";
+import { anonymousClient, HoldfastError, must } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import { withLongRetries } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { endOfTurn } from "./end-of-turn.ts";
 import { logUnexpected, outsideError, sendError, statusByKind } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import type { HttpConfig } from "./http-config.ts";
 import type { HttpHandler } from "./http-server.ts";
 import { pathInside } from "./public-address.ts";
-import { RequestLog, type RequestLogDeps } from "./request-log.ts";
+import { RequestLog, type RequestLogDeps, isHealthCheck } from "./request-log.ts";
 import { HttpMemory, RequestUsage } from "./request-usage.ts";
 import { setCommonHeaders } from "./security-headers.ts";
 import { Site } from "./site.ts";
@@ -43,13 +44,14 @@ export interface Mount {
 }
 
 /**
- * Mounts by path prefix. The first match wins, even if the path lacks the prefix's last slash. One prefix must be "/".
+ * The mounts by path prefix. The first match wins, and a path also matches without the prefix's trailing slash. One
+ * prefix must be "/".
  */
 export type Mounts = readonly (readonly [prefix: string, mount: Mount])[];
 
 /** A protocol for apps that has its own port, and reads URLs exactly as they were sent. */
 export interface PortMount extends Pick<Mount, "sendError"> {
-  /** Chooses the route from the head of a request, and never throws. For `name`, see `Mount.nameOf`. */
+  /** Chooses the route from the request's URL and headers, and never throws. For `name`, see `Mount.nameOf`. */
   route(request: IncomingMessage): {
     readonly name: string;
     /** For `ip`, see `RequestInfo.ip`. */
@@ -57,7 +59,7 @@ export interface PortMount extends Pick<Mount, "sendError"> {
   };
 }
 
-/** What all ports of a gateway share. */
+/** The state that all ports of a gateway share. */
 export interface Serving extends HttpDeps {
   readonly site: Site;
   readonly memory: HttpMemory;
@@ -82,7 +84,8 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
     // The mount is chosen by the path as it was sent, so that ".." cannot lead from one protocol into another.
     const folderPath = `${sentPath}/`;
     const mount = url === undefined ? undefined : mounts.find(([prefix]) => folderPath.startsWith(prefix))?.[1];
-    log.follow(response, { method: request.method ?? "", route: mount?.nameOf(path) ?? "bad", requestId });
+    const route = mount?.nameOf(path) ?? "bad";
+    log.follow(response, { method: request.method ?? "", route, requestId, isHealthCheck: isHealthCheck(path) });
     try {
       if (url === undefined || mount === undefined) throw badAddress();
       if (mount.isForPrograms !== true) site.requireOwnPage(request);
@@ -98,7 +101,7 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
         usage,
         info,
         scope: mount.isForPrograms === true ? withLongRetries(scope) : scope,
-        caller: async () => must(caller, "what is open to everybody has no caller"),
+        caller: async () => must(caller, "only routes that require sign-in ask for the caller"),
         checkCallerAgain: () => mount.authenticate(exchange),
       };
       await endOfTurn();
@@ -140,7 +143,7 @@ function handlerOf(
   serve: (...parameters: [...Parameters<HttpHandler>, requestId: string]) => Promise<void>,
 ): HttpHandler {
   return (request, response, connection) => {
-    const requestId = toHex(random.bytes(16));
+    const requestId = newRequestId(random);
     serve(request, response, connection, requestId).catch((thrown: unknown) => {
       logUnexpected(logger, thrown, requestId);
       response.destroy();
@@ -158,12 +161,12 @@ function answerFailure(
   if (response.destroyed) return;
   logUnexpected(logger, thrown, requestId);
   if (!response.headersSent) return send(response, thrown, requestId);
-  // The client already has its status line, but the request log reads this code.
+  // The status line has already been sent, so this code is only for the request log.
   response.statusCode = statusByKind[outsideError(thrown).kind];
   response.destroy();
 }
 
-/** Aborts if the client disconnects before it has its answer. */
+/** Returns a signal that aborts if the client disconnects before the response is complete. */
 function signalOf(response: ServerResponse): AbortSignal {
   const gone = new AbortController();
   response.on("close", () => {
@@ -189,5 +192,5 @@ function normaliseUrl(request: IncomingMessage, basePath: string): URL | undefin
 }
 
 function badAddress(): HoldfastError {
-  return new HoldfastError("invalidArgument", "The address of this request cannot be read. Nothing was changed.");
+  return new HoldfastError("invalidArgument", "The URL of this request is malformed. Nothing was changed.");
 }

@@ -90,14 +90,14 @@ test("the cookie is found among others, and only under its own name", () => {
   expect(secure.read("holdfast-sid=token")).toBeUndefined();
   expect(secure.read("__Host-sid=token")?.token).toBe("token");
   const below = sessionCookies({ basePath: "/drive/", isAlwaysSecure: true });
-  expect(below.give({ token: "t", isSecure: true }, 1000)).toBe(
+  expect(below.storeSession({ token: "t", isSecure: true }, 1000)).toBe(
     "__Secure-sid=t; Max-Age=1; Path=/drive/; HttpOnly; SameSite=Strict; Secure",
   );
 });
 
 test("a neighbouring host can't plant a sign-in with a provider", () => {
   const secure = sessionCookies({ basePath: "/", isAlwaysSecure: true });
-  const given = secure.giveJourney({ token: "t", isSecure: true });
+  const given = secure.storeJourney({ token: "t", isSecure: true });
   expect(given).toBe("__Host-sign-in=t; Max-Age=600; Path=/; HttpOnly; SameSite=Lax; Secure");
   expect([given, "holdfast-sign-in=planted"].map((header) => secure.readJourney(header))).toEqual(["t", undefined]);
 });

@@ -11,7 +11,7 @@ import type { ServerCertificate } from "./tls/served-certificate.ts";
 
 export interface HttpServer {
   readonly address: string;
-  /** Serves new connections with another certificate. Only for a server that was started with one. */
+  /** Uses another certificate for new connections. It has no effect on a server without TLS. */
   readonly useCertificate: (next: ServerCertificate) => void;
   /** Refuses new connections, and closes the others after `stopGraceMs`. */
   stop(): Promise<void>;
@@ -31,7 +31,7 @@ export async function startHttpServer(
   const options = {
     maxHeaderSize: config.headerBytesMax,
     headersTimeout: config.headersTimeoutMs,
-    // No time limit, because uploads can be long. Inactive ones end by the idle timeout.
+    // Requests have no time limit, because uploads can take hours. The idle timeout ends inactive requests.
     requestTimeout: 0,
     keepAliveTimeout: config.keepAliveTimeoutMs,
     // TCP keep-alive detects clients that have disappeared during a paused download.
@@ -44,7 +44,8 @@ export async function startHttpServer(
     tls &&
     createTlsServer({ ...options, handshakeTimeout: config.headersTimeoutMs, cert: tls.certificate, key: tls.key });
   const server: Server = tlsServer ?? createServer(options);
-  // A second port, and the masters and nodes of this process, need file descriptors too.
+  // Use at most a quarter of the file descriptors, because the S3 port and any masters and nodes in this process need
+  // some too.
   const connectionsMax = Math.min(config.connectionsMax, Math.floor((await readOpenFilesMax()) / 4));
   const connections = new Connections(connectionsMax, metrics && limitCounters(metrics, "connections").reclaimed);
   server.on("connection", (socket: Socket) => connections.add(socket));
@@ -72,7 +73,10 @@ const pipelinedBytesMax = 128 * 1024;
 const requestOverheadBytes = 2048;
 const stringOverheadBytes = 32;
 
-/** Estimates the memory of a waiting request: Node's objects, its head, and as much of its body as Node reads ahead. */
+/**
+ * Estimates the memory of a waiting request: Node's objects, the headers, and the part of the body that Node reads
+ * ahead.
+ */
 function waitingBytesOf({ url = "", rawHeaders, headers, readableHighWaterMark }: IncomingMessage): number {
   const bodyBytes = headers["transfer-encoding"] === undefined ? Number(headers["content-length"] ?? 0) : Infinity;
   const headBytes = rawHeaders.reduce((sum, text) => sum + text.length + stringOverheadBytes, url.length);
@@ -80,8 +84,9 @@ function waitingBytesOf({ url = "", rawHeaders, headers, readableHighWaterMark }
 }
 
 /**
- * Starts a pipelined request when the one before it is answered. Node would start all at once, and keep their answers in
- * memory. A connection with too many is closed; its client repeats what is unanswered (RFC 9112, 9.3.2).
+ * Starts each pipelined request only after the previous one has been answered. By default, Node starts them all at once
+ * and keeps their responses in memory. If too many are waiting, the connection is closed, and the client retries the
+ * unanswered requests (RFC 9112, 9.3.2).
  */
 function oneAtATime(handler: Listener): Listener {
   const waitingBytes = new WeakMap<Socket, number>();
@@ -103,8 +108,9 @@ function oneAtATime(handler: Listener): Listener {
 }
 
 /**
- * The connections that the kernel keeps until they are accepted; Linux allows this many by default. Node accepts only one in
- * each turn of the event loop. A client that finds the queue full waits for 1, 3, 7 or more seconds before it tries again.
+ * The number of connections that the kernel queues until they are accepted, which is Linux's default maximum. Node
+ * accepts only one connection per event loop iteration. If the queue is full, a client waits for 1, 3, 7 or more
+ * seconds before it tries again.
  */
 const backlog = 4096;
 

@@ -4,7 +4,7 @@ import { ignoreMissingFile } from "@holdfast/base";
 import { languages, type Language } from "@holdfast/i18n";
 import { contentTypeOf } from "./content-type.ts";
 
-/** A file of the built page. */
+/** A file of the built web app. */
 export interface PageFile {
   readonly diskPath: string;
   readonly sizeBytes: number;
@@ -30,7 +30,7 @@ const filesMax = 5000;
 const languageFolder = new RegExp(`^/assets/(${languages.join("|")})/`);
 const suffixes = { br: ".br", gzip: ".gz" } as const;
 
-/** Lists the files of the built page; empty if the folder does not exist yet. */
+/** Lists the files of the built web app. The result is empty if the folder does not exist yet. */
 export async function listPageFiles(directory: string): Promise<PageFiles> {
   const found = (await readdir(directory, { recursive: true, withFileTypes: true }).catch(ignoreMissingFile)) ?? [];
   const diskPaths = found.filter((item) => item.isFile()).map((item) => join(item.parentPath, item.name));

@@ -1,15 +1,15 @@
 import { HoldfastError } from "@holdfast/base";
 
-/** URL of the Drive for users (`--public-url`). */
+/** The URL at which users reach the web app (`--public-url`). */
 export interface PublicAddress {
   /** For example "https://drive.example.org". */
   readonly origin: string;
-  /** Path of the Drive, with slashes at both ends: "/" or "/drive/". */
+  /** The path of the web app, with slashes at both ends, such as "/" or "/drive/". */
   readonly basePath: string;
   readonly isSecure: boolean;
 }
 
-/** The gateway's own routes, which cannot be the base path: `pathInside` could not tell the two apart. */
+/** The gateway's own routes. None of them can be the base path, because `pathInside` could not tell the two apart. */
 const ownPaths =
   /^\/(api|assets|admin|dav|f|s|trash|signin|setup|invite|reset|forgotten|healthz|readyz|metrics|ocs|[^/]*\.php|holdfast\.[^/]*)\//;
 
@@ -21,14 +21,14 @@ export function parsePublicUrl(text: string): PublicAddress | undefined {
   if (url === null || !isWeb || url.search !== "" || url.hash !== "" || url.username !== "") {
     throw new HoldfastError(
       "invalidArgument",
-      `"${text}" is not an address that people can open. Nothing was started; give one such as https://drive.example.org (--public-url).`,
+      `"${text}" is not a valid public URL. Nothing was started. Set --public-url to a URL such as https://drive.example.org.`,
     );
   }
   const basePath = `${url.pathname.replace(/\/+$/, "")}/`;
   if (ownPaths.test(basePath)) {
     throw new HoldfastError(
       "invalidArgument",
-      `The Drive itself has pages under ${basePath}. Nothing was started; choose another path for --public-url.`,
+      `Holdfast uses the path ${basePath} for its own pages. Nothing was started. Choose another path for --public-url.`,
     );
   }
   return { origin: url.origin, basePath, isSecure: url.protocol === "https:" };

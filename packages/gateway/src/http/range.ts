@@ -1,6 +1,6 @@
 import type { ByteRange } from "../fs/ports.ts";
 
-/** What a `Range` header asks for. */
+/** The part of a file that a `Range` header requests. */
 export type RequestedRange =
   | { readonly kind: "whole" }
   | { readonly kind: "part"; readonly range: ByteRange }

@@ -1,13 +1,13 @@
 import type { Caller } from "../fs/caller.ts";
 
-/** What a browser stores in its cookies after a sign-in. */
+/** The values that a browser stores in its cookies after a sign-in. */
 interface SessionToStore {
   readonly token: string;
   readonly deviceToken: string | undefined;
   readonly caller: Pick<Caller, "idleMs">;
 }
 
-/** What the headers of a request say. */
+/** The information in a request's headers, with functions that create the cookies for its response. */
 export interface RequestInfo {
   /** 32 hex digits; sent back as `X-Request-Id`. */
   readonly requestId: string;

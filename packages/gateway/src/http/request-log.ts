@@ -14,16 +14,24 @@ export interface LoggedRequest {
   /** Name of the route, not the URL, which can contain file names. */
   readonly route: string;
   readonly requestId: string;
+  /** Defaults to false. */
+  readonly isHealthCheck?: boolean;
 }
 
 export interface RequestLogDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly clock: Clock;
-  /** Called for every answer with a status of 500 or above, except to health checks. */
+  /** Called for every response with a status of 500 or above, except for health checks. */
   readonly onFailure: () => void;
 }
 
+const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];
+
+/** Whether a path is one of the endpoints that load balancers and monitoring systems poll. */
+export function isHealthCheck(path: string): boolean {
+  return healthPaths.includes(path);
+}
 /** The status that is logged if the client disconnects first, as in nginx. */
 const clientClosedStatus = 499;
 const durationBoundsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 60_000];
@@ -60,8 +68,8 @@ export class RequestLog {
   #record(request: LoggedRequest, status: number, ms: number): void {
     const { method, route, requestId } = request;
     const fields = { method, route, requestId, status, ms: Math.round(ms * 10) / 10 };
-    // Only health checks have a path as their route name. They come every second, so they are logged at debug level.
-    if (route.startsWith("/")) this.#deps.logger.debug("http.request", fields);
+    // Health checks arrive every second, and fail routinely during startup.
+    if (request.isHealthCheck === true) this.#deps.logger.debug("http.request", fields);
     else if (status < 500) this.#deps.logger.info("http.request", fields);
     else {
       this.#deps.logger.warn("http.request", fields);
@@ -87,7 +95,7 @@ export class RequestLog {
     const known = this.#durations.get(route);
     if (known !== undefined) return known;
     const name = "holdfast_gateway_request_duration_seconds";
-    const help = "Time from head to end of answer.";
+    const help = "Time from the request's headers to the end of its response.";
     const made = durationHistogram(this.#deps.metrics, { name, help, labels: { route } }, durationBoundsMs);
     this.#durations.set(route, made);
     return made;

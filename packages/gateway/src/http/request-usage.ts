@@ -14,7 +14,9 @@ export interface HttpMemoryLimits {
   /** The limits for incomplete request bodies and unsent responses: of one client, and of all clients. */
   readonly clientBufferBytesMax: number;
   readonly bufferBytesMax: number;
-  /** The limit for the zips that are being generated, and separately for WebDAV listings. */
+  /**
+   * The memory limit for the zips that are being generated. WebDAV listings have a separate budget of the same size.
+   */
   readonly answerBytesMax: number;
 }
 
@@ -53,20 +55,21 @@ export class HttpMemory {
     this.#closed = limitCounters(metrics, "buffer_memory").reclaimed;
     this.#pausedGauge = metrics.gauge({
       name: "holdfast_gateway_downloads_paused",
-      help: "Downloads whose readers take nothing at the moment.",
+      help: "Downloads whose clients are currently not reading.",
     });
   }
 
   /**
-   * Records how many bytes are buffered for a request. They are in memory already, so nothing can wait for room.
-   * Instead, the client with the most bytes loses the connections that have been inactive longest.
+   * Records how many bytes are buffered for a request. These bytes are already in memory, so the request cannot be made
+   * to wait. Instead, if a limit is exceeded, the longest inactive connections of the client with the most bytes are
+   * closed.
    */
   setBuffered(response: ServerResponse, client: ClientId, bytes: number): void {
     const buffers = this.#buffers;
     if (bytes === 0) return void buffers.delete(response);
     buffers.set(response, client, bytes);
     const closeOldest = ([oldest]: ReadonlySet<ServerResponse>): boolean => {
-      // One response may exceed the limits by itself.
+      // A single response may exceed the limits, so it is never closed to make room for itself.
       if (oldest === undefined || oldest === response) return false;
       buffers.delete(oldest);
       oldest.destroy();
@@ -85,7 +88,7 @@ export class HttpMemory {
   }
 }
 
-/** What one request uses of the gateway's shared resources. */
+/** Tracks one request's use of the gateway's shared resources. */
 export class RequestUsage {
   readonly #memory: HttpMemory;
   readonly #response: ServerResponse;
@@ -127,8 +130,8 @@ export class RequestUsage {
   }
 
   /**
-   * Marks a download as paused while `wait` runs. It may pause for any time, unless its memory is needed. It is closed
-   * then, and its client can resume it with a range request.
+   * Marks a download as paused while `wait` runs. A download can pause indefinitely unless its memory is needed. In
+   * that case its connection is closed, and the client can resume with a range request.
    */
   async whilePaused(wait: () => Promise<unknown>): Promise<void> {
     // The client has already been silent for `pauseMsMin` when this is called.

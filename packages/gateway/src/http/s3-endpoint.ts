@@ -23,6 +23,6 @@ export function parseS3PublicUrl(text: string): string {
   if (url !== null && /^https?:$/.test(url.protocol) && url.href === `${url.origin}/`) return url.origin;
   throw new HoldfastError(
     "invalidArgument",
-    `"${text}" is not an address for S3. Nothing was started; give one without a path, such as https://s3.example.org (--s3-public-url).`,
+    `"${text}" is not a valid S3 URL. Nothing was started. Set --s3-public-url to a URL without a path, such as https://s3.example.org.`,
   );
 }

@@ -1,4 +1,4 @@
-/** Headers that tell which page has sent a request. */
+/** The parts of a request that show which web page has sent it. */
 export interface OriginClaims {
   readonly method: string;
   readonly origin: string | undefined;
@@ -10,17 +10,18 @@ export interface OriginClaims {
 }
 
 /**
- * Our page sends this header with every request. Other sites cannot, because the browser would ask for permission first
- * (CORS).
+ * The web app sends this header with every request. Other sites cannot send it, because the browser would first ask the
+ * gateway for permission (CORS).
  */
 export const pageMark = "x-holdfast-page";
 
 /**
- * Protects against cross-site request forgery: requests with a cookie that change data must come from our own page.
- * Other sites may not sign a user in either. Programs without cookies need no origin. Reads are always allowed.
- * Browsers only send `Sec-Fetch-Site` over TLS and on localhost, and a proxy may change `Host`, so that our own origin
- * looks foreign. In these cases `pageMark` identifies our page. Source: OWASP CSRF Prevention Cheat Sheet, custom
- * request headers.
+ * Protects against cross-site request forgery. Reads are always allowed. A request that changes data, including a
+ * sign-in, must not come from another site. Clients that send no cookie need no `Origin` header.
+ *
+ * Browsers send `Sec-Fetch-Site` only over TLS and on localhost, and a proxy that changes `Host` can make the web app's
+ * own origin look foreign. In these cases, `pageMark` identifies the web app. Source: OWASP CSRF Prevention Cheat
+ * Sheet, custom request headers.
  */
 export function mayChangeState(claims: OriginClaims, ownOrigins: readonly string[]): boolean {
   if (claims.method === "GET" || claims.method === "HEAD") return true;

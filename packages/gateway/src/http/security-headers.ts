@@ -17,7 +17,7 @@ const pagePolicy = [
   "frame-ancestors 'none'",
 ].join("; ");
 
-/** For the frame in which documents are drawn: an opaque origin, and no source that is on a network (ADR 70). */
+/** The policy of the frame that renders documents. The frame has an opaque origin and no network access (ADR 70). */
 const framePolicy = [
   "sandbox allow-scripts",
   "default-src 'none'",
@@ -46,7 +46,7 @@ export function setCommonHeaders(
   if (options.isSecure) response.setHeader("Strict-Transport-Security", "max-age=31536000");
 }
 
-/** Sets the headers of the page and its files. */
+/** Sets the security headers for the web app's pages and files. */
 export function setPageHeaders(request: IncomingMessage, response: ServerResponse): void {
   response.setHeader("Content-Security-Policy", pagePolicy);
   response.setHeader("X-Frame-Options", "DENY");
@@ -56,7 +56,7 @@ export function setPageHeaders(request: IncomingMessage, response: ServerRespons
   response.setHeader("Permissions-Policy", "camera=(), geolocation=(), microphone=(), payment=(), usb=()");
 }
 
-/** Sets the headers of the frame in which the page draws documents. */
+/** Sets the security headers for the frame in which the web app renders documents. */
 export function setFrameHeaders(response: ServerResponse): void {
   response.setHeader("Content-Security-Policy", framePolicy);
   response.setHeader("X-DNS-Prefetch-Control", "off");

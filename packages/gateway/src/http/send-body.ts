@@ -16,15 +16,15 @@ export interface Download {
 export interface RereadableBody extends Download {
   readonly range: ByteRange;
   readonly read: (range: ByteRange) => AsyncIterable<Uint8Array>;
-  /** Gets each piece back once it has been sent. */
+  /** Called with each piece after it has been sent, so that its memory can be reused. */
   readonly recycle: ((piece: Uint8Array) => void) | undefined;
 }
 
 /**
  * Sends a body as fast as the client reads it. If the client pauses, the memory is released, and the content is read
- * again from the same position when it continues. Headers are sent after the first data has arrived, so that an
- * unreadable file gets a proper error response. After a later error the connection is closed, so that the client
- * notices an incomplete body.
+ * again from the same position when the client resumes. Headers are sent only after the first data has been read, so
+ * that an unreadable file gets a proper error response. After a later error, the connection is closed, so that the
+ * client notices that the body is incomplete.
  */
 export async function sendBody(response: ServerResponse, body: RereadableBody): Promise<void> {
   // Pauses are allowed here. TCP keep-alive detects clients that have disappeared.
@@ -71,7 +71,7 @@ export async function writeText(response: ServerResponse, download: Download, te
   if (download.signal.aborted) throw new HoldfastError("cancelled", "The client has closed the connection.");
 }
 
-/** Ends a response, with `lastPiece` if there is one, and waits until the client has taken all of it. */
+/** Ends a response, optionally with a last piece, and waits until the client has received all of it. */
 export async function endBody(response: ServerResponse, download: Download, lastPiece?: Uint8Array): Promise<void> {
   response.end(lastPiece);
   if (response.writableFinished) return;

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { RequestInfo } from "./request-info.ts";
 import { credentialOf } from "./authorization.ts";
@@ -56,18 +56,18 @@ export class Site {
       client: header(request, "user-agent") ?? "",
       address: this.#address === undefined ? ownAddress : `${linkTo(this.#address)}/`,
       journey: this.#cookies.readJourney(cookie),
-      journeyCookie: (journey) => this.#cookies.giveJourney({ token: journey, isSecure }),
+      journeyCookie: (journey) => this.#cookies.storeJourney({ token: journey, isSecure }),
       visit: this.#cookies.readVisit(cookie),
-      visitCookie: (visit) => this.#cookies.giveVisit({ token: visit, isSecure }),
+      visitCookie: (visit) => this.#cookies.storeVisit({ token: visit, isSecure }),
       deviceToken: this.#cookies.readDevice(cookie),
       cookiesFor: ({ token, caller, deviceToken }) => [
-        this.#cookies.give({ token, isSecure }, caller.idleMs),
-        ...(deviceToken === undefined ? [] : [this.#cookies.giveDevice({ token: deviceToken, isSecure })]),
+        this.#cookies.storeSession({ token, isSecure }, caller.idleMs),
+        ...(deviceToken === undefined ? [] : [this.#cookies.storeDevice({ token: deviceToken, isSecure })]),
       ],
-      cookiesGone: () => this.#cookies.take(cookie),
+      cookiesGone: () => this.#cookies.deleteSessions(cookie),
       onSignedIn: ({ idleMs }) => {
         if (credential === undefined && sessionCookie !== undefined && !response.headersSent)
-          response.setHeader("Set-Cookie", this.#cookies.give(sessionCookie, idleMs));
+          response.setHeader("Set-Cookie", this.#cookies.storeSession(sessionCookie, idleMs));
       },
     };
   }
@@ -77,7 +77,9 @@ export class Site {
     return this.#originOf(request).clientAddress;
   }
 
-  /** Throws denied if another site's page has sent the request, or our own page from a wrong address. */
+  /**
+   * Throws denied if the request comes from another site, or uses plain HTTP although the public URL requires HTTPS.
+   */
   requireOwnPage(request: IncomingMessage): void {
     const claims = {
       method: request.method ?? "",
@@ -92,12 +94,17 @@ export class Site {
     if (!mayChangeState(claims, ownOrigins)) {
       throw new HoldfastError(
         "denied",
-        "This request came from another site. Nothing was changed. Open the page itself and try there.",
+        phrase(
+          "This request came from another website and was blocked. Nothing was changed. Open Holdfast directly and try again.",
+        ),
       );
     }
     const isInTheClear = claims.secFetchSite === undefined && claims.origin?.startsWith("http://") === true;
     if (this.#address?.isSecure === true && isInTheClear) {
-      throw new HoldfastError("denied", `This Drive is used over HTTPS. Open ${linkTo(this.#address)} instead.`);
+      throw new HoldfastError(
+        "denied",
+        phrase("This server requires HTTPS. Open {url} instead.", { url: linkTo(this.#address) }),
+      );
     }
   }
 
@@ -113,7 +120,7 @@ export class Site {
     if (origin.isFromUntrustedProxy && !this.#hasWarned) {
       this.#hasWarned = true;
       const advice =
-        "If this is your proxy, name it with --trusted-proxies; failed sign-ins are then counted by person.";
+        "If this is your reverse proxy, add it to --trusted-proxies, so that failed sign-ins are counted for each client and not for the proxy.";
       this.#logger.warn("gateway.proxy_not_trusted", { peerAddress, advice });
     }
     return origin;

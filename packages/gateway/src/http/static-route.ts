@@ -6,6 +6,7 @@ import { HoldfastError, isPagePath } from "@holdfast/base";
 import { chooseLanguage } from "@holdfast/i18n";
 import type { Clock } from "@holdfast/runtime";
 import { isNotModified } from "./conditional.ts";
+import { unknownUrl } from "./error-response.ts";
 import { header, type Exchange } from "./exchange.ts";
 import { findPageFile, findTranslatedHtml, listPageFiles, type PageFile, type PageFiles } from "./page-files.ts";
 import { setFrameHeaders, setPageHeaders } from "./security-headers.ts";
@@ -42,7 +43,7 @@ export class StaticRoute {
     const isPageWanted = wanted.test(header(request, "accept") || "*/*");
     const file = named ?? (isPageWanted ? await findHtml(exchange, files, "/index.html") : undefined);
     if (file === undefined && files.size === 0) throw notBuilt();
-    if (file === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+    if (file === undefined) throw unknownUrl();
     if (file.contentType.startsWith("text/html")) await sendPage(exchange, file, isKnown ? 200 : 404);
     else await sendFile(exchange, file);
   }
@@ -59,7 +60,7 @@ export class StaticRoute {
     await sendHtml(exchange, file, { status, head });
   }
 
-  /** Lists the files again from time to time, so that a page built later is found. */
+  /** Returns the web app's files. The list is refreshed regularly, so that a build that finishes later is found. */
   async #list(): Promise<PageFiles> {
     const nowMs = this.#clock.monotonicMs();
     if (this.#files === undefined || nowMs - this.#listedAtMs > relistAfterMs) {
@@ -84,14 +85,17 @@ function findHtml({ request, response }: Exchange, files: PageFiles, path: strin
 }
 
 function notBuilt(): HoldfastError {
-  return new HoldfastError("unavailable", "The page is not built on this gateway. The rest works; build packages/web.");
+  return new HoldfastError(
+    "unavailable",
+    'The web app has not been built on this gateway. Run "npm run build". All other services are working.',
+  );
 }
 
 function decodedPath(path: string): string {
   try {
     return decodeURIComponent(path);
   } catch (cause) {
-    throw new HoldfastError("notFound", "There is nothing at this address.", { cause });
+    throw unknownUrl(cause);
   }
 }
 
@@ -107,8 +111,8 @@ async function sendPage(exchange: Exchange, file: PageFile, status: 200 | 404): 
 }
 
 /**
- * Sends a page with URLs relative to its address in the browser, because a proxy may have put the Drive under an
- * unknown path.
+ * Sends an HTML page with its URLs made relative, because a proxy may serve the web app under a path that the gateway
+ * does not know.
  */
 async function sendHtml(
   { request, response, url }: Exchange,

@@ -14,7 +14,7 @@ export interface RequestOrigin {
   readonly isFromUntrustedProxy: boolean;
 }
 
-/** What a request claims about the proxies that it has passed. */
+/** A request's unverified statements about the proxies that it has passed through. */
 export interface ForwardingClaims {
   /** Address of the other end of the connection. */
   readonly peerAddress: string;
@@ -23,7 +23,10 @@ export interface ForwardingClaims {
   readonly forwarded: string | undefined;
 }
 
-/** Reads the client's address from `X-Forwarded-*` and `Forwarded` headers, which only count from trusted proxies. */
+/**
+ * Reads the client's address from the `X-Forwarded-*` and `Forwarded` headers, but only if a trusted proxy has sent
+ * them.
+ */
 export class TrustedProxies {
   readonly #trusted = new BlockList();
   readonly #hasAny: boolean;
@@ -39,22 +42,22 @@ export class TrustedProxies {
       if (version === 0 || bits > addressBits) {
         throw new HoldfastError(
           "invalidArgument",
-          `"${text}" is neither an address nor a network. Nothing was started; give --trusted-proxies such as 10.0.0.5 or 10.0.0.0/8.`,
+          `"${text}" is not an IP address or a network. Nothing was started. Set --trusted-proxies to a value such as 10.0.0.5 or 10.0.0.0/8.`,
         );
       }
       this.#trusted.addSubnet(address, bits, version === 4 ? "ipv4" : "ipv6");
     }
   }
 
-  /** Follows the chain of proxies, starting at this end, to the first address that is not a trusted proxy. */
+  /** Follows the chain of proxies back from the gateway to the first address that is not a trusted proxy. */
   originOf(claims: ForwardingClaims): RequestOrigin {
     const peer = plainAddress(claims.peerAddress);
     if (!this.#isTrusted(peer)) {
       const isFromUntrustedProxy = claims.xForwardedFor !== undefined || claims.forwarded !== undefined;
       return { clientAddress: isLoopback(peer) ? undefined : peer, isSecure: false, isFromUntrustedProxy };
     }
-    // Proxies pass on headers that they do not set. All common ones set X-Forwarded-For, so it has priority over
-    // Forwarded.
+    // A client can forge any header that the proxy does not set. All common proxies set X-Forwarded-For, so it takes
+    // priority over Forwarded.
     const hops = claims.xForwardedFor?.split(",") ?? forwardedValues(claims.forwarded, "for");
     const protocol = claims.xForwardedProto ?? forwardedValues(claims.forwarded, "proto").at(-1);
     let clientAddress = peer;
@@ -75,7 +78,10 @@ export class TrustedProxies {
   }
 }
 
-/** Values of a parameter over all proxies; the nearest one comes last. Source: RFC 7239 section 4. */
+/**
+ * Returns the values of one `Forwarded` parameter for all proxies, with the nearest proxy last. Source: RFC 7239
+ * section 4.
+ */
 function forwardedValues(header: string | undefined, name: string): string[] {
   const pairs = (header ?? "").matchAll(/(?:^|[;,])\s*([a-z]+)=("[^"]*"|[^;,\s]*)/gi);
   return [...pairs].flatMap(([, key = "", value = ""]) => (key.toLowerCase() === name ? [value] : []));

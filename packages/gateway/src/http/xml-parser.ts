@@ -1,4 +1,4 @@
-/** Parses the XML of requests, within bounds. */
+/** Parses XML request bodies, with limits on their size and depth. */
 import { HoldfastError } from "@holdfast/base";
 import { SaxesParser } from "saxes";
 
@@ -26,7 +26,10 @@ const depthMax = 32;
 /** The longest name, including its namespace. Responses repeat both for every entry. */
 const nameLengthMax = 512;
 
-/** Returns the root element; undefined if there is only white space. A DOCTYPE is refused. Errors: invalidArgument, tooLarge. */
+/**
+ * Returns the root element, or undefined if the body contains only white space. A DOCTYPE is refused. Errors:
+ * invalidArgument, tooLarge.
+ */
 export function parseXml(bytes: Uint8Array, elementsMax = 4096): XmlElement | undefined {
   const text = decode(bytes).trimStart();
   if (text === "") return undefined;
@@ -70,7 +73,7 @@ function nameOf({ uri, local, prefix }: Readonly<Record<"uri" | "local" | "prefi
 function decode(bytes: Uint8Array): string {
   const [first, second] = bytes;
   const start = Buffer.from(bytes.subarray(0, 100)).toString("latin1");
-  // Some programs declare UTF-16 and send UTF-8.
+  // Some clients declare UTF-16 but send UTF-8.
   let encoding = /^<\?xml[^>]*\sencoding=["'](?!utf-16)([\w-]+)/i.exec(start)?.[1] ?? "utf-8";
   if (first === 0xfe || first === 0) encoding = "utf-16be";
   else if (first === 0xff || second === 0) encoding = "utf-16le";
@@ -81,12 +84,12 @@ function decode(bytes: Uint8Array): string {
   }
 }
 
-/** The error for a body that the method can't use. `reason` ends with a full stop. */
+/** Returns the error for an invalid XML body. `reason` must end with a full stop. */
 export function malformed(reason: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `The request's XML can't be used: ${reason} Nothing was changed.`);
+  return new HoldfastError("invalidArgument", `The request's XML is not valid: ${reason} Nothing was changed.`);
 }
 
-/** The error for a body that is too large. */
+/** Returns the error for an XML body that exceeds a limit. */
 export function tooLarge(what: string): HoldfastError {
   return new HoldfastError("tooLarge", `The request's XML has ${what}. Nothing was changed.`);
 }

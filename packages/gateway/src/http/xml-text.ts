@@ -16,7 +16,10 @@ const references: Readonly<Record<string, string>> = {
   "\r": "&#13;",
 };
 
-/** Escapes text for an element or an attribute in double quotes. Characters that XML 1.0 lacks become U+FFFD. */
+/**
+ * Escapes text for an element, or for an attribute in double quotes. Characters that XML 1.0 does not allow become
+ * U+FFFD.
+ */
 export function escapeXml(text: string): string {
   return text.search(special) < 0 ? text : text.replace(special, (character) => references[character] ?? "\ufffd");
 }

@@ -23,9 +23,9 @@ export interface Enrolment {
 }
 
 /**
- * Requests a new certificate at every start, because a gateway does not store it. Until a master answers, calls fail with
- * `unavailable`. Returns undefined on a trusted network without an authority; then there is no encryption. Errors:
- * `precondition` (no authority on another network, or an unreadable file).
+ * Requests a new cluster certificate at every start, because a gateway does not store it. Until a master answers, calls
+ * fail with `unavailable`. Returns undefined if the network is trusted and no authority is configured, in which case
+ * traffic is not encrypted. Errors: precondition (no authority on an untrusted network, or an unreadable file).
  */
 export async function openEnrolment(
   { authority: authorityFile, joinSecretFile, clusterId, name, trustedNetwork }: EnrolmentSettings,
@@ -35,8 +35,8 @@ export async function openEnrolment(
   if (authorityFile === "") {
     if (trustedNetwork) return undefined;
     const message =
-      "This gateway has no certificate of its cluster. Nothing was started. Name the authority's certificate (--authority) " +
-      "and the join secret (--join-secret-file), or say --trusted-network if nobody else is on this network and this machine.";
+      "This gateway has no cluster certificate. Nothing was started. Set --authority and --join-secret-file, " +
+      "or use --trusted-network if nobody else has access to this network or this machine.";
     throw new HoldfastError("precondition", message);
   }
   const authority = await readText(authorityFile);
@@ -55,7 +55,7 @@ export async function openEnrolment(
 
 async function readText(file: string): Promise<string> {
   return readFile(file, "utf8").catch((cause: unknown) => {
-    const message = `${file === "" ? "The file of the join secret" : file} cannot be read. Nothing was changed.`;
+    const message = `${file === "" ? "The join secret file (--join-secret-file)" : file} cannot be read. Nothing was changed.`;
     throw new HoldfastError("precondition", message, { cause });
   });
 }

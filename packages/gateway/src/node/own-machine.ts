@@ -3,7 +3,7 @@ import { networkInterfaces } from "node:os";
 import type { OwnMachine } from "@holdfast/client";
 import { createNodeDisk, sha256InThread } from "@holdfast/runtime/node";
 
-/** The disk, addresses and threads of the machine that this process runs on. */
+/** Returns access to the disk, network addresses and threads of the machine that this process runs on. */
 export function createOwnMachine(): OwnMachine {
   return { disk: createNodeDisk(), hasAddress, sha256InThread };
 }

@@ -10,7 +10,7 @@ export async function readSettingsFile(file: string): Promise<string> {
   }
 }
 
-/** The error of a wrong setting. `sentence` says what is wrong. */
+/** Returns the error for an invalid setting. `sentence` explains the problem. */
 export function wrongSetting(sentence: string): HoldfastError {
   return new HoldfastError("invalidArgument", `${sentence} Nothing was started.`);
 }

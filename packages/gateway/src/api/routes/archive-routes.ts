@@ -1,4 +1,4 @@
-import { HoldfastError, parseObject } from "@holdfast/base";
+import { HoldfastError, parseObject, phrase } from "@holdfast/base";
 import type { Gateway } from "../../gateway.ts";
 import type { OpenArchive, Selection } from "../../fs/archive/archives.ts";
 import { answerContent } from "../../http/answer-content.ts";
@@ -7,9 +7,12 @@ import { sendJson } from "../../http/error-response.ts";
 import { idOf, readBodyText, type Exchange } from "../../http/exchange.ts";
 import type { Reservation } from "../../http/request-usage.ts";
 
-/** Enough for the maximum number of selected entries. */
+/** The size limit of the request body, which is enough for the largest allowed selection. */
 const selectionBytesMax = 512 * 1024;
-/** Reserved while the files of a zip are being listed, which limits how many zips a client prepares at a time. */
+/**
+ * The memory that is reserved while the files of a zip are listed. It limits how many zips a client can prepare at
+ * once.
+ */
 const preparing: Reservation = { resource: "zip_memory", bytes: 16 * 2 ** 20 };
 
 /** `POST /api/v1/archives`: creates a zip of files and folders, and returns its URL, which is valid for a day. */
@@ -38,7 +41,9 @@ export async function getArchive(
   await sendArchive(exchange, () => gateway.archives.open(caller, archiveId, exchange.scope));
 }
 
-/** Answers `GET` or `HEAD` with a zip. `open` is called when there is memory for it. Errors: those of `open`, tooBusy. */
+/**
+ * Answers `GET` or `HEAD` with a zip. `open` is called once memory has been reserved. Errors: those of `open`, tooBusy.
+ */
 export function sendArchive(exchange: Exchange, open: () => Promise<OpenArchive>): Promise<void> {
   const { response, usage, scope } = exchange;
   return usage.withMemory(preparing, scope.signal, async (lease) => {
@@ -51,13 +56,14 @@ export function sendArchive(exchange: Exchange, open: () => Promise<OpenArchive>
 }
 
 async function readSelection(exchange: Exchange): Promise<Selection> {
-  const text = await readBodyText(exchange, selectionBytesMax, "The list of files is too long. Nothing was made.");
+  const tooLarge = phrase("Too many items are selected. Select fewer items, or download their folder instead.");
+  const text = await readBodyText(exchange, selectionBytesMax, tooLarge);
   const { entryIds, name = "", skipUnreadable = false } = parseObject(text) ?? {};
   const areIds = Array.isArray(entryIds) && entryIds.every((id) => typeof id === "string");
   if (!areIds || typeof name !== "string" || typeof skipUnreadable !== "boolean")
     throw new HoldfastError(
       "invalidArgument",
-      'The body is {"entryIds": ["1", "2"], "name"?: "...", "skipUnreadable"?: true}. Nothing was made.',
+      'The request body must have the form {"entryIds": ["1", "2"], "name"?: "...", "skipUnreadable"?: true}. No zip was created.',
     );
   return { entryIds: entryIds.map(idOf), name, skipUnreadable };
 }

@@ -4,7 +4,10 @@ import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status"
 import type { Gateway } from "../../gateway.ts";
 import type { Exchange } from "../../http/exchange.ts";
 
-/** Serves `POST /api/v1/backups?recipient=age1...`. An error after the first bytes breaks the connection. */
+/**
+ * Serves `POST /api/v1/backups?recipient=age1...`. If an error occurs after the response has begun, the connection is
+ * closed.
+ */
 export async function postBackup({ masters }: Gateway, exchange: Exchange): Promise<void> {
   const { response, url, scope } = exchange;
   // A streaming call is not redirected to the leader, so a unary query finds the leader first.

@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { Gateway } from "../../gateway.ts";
 import type { OpenFile } from "../../fs/read-file.ts";
-import type { Ref } from "../../fs/refs.ts";
+import { currentVersionId, type Ref } from "../../fs/refs.ts";
 import { answerContent } from "../../http/answer-content.ts";
 import { versionEtag } from "../../http/conditional.ts";
 import { contentDisposition } from "../../http/content-disposition.ts";
@@ -21,14 +21,21 @@ export async function getContent(
 /** `GET|HEAD /api/v1/content?path=<path>`: downloads the file at a path, like `getContent`. */
 export async function getContentByPath(gateway: Gateway, exchange: Exchange): Promise<void> {
   const path = queryText(exchange.url, "path");
-  if (path === undefined) throw new HoldfastError("invalidArgument", "The query must name the file (path=/...).");
+  if (path === undefined)
+    throw new HoldfastError("invalidArgument", 'The query parameter "path" is required, for example path=/notes.txt.');
   return download(gateway, exchange, { path });
+}
+
+/** Returns the version that a URL's query names, which is the current version by default. Errors: invalidArgument. */
+export function requestedVersionId(url: URL): bigint {
+  const text = queryText(url, "version");
+  return text === undefined ? currentVersionId : idOf(text);
 }
 
 async function download(gateway: Gateway, exchange: Exchange, at: Ref): Promise<void> {
   const { url, scope } = exchange;
   const caller = await exchange.caller();
-  const versionId = idOf(queryText(url, "version") ?? "0");
+  const versionId = requestedVersionId(url);
   const file = await gateway.files(caller, scope).open(at, versionId);
   setFileHeaders(exchange, file, queryText(url, "inline") === "1");
   await answerContent(exchange, file, versionEtag(file.entry, file.versionId));
@@ -40,6 +47,6 @@ function setFileHeaders({ response }: Exchange, file: OpenFile, isInline: boolea
   response.setHeader("Content-Disposition", contentDisposition(isInline ? "inline" : "attachment", file.entry.name));
   response.setHeader("Content-Security-Policy", inlinePolicyOf(contentType));
   response.setHeader("Last-Modified", httpDateOf(file.modifiedAtMs));
-  // `Last-Modified` only has whole seconds.
+  // `Last-Modified` is accurate only to the second, so the exact time is sent in a separate header.
   response.setHeader("X-Modified-At-Ms", file.modifiedAtMs);
 }

@@ -1,6 +1,6 @@
-/** The routes that only links have. docs/reference/http-api.md describes them. */
+/** The routes that exist only for public links. See docs/reference/http-api.md. */
 import { create, fromJsonString, toJson } from "@bufbuild/protobuf";
-import { formatBytes, HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { formatBytes, HoldfastError, isHoldfastError, must, phrase } from "@holdfast/base";
 import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@holdfast/proto/sharing/v1/links";
@@ -23,18 +23,20 @@ const senderNameLengthMax = 100;
 export function visitorRequestOf({ request, info }: Exchange, token: string): VisitorRequest {
   const authorization = header(request, "authorization") ?? "";
   const password = /^basic /i.test(authorization) ? (credentialOf(authorization) ?? "") : "";
-  // Even a range from 0 may resume: players request the start and then everything, and download managers keep no order.
+  // Any range request may belong to an earlier download, even if it starts at byte 0. Media players request the start
+  // of a file and then all of it, and download managers request ranges in any order.
   const intent = header(request, "range") === undefined ? undefined : "resume";
   return { token, cookie: info.visit, password, ip: info.ip, client: info.client, intent };
 }
 
 /** Returns the visitor as a caller. Errors: unauthenticated, if the link's password has not been entered. */
 export function requireCaller({ caller }: Visit): Caller {
-  if (caller === undefined) throw new HoldfastError("unauthenticated", "This link needs its password.");
+  if (caller === undefined)
+    throw new HoldfastError("unauthenticated", phrase("This link is protected. Enter its password to continue."));
   return caller;
 }
 
-/** `POST ADDRESS/visit`: checks the password, gives the cookie, and says what the link leads to. */
+/** `POST /s/<token>/visit`: checks the password, sets the visitor's cookie, and describes the shared item. */
 export async function postVisit(gateway: Gateway, exchange: Exchange, token: string): Promise<void> {
   const { response, info, scope } = exchange;
   const body = await readVisitRequest(exchange);
@@ -54,12 +56,15 @@ export async function postVisit(gateway: Gateway, exchange: Exchange, token: str
 }
 
 async function readVisitRequest(exchange: Exchange): Promise<VisitRequest> {
-  const text = await readBodyText(exchange, visitBytesMax, "The password or the name is too long.");
+  const text = await readBodyText(exchange, visitBytesMax, phrase("The password or the name is too long."));
   try {
     return fromJsonString(VisitRequestSchema, text || "{}", { ignoreUnknownFields: true });
   } catch {
-    // The cause could quote the password.
-    throw new HoldfastError("invalidArgument", 'The body is {"password"?: "...", "senderName"?: "..."}.');
+    // The parser's error is not attached, because its message could quote the password.
+    throw new HoldfastError(
+      "invalidArgument",
+      'The request body must have the form {"password"?: "...", "senderName"?: "..."}.',
+    );
   }
 }
 
@@ -74,20 +79,24 @@ function validSenderName(typed: string | undefined): string | undefined {
     .replaceAll(/[\p{Cc}\p{Bidi_Control}\s]+/gu, " ")
     .trim();
   if (Array.from(name).length <= senderNameLengthMax) return name;
-  throw new HoldfastError("invalidArgument", `A name has at most ${senderNameLengthMax} characters.`);
+  throw new HoldfastError(
+    "invalidArgument",
+    phrase("Your name can have at most {max} characters.", { max: senderNameLengthMax }),
+  );
 }
 
-/** `GET|HEAD ADDRESS/download`: the file, or the folder as a zip. */
+/** `GET|HEAD /s/<token>/download`: downloads the shared file, or the shared folder as a zip. */
 export async function getDownload(gateway: Gateway, exchange: Exchange, opening: Promise<Visit>): Promise<void> {
   const { request, response, info, scope } = exchange;
   const caller = await opening.then(requireCaller).catch((thrown: unknown) => {
     if (isHoldfastError(thrown, "unauthenticated"))
-      response.setHeader("WWW-Authenticate", 'Basic realm="The password of this link", charset="UTF-8"');
+      response.setHeader("WWW-Authenticate", 'Basic realm="Link password", charset="UTF-8"');
     throw thrown;
   });
   const visit = await opening;
   const { link } = visit;
-  if (link.isUploadOnly) throw new HoldfastError("denied", "This link only takes uploads. It has nothing to download.");
+  if (link.isUploadOnly)
+    throw new HoldfastError("denied", phrase("This link is for uploading files only. You cannot download from it."));
   const { entryId, kind } = entryOf(link);
   const recordTransfer = async (): Promise<void> => {
     if (request.method === "HEAD") return;
@@ -105,14 +114,17 @@ export async function getDownload(gateway: Gateway, exchange: Exchange, opening:
   });
 }
 
-/** `GET|HEAD ADDRESS/preview`: the image that chat apps show. It does not count as a visit. */
+/** `GET|HEAD /s/<token>/preview`: returns the preview image for chat apps. The request does not count as a visit. */
 export async function getPreview(gateway: Gateway, exchange: Exchange, visit: Visit): Promise<void> {
   const picture = await findPicture(gateway, exchange, visit);
-  if (picture === undefined) throw new HoldfastError("notFound", "This link has no picture.");
+  if (picture === undefined) throw new HoldfastError("notFound", "This link has no preview image.");
   await getThumbnail(gateway, exchange, [String(picture.entryId)]);
 }
 
-/** `GET|HEAD ADDRESS`: the public page, which loads its content with further requests. It does not count as a visit. */
+/**
+ * `GET|HEAD /s/<token>`: serves the link's web page, which loads its content with additional requests. This request
+ * does not count as a visit.
+ */
 export async function getLinkPage(
   gateway: Gateway,
   exchange: Exchange,
@@ -130,7 +142,7 @@ export async function getLinkPage(
   return serve(200, head);
 }
 
-/** Returns the HTML tags from which chat apps build a preview. A link that is not public has none. */
+/** Returns the HTML tags from which chat apps build a preview. Links with a password or a visitor limit get no tags. */
 async function previewTagsOf(gateway: Gateway, exchange: Exchange, token: string): Promise<string> {
   const visit = await gateway.linkVisits.open({ ...visitorRequestOf(exchange, token), password: "" }, exchange.scope);
   if (!isPublic(visit.link)) return "";
@@ -170,7 +182,7 @@ function openGraphOf(
     site_name: "Holdfast",
     url: page.address,
     title: name,
-    description: link.isUploadOnly ? "Send files to this folder" : content,
+    description: link.isUploadOnly ? "Upload files to this folder" : content,
     ...(page.hasPicture && { image: `${page.address}/preview` }),
   };
   const escaped = (text: string) => text.replaceAll(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);

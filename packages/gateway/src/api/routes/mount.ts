@@ -1,7 +1,6 @@
-import { HoldfastError } from "@holdfast/base";
 import type { Permission } from "../../auth/policy.ts";
 import type { Gateway } from "../../gateway.ts";
-import { sendError } from "../../http/error-response.ts";
+import { sendError, unknownUrl } from "../../http/error-response.ts";
 import { refuseMethod, type Exchange } from "../../http/exchange.ts";
 import type { Mount } from "../../http/http-handler.ts";
 import { getArchive, postArchive } from "./archive-routes.ts";
@@ -129,7 +128,7 @@ export function createRoutesMount(gateway: Gateway): Mount {
     async serve(exchange) {
       const { request, url } = exchange;
       const route = routeAt(url.pathname);
-      if (route === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+      if (route === undefined) throw unknownUrl();
       if (!route.methods.includes(request.method ?? "")) return refuseMethod(exchange, route.methods);
       return route.serve(gateway, exchange, route.pattern.exec(url.pathname)?.slice(1) ?? []);
     },

@@ -6,17 +6,17 @@ import { callbackAddress, singleSignOnOf } from "../sign-in-provider.ts";
 
 const logoutTokenBytesMax = 64 * 1024;
 
-/** `GET /api/v1/sign-in?next=/f/7`: sends the browser to the provider. */
+/** `GET /api/v1/sign-in?next=/f/7`: redirects the browser to the identity provider. */
 export async function beginSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
   const { url, response, info, scope } = exchange;
-  const next = ownPage(url.searchParams.get("next"));
+  const next = safeAppPath(url.searchParams.get("next"));
   const start = { next, redirectUri: callbackAddress(info.address), connecting: undefined };
   const { location, journey } = await singleSignOnOf(gateway).begin(start, scope);
   response.setHeader("Set-Cookie", info.journeyCookie(journey));
   response.writeHead(303, { Location: location, "Cache-Control": "no-store", "Content-Length": 0 }).end();
 }
 
-/** `GET /api/v1/sign-in/callback`: the provider sends the browser back with its answer. */
+/** `GET /api/v1/sign-in/callback`: completes the sign-in when the identity provider redirects the browser back. */
 export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
   const { url, response, info, scope } = exchange;
   // An empty value deletes the cookie.
@@ -41,14 +41,14 @@ export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): 
 
 /** `POST /api/v1/sign-in/ended`: the provider has signed a person out (OpenID Connect Back-Channel Logout 1.0). */
 export async function endProviderSessions(gateway: Gateway, exchange: Exchange): Promise<void> {
-  const text = await readBodyText(exchange, logoutTokenBytesMax, "This message is too long for a logout token.");
+  const text = await readBodyText(exchange, logoutTokenBytesMax, "The request is too large to be a logout token.");
   const form = new URLSearchParams(text);
   await singleSignOnOf(gateway).endSessions(form.get("logout_token") ?? "", exchange.scope);
   exchange.response.writeHead(200, { "Cache-Control": "no-store", "Content-Length": 0 }).end();
 }
 
 /** Accepts only paths within the web app, so that a crafted link cannot redirect a user elsewhere after signing in. */
-function ownPage(next: string | null): string {
+function safeAppPath(next: string | null): string {
   return next !== null && /^\/(?![/\\])[\x21-\x7e]*$/.test(next) ? next : "/";
 }
 
@@ -58,7 +58,7 @@ function ownPage(next: string | null): string {
  */
 function openPage({ response, info }: Exchange, page: string): void {
   const target = `${info.address.slice(0, -1)}${page}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
-  const body = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Holdfast</title><meta http-equiv="refresh" content="0; url=${target}"><p><a href="${target}">Go on to your files</a></p></html>\n`;
+  const body = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Holdfast</title><meta http-equiv="refresh" content="0; url=${target}"><p><a href="${target}">Holdfast</a></p></html>\n`;
   response.writeHead(200, {
     "Content-Type": "text/html; charset=utf-8",
     "Cache-Control": "no-store",

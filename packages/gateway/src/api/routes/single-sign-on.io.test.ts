@@ -1,12 +1,13 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { create } from "@bufbuild/protobuf";
-import { silentLogger } from "@holdfast/observability";
+import { HoldfastError } from "@holdfast/base";
+import { createRecordingLogger, silentLogger } from "@holdfast/observability";
 import { ListGroupsRequestSchema } from "@holdfast/proto/master/v1/teams";
 import { GetUserRequestSchema } from "@holdfast/proto/master/v1/users";
 import { exportJWK, generateKeyPair, SignJWT, type CryptoKey, type JWK } from "jose";
 import { Provider } from "oidc-provider";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createOpenidProvider } from "../../auth/single-sign-on/openid-provider.ts";
 import type { Caller } from "../../fs/caller.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
@@ -23,6 +24,7 @@ const people: Record<string, Readonly<Record<string, unknown>>> = {
 const clientId = "holdfast";
 const clientSecret = "a secret of this test, long enough";
 
+const logger = createRecordingLogger();
 let edge: HttpGateway;
 let server: Server;
 let issuer = "";
@@ -45,6 +47,7 @@ beforeAll(async () => {
   } as const;
   const provider = createOpenidProvider({ ...settings, groupsClaim: "groups" }, silentLogger);
   edge = await startHttpGateway({
+    logger,
     signInProvider: {
       provider,
       providerName: "Home",
@@ -249,4 +252,15 @@ test("the chosen groups of the provider are filled at each sign-in, and a missin
   expect(await groupsAfter(["/staff", "lab-1", "other"])).toEqual(["lab-1", "staff"]);
   expect(await groupsAfter(undefined)).toEqual(["lab-1", "staff"]);
   expect(await groupsAfter([])).toEqual([]);
+});
+
+test("if the masters refuse the provider's groups, the sign-in succeeds and the refusal is logged", async () => {
+  const { execute } = edge.masters;
+  const refusing = vi.spyOn(edge.masters, "execute").mockImplementation(async (command, options) => {
+    if (command.case === "setProviderGroups") throw new HoldfastError("precondition", "Upgrade the masters first.");
+    return execute.call(edge.masters, command, options);
+  });
+  onTestFinished(() => refusing.mockRestore());
+  expect(await new Browser().signIn("bob")).toBe("/");
+  expect(JSON.stringify(logger.records)).toMatch(/gateway\.provider_groups_not_set.*Upgrade the masters first/);
 });

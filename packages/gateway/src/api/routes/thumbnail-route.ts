@@ -1,22 +1,24 @@
-import { HoldfastError } from "@holdfast/base";
+import { englishOf, HoldfastError, phrase, type Phrase } from "@holdfast/base";
 import type { FailureReason, Wanted } from "@holdfast/previews";
+import { currentVersionId } from "../../fs/refs.ts";
 import type { Gateway } from "../../gateway.ts";
 import { answerThumbnail } from "../../http/answer-thumbnail.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { idOf, queryText, type Exchange } from "../../http/exchange.ts";
+import { requestedVersionId } from "./download-route.ts";
 
 const hourS = 3600;
 const yearS = 365 * 24 * hourS;
 
-/** Messages for the user who looks at the file. */
-const messageByReason: Readonly<Record<FailureReason, string>> = {
-  locked: "The file is locked with a password or a key. Download it, and open it in its own program.",
-  unknown: "The file is in a format that can’t be read here. Download it, and open it in its own program.",
-  damaged: "The file is damaged: it is incomplete, or breaks the rules of its format.",
-  tooLarge: "The file is too large to be shown here.",
-  tookTooLong: "Reading this file takes too long.",
-  tooMuchMemory: "Reading this file takes too much memory.",
-  crashed: "The program that reads such files failed at this one.",
+/** Tells the user why a file has no preview. */
+const messageByReason: Readonly<Record<FailureReason, Phrase>> = {
+  locked: phrase("This file is protected by a password or a key. Download it and open it in another app."),
+  unknown: phrase("This file format cannot be previewed. Download the file and open it in another app."),
+  damaged: phrase("This file cannot be previewed because it is damaged or incomplete."),
+  tooLarge: phrase("This file is too large to preview."),
+  tookTooLong: phrase("This file takes too long to preview."),
+  tooMuchMemory: phrase("This file needs too much memory to preview."),
+  crashed: phrase("An error occurred while the preview was being created."),
 };
 
 /** `GET|HEAD /api/v1/files/<entryId>/thumbnail?version=<id>&size=small|large`: a WebP of at most 512 or 2048 px. */
@@ -26,7 +28,8 @@ export async function getThumbnail(
   [entryId = ""]: readonly string[],
 ): Promise<void> {
   const size = queryText(exchange.url, "size") ?? "small";
-  if (size !== "small" && size !== "large") throw new HoldfastError("invalidArgument", "size is small or large.");
+  if (size !== "small" && size !== "large")
+    throw new HoldfastError("invalidArgument", 'The query parameter "size" must be "small" or "large".');
   await answer(gateway, exchange, { entryId, wanted: size });
 }
 
@@ -47,18 +50,24 @@ async function answer(
   { entryId, wanted }: { readonly entryId: string; readonly wanted: Wanted },
 ): Promise<void> {
   const { response, url, scope, info, caller } = exchange;
-  const versionId = idOf(queryText(url, "version") ?? "0");
+  const versionId = requestedVersionId(url);
+  const isVersionNamed = versionId !== currentVersionId;
   const file = await gateway.files(await caller(), scope).open({ id: idOf(entryId) }, versionId);
   // The content of a URL with a version never changes, but access to another user's file can be revoked.
-  const isImmutable = versionId !== 0n && file.isOwn;
+  const isImmutable = isVersionNamed && file.isOwn;
   const caching = isImmutable ? `private, max-age=${yearS}, immutable` : "private, no-cache";
   const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching });
   if (missing === undefined) return;
   const { requestId } = info;
   const isNone = missing.kind === "none";
   const body = isNone
-    ? { kind: "notFound", message: "Files of this kind have none.", requestId }
-    : { kind: "invalidArgument", reason: missing.reason, message: messageByReason[missing.reason], requestId };
-  // Failures are cached briefly, because a new release may support more files.
-  sendJson(response, isNone ? 404 : 422, body, versionId === 0n ? "no-store" : `private, max-age=${hourS}`);
+    ? { kind: "notFound", message: englishOf(phrase("No preview is available for this file type.")), requestId }
+    : {
+        kind: "invalidArgument",
+        reason: missing.reason,
+        message: englishOf(messageByReason[missing.reason]),
+        requestId,
+      };
+  // Browsers may cache a failure for only an hour, because a new release may be able to preview the file.
+  sendJson(response, isNone ? 404 : 422, body, isVersionNamed ? `private, max-age=${hourS}` : "no-store");
 }

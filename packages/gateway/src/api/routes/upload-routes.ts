@@ -29,7 +29,7 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
   const caller = await exchange.caller();
   const name = queryText(url, "name");
   if (name === undefined)
-    throw new HoldfastError("invalidArgument", "The query must name the file (name=...). Nothing was stored.");
+    throw new HoldfastError("invalidArgument", 'The query parameter "name" is required. Nothing was stored.');
   const requestId = parseRequestId(header(request, "idempotency-key") ?? "") ?? scope.requestId;
   const condition = writeConditionOf(header(request, "if-match"), header(request, "if-none-match"));
   const to = { parent: { id: idOf(queryText(url, "parent") ?? "0") }, name };
@@ -69,12 +69,15 @@ export async function putPart(
   const caller = await exchange.caller();
   const part = Number(partText);
   if (!/^[0-9]{1,7}$/.test(partText))
-    throw new HoldfastError("invalidArgument", "A part is a number from 0. Nothing was stored.");
+    throw new HoldfastError(
+      "invalidArgument",
+      "The part number must be a whole number, starting at 0. Nothing was stored.",
+    );
   const lengthBytes = contentLengthOf(exchange.request);
   if (lengthBytes !== undefined && lengthBytes > gateway.config.partSizeBytes) {
     throw new HoldfastError(
       "tooLarge",
-      `A part has at most ${gateway.config.partSizeBytes} bytes. Nothing was stored.`,
+      `A part can have at most ${gateway.config.partSizeBytes} bytes. Nothing was stored.`,
     );
   }
   const incoming = { uploadId, part, lengthBytes, sha256: announcedSha256(exchange), source: bodyOf(exchange) };
@@ -86,19 +89,22 @@ export async function putPart(
   });
 }
 
-/** By RFC 9110, 14.5, a server that does not support partial uploads must refuse them. */
+/** Refuses a partial PUT, as RFC 9110, section 14.5, requires of servers that do not support them. */
 function requireWholeBody({ request }: Exchange): void {
   if (header(request, "content-range") === undefined) return;
   throw new HoldfastError(
     "invalidArgument",
-    "This request brings a piece of a file (Content-Range). Nothing was stored. Send the whole file, or use an upload in parts.",
+    "Uploads with a Content-Range header are not supported. Nothing was stored. Send the whole file, or upload it in parts.",
   );
 }
 
 function conflictOf(word: string): ConflictPolicy {
   const policy = Object.hasOwn(conflictByWord, word) ? conflictByWord[word] : undefined;
   if (policy === undefined)
-    throw new HoldfastError("invalidArgument", "conflict is fail, replace or keepBoth. Nothing was stored.");
+    throw new HoldfastError(
+      "invalidArgument",
+      'The query parameter "conflict" must be fail, replace or keepBoth. Nothing was stored.',
+    );
   return policy;
 }
 
@@ -107,7 +113,7 @@ function announcedSha256({ request }: Exchange): Uint8Array | undefined {
   if (text === undefined) return undefined;
   const bytes = fromHex(text);
   if (bytes?.length !== 32)
-    throw new HoldfastError("invalidArgument", "X-Content-SHA256 is 64 hex digits. Nothing was stored.");
+    throw new HoldfastError("invalidArgument", "X-Content-SHA256 must have 64 hex digits. Nothing was stored.");
   return bytes;
 }
 
@@ -122,7 +128,7 @@ function announcedModifiedAtMs({ request }: Exchange): bigint | undefined {
 }
 
 /**
- * Refuses an ETag that another cluster issued, with precondition. A tag without a cluster, such as "v12", is accepted.
+ * Throws precondition if another cluster issued the ETag. An ETag that names no cluster, such as "v12", is accepted.
  */
 async function requireOwnEtag(files: FileSystem, tag: string): Promise<void> {
   const stated = clusterPartOf(tag);

@@ -6,7 +6,7 @@ import { Argon2Threads } from "./argon2-threads.ts";
 import { boundedPasswordHasher, type PasswordHasher } from "../password-hasher.ts";
 import { formatArgon2idHash, parseArgon2idHash, type Argon2idHash } from "../phc.ts";
 
-/** Minimum for Argon2id by the OWASP Password Storage Cheat Sheet. */
+/** The minimum cost that the OWASP Password Storage Cheat Sheet recommends for Argon2id. */
 const cost = { memoryKiB: 19 * 1024, passes: 2, parallelism: 1 } as const;
 const saltBytes = 16;
 const tagBytes = 32;
@@ -24,7 +24,8 @@ export function createArgon2PasswordHasher(random: Random, metrics?: Metrics): P
       },
       async verify(password, phc) {
         const stored = parseArgon2idHash(phc);
-        // For an unreadable hash, compute one anyway, so that it takes as long as a wrong password.
+        // If the stored hash is unreadable, hash the password anyway, so that the check takes as long as for a wrong
+        // password.
         const tag = await deriveTag(password, stored ?? dummy);
         return stored !== undefined && timingSafeEqual(tag, stored.tag);
       },

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { errorCodeOf, HoldfastError } from "@holdfast/base";
+import { englishOf, errorCodeOf, HoldfastError } from "@holdfast/base";
+import { wrongSetting } from "../../node/settings-files.ts";
 import type { FirstAccounts } from "../first-accounts.ts";
 import { checkEmail, normalisedEmail, checkPassword } from "../policy.ts";
 import { parseUserStore, type ImportedAccount } from "../user-store.ts";
@@ -8,7 +9,7 @@ import { parseUserStore, type ImportedAccount } from "../user-store.ts";
 export interface FirstAccountsSource {
   /** The path of the accounts file. */
   readonly userStore: string;
-  /** Requires a password or a password file. */
+  /** If this is set, a password or a password file is also required. */
   readonly defaultUserEmail: string;
   readonly defaultUserPassword: string;
   /** The path of a file that contains only the password. */
@@ -16,8 +17,8 @@ export interface FirstAccountsSource {
 }
 
 /**
- * Reads the accounts to create at the start. A missing accounts file is ignored. Errors: invalidArgument with all
- * mistakes, so that the gateway does not start with wrong accounts.
+ * Reads the accounts to create at startup. A missing accounts file is ignored. Errors: invalidArgument, so that the
+ * gateway does not start with invalid accounts.
  */
 export async function readFirstAccounts(source: FirstAccountsSource): Promise<FirstAccounts> {
   return {
@@ -31,7 +32,7 @@ async function readPassword({ defaultUserPassword, defaultUserPasswordFile }: Fi
   try {
     return (await readFile(defaultUserPasswordFile, "utf8")).replace(/\r?\n$/, "");
   } catch (cause) {
-    const message = `The password's file ${defaultUserPasswordFile} cannot be read. Nothing was started; check DFS_DEFAULT_USER_PASSWORD_FILE.`;
+    const message = `The password file ${defaultUserPasswordFile} cannot be read. Nothing was started. Check DFS_DEFAULT_USER_PASSWORD_FILE.`;
     throw new HoldfastError("invalidArgument", message, { cause });
   }
 }
@@ -39,17 +40,11 @@ async function readPassword({ defaultUserPassword, defaultUserPasswordFile }: Fi
 function defaultUserOf(defaultUserEmail: string, defaultUserPassword: string): FirstAccounts["defaultUser"] {
   if (defaultUserEmail === "" && defaultUserPassword === "") return undefined;
   if (defaultUserEmail === "" || defaultUserPassword === "") {
-    throw new HoldfastError(
-      "invalidArgument",
-      "DFS_DEFAULT_USER_EMAIL and DFS_DEFAULT_USER_PASSWORD go together. Nothing was started; set both or none.",
-    );
+    throw wrongSetting("Set both DFS_DEFAULT_USER_EMAIL and DFS_DEFAULT_USER_PASSWORD, or neither.");
   }
   const problem = checkEmail(defaultUserEmail) ?? checkPassword(defaultUserPassword);
   if (problem !== undefined)
-    throw new HoldfastError(
-      "invalidArgument",
-      `DFS_DEFAULT_USER_EMAIL or DFS_DEFAULT_USER_PASSWORD: ${problem} Nothing was started.`,
-    );
+    throw wrongSetting(`DFS_DEFAULT_USER_EMAIL or DFS_DEFAULT_USER_PASSWORD is not valid: ${englishOf(problem)}`);
   return { email: normalisedEmail(defaultUserEmail), password: defaultUserPassword };
 }
 
@@ -59,13 +54,13 @@ async function readUserStore(path: string): Promise<readonly ImportedAccount[]> 
     text = await readFile(path, "utf8");
   } catch (cause) {
     if (errorCodeOf(cause) === "ENOENT") return [];
-    const message = `The accounts file ${path} cannot be read. Nothing was started; check DFS_USER_STORE.`;
+    const message = `The accounts file ${path} cannot be read. Nothing was started. Check DFS_USER_STORE.`;
     throw new HoldfastError("invalidArgument", message, { cause });
   }
   const parsed = parseUserStore(text);
   if (parsed.ok) return parsed.value;
   throw new HoldfastError(
     "invalidArgument",
-    `The accounts file ${path} is not valid: ${parsed.error.join("; ")}. Nothing was started and no account was changed; mend the file.`,
+    `The accounts file ${path} is not valid: ${parsed.error.join("; ")}. Nothing was started and no account was changed. Correct the file and start again.`,
   );
 }

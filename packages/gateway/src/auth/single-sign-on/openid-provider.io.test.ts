@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { createRecordingLogger } from "@holdfast/observability";
 import { decodeJwt, exportJWK, generateKeyPair, SignJWT, type JWTPayload } from "jose";
 import { Provider } from "oidc-provider";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { gatewaySettings } from "../../config.ts";
 import { createOpenidProvider, type ProviderConfig } from "./openid-provider.ts";
 
@@ -126,6 +126,19 @@ test("a slash too many after the issuer's host harms neither signing in nor bein
     events,
   });
   expect(await provider.readLogoutToken(token)).toMatchObject({ issuer: identity.issuer, subject: "bob" });
+});
+
+test("a logout token is not reported as forged if the provider's keys cannot be fetched", async () => {
+  const { issuer, sign } = await startProvider();
+  const { provider, signIn } = connect(issuer);
+  await signIn();
+  const token = await sign({ iss: issuer, aud: client.clientId, sub: "bob" });
+  const timeout = new DOMException("The operation timed out.", "TimeoutError");
+  const fetchKeys = vi.spyOn(globalThis, "fetch").mockRejectedValueOnce(timeout);
+  onTestFinished(() => fetchKeys.mockRestore());
+  await expect(provider.readLogoutToken(token)).rejects.toMatchObject({ kind: "unavailable" });
+  // With the keys, the token is refused because it has no logout event.
+  await expect(provider.readLogoutToken(token)).rejects.toMatchObject({ kind: "denied" });
 });
 
 test("a slash too many after the issuer's path is explained", async () => {

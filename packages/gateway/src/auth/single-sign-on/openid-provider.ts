@@ -1,6 +1,6 @@
-import { errorMessageOf, HoldfastError, secondMs } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, phrase, secondMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { createRemoteJWKSet, jwtVerify, type JWTVerifyGetKey } from "jose";
+import { createRemoteJWKSet, errors, jwtVerify, type JWTPayload, type JWTVerifyGetKey } from "jose";
 import {
   allowInsecureRequests,
   authorizationCodeGrant,
@@ -29,55 +29,55 @@ export interface ProviderConfig {
   readonly groupsClaim: string;
 }
 
-/** Secrets of one sign-in that the browser brings back. */
+/** The secrets that tie the provider's response to the sign-in that requested it. */
 export interface RoundTrip {
   readonly state: string;
   readonly nonce: string;
   readonly codeVerifier: string;
 }
 
+/** The sessions that a logout token ends: all sessions of a person, or one session at the provider. */
+interface Logout {
+  readonly issuer: string;
+  readonly subject: string | undefined;
+  readonly providerSession: string | undefined;
+}
 /** An OpenID Connect provider, such as Keycloak or Authelia. Errors of all methods: unavailable, precondition. */
 export interface OpenidProvider {
   /** See `ProviderConfig.issuer`. */
   readonly issuer: string;
-  /** The address to which the browser is sent. */
+  /** Returns the provider's URL to which the browser is redirected. */
   authorizationUrl(roundTrip: RoundTrip, redirectUri: string): Promise<string>;
-  /** Exchanges the answer in `callbackUrl` for the person's identity. Errors: unauthenticated. */
+  /** Exchanges the authorisation code in `callbackUrl` for the person's identity. Errors: unauthenticated. */
   finish(callbackUrl: URL, roundTrip: RoundTrip): Promise<ProviderIdentity>;
-  /** The address at which the browser also signs out from the provider; undefined if it has none. */
+  /** Returns the URL at which the browser signs out of the provider, or undefined if the provider has no such URL. */
   signOutUrl(): Promise<string | undefined>;
-  /** Verifies a back-channel logout token and returns whose sessions it ends. Errors: denied (the token is invalid). */
-  readLogoutToken(token: string): Promise<Pick<ProviderIdentity, "issuer" | "subject" | "providerSession">>;
+  /** Verifies a back-channel logout token and returns the sessions that it ends. Errors: denied (invalid token). */
+  readLogoutToken(token: string): Promise<Logout>;
 }
 
 const timeoutSeconds = 5;
 const logoutEvent = "http://schemas.openid.net/event/backchannel-logout";
 
 /**
- * Implements `OpenidProvider`. The provider is asked for its addresses at the first sign-in, and again after a failure, so
- * that the gateway starts without it.
+ * Implements `OpenidProvider`. The provider's endpoints are discovered at the first sign-in and again after a failure,
+ * so the gateway can start while the provider is offline.
  */
 export function createOpenidProvider(config: ProviderConfig, logger: Logger): OpenidProvider {
   let known: Configuration | undefined;
   let keys: JWTVerifyGetKey | undefined;
-  const discover = async (): Promise<Configuration> => {
-    if (known !== undefined) return known;
-    const issuer = new URL(config.issuer);
-    const secret = config.clientSecret;
-    const authentication =
-      config.clientAuthentication === "post" ? ClientSecretPost(secret) : ClientSecretBasic(secret);
-    known = await discovery(issuer, config.clientId, undefined, authentication, {
-      timeout: timeoutSeconds,
-      execute: issuer.protocol === "http:" ? [allowInsecureRequests] : [],
-    });
-    return known;
+  const failure = (cause: unknown): HoldfastError => {
+    known = undefined;
+    keys = undefined;
+    return reportFailure(cause, config, logger);
   };
   const ask = async <T>(work: (provider: Configuration) => Promise<T> | T): Promise<T> => {
     try {
-      return await work(await discover());
+      const provider = known ?? (await discover(config));
+      known = provider;
+      return await work(provider);
     } catch (cause) {
-      known = undefined;
-      throw reportFailure(cause, config, logger);
+      throw failure(cause);
     }
   };
 
@@ -118,63 +118,101 @@ export function createOpenidProvider(config: ProviderConfig, logger: Logger): Op
 
     readLogoutToken: async (token) => {
       const { issuer, jwks_uri: jwksUri } = await ask((provider) => provider.serverMetadata());
-      if (jwksUri === undefined) throw new HoldfastError("precondition", "The provider publishes no keys.");
+      if (jwksUri === undefined)
+        throw new HoldfastError(
+          "precondition",
+          "The identity provider publishes no signing keys, so the logout token cannot be verified.",
+        );
       keys ??= createRemoteJWKSet(new URL(jwksUri), { timeoutDuration: timeoutSeconds * secondMs });
-      // Tokens name the issuer as the provider writes it; the setting may differ by a slash at the end.
-      return { ...(await verifyLogoutToken(token, keys, { ...config, issuer })), issuer: config.issuer };
+      // Tokens name the issuer as the provider writes it, whereas the setting may differ by a trailing slash.
+      const expected = { issuer, audience: config.clientId, maxTokenAge: "5 minutes" };
+      const { payload } = await jwtVerify(token, keys, expected).catch((cause: unknown) => {
+        throw isInvalidToken(cause) ? invalidLogoutToken(cause) : failure(cause);
+      });
+      return logoutOf(payload, config.issuer);
     },
   };
 }
 
-async function verifyLogoutToken(
-  token: string,
-  keys: JWTVerifyGetKey,
-  { issuer, clientId }: ProviderConfig,
-): ReturnType<OpenidProvider["readLogoutToken"]> {
-  try {
-    const { payload } = await jwtVerify(token, keys, { issuer, audience: clientId, maxTokenAge: "5 minutes" });
-    const events = payload["events"];
-    const isLogout = typeof events === "object" && events !== null && logoutEvent in events;
-    if (!isLogout || "nonce" in payload) throw new Error("the token is not about signing out");
-    const providerSession = typeof payload["sid"] === "string" ? payload["sid"] : "";
-    return { issuer, subject: payload.sub ?? "", providerSession };
-  } catch (cause) {
-    throw new HoldfastError("denied", "This message is not one of the provider's. Nobody was signed out.", { cause });
-  }
+/** Fetches the provider's metadata, which lists its endpoints. */
+function discover({ issuer, clientId, clientSecret, clientAuthentication }: ProviderConfig): Promise<Configuration> {
+  const url = new URL(issuer);
+  const authentication = clientAuthentication === "post" ? ClientSecretPost(clientSecret) : ClientSecretBasic(clientSecret);
+  return discovery(url, clientId, undefined, authentication, {
+    timeout: timeoutSeconds,
+    execute: url.protocol === "http:" ? [allowInsecureRequests] : [],
+  });
 }
 
-/** Errors of `openid-client` that mean that this person's sign-in failed, not that something is set up wrongly. */
+function logoutOf(payload: JWTPayload, issuer: string): Logout {
+  const { events, sub: subject, sid } = payload;
+  const isLogout = typeof events === "object" && events !== null && logoutEvent in events;
+  // The specification forbids a nonce, so that an ID token cannot be passed off as a logout token.
+  if (!isLogout || "nonce" in payload) throw invalidLogoutToken();
+  return { issuer, subject, providerSession: typeof sid === "string" ? sid : undefined };
+}
+
+/** The codes with which `jose` reports that it could not fetch or read the provider's keys. */
+const keyFailureCodes: ReadonlySet<string> = new Set([
+  errors.JWKSTimeout.code,
+  errors.JWKSInvalid.code,
+  errors.JOSEError.code,
+]);
+
+/** Whether verification failed because of the token itself, and not because the provider's keys were unavailable. */
+function isInvalidToken(thrown: unknown): boolean {
+  return thrown instanceof errors.JOSEError && !keyFailureCodes.has(thrown.code);
+}
+
+function invalidLogoutToken(cause?: unknown): HoldfastError {
+  return new HoldfastError("denied", "The logout token is not valid. Nobody was signed out.", { cause });
+}
+
+/** The OAuth errors that mean that one person's sign-in failed, rather than that the configuration is wrong. */
 const refusedCodes: ReadonlySet<string> = new Set(["access_denied", "invalid_grant", "login_required"]);
 
 const secretAdvice = "Check the client's id and secret, and --oidc-client-authentication.";
 const adviceByError: Readonly<Record<string, string>> = {
-  invalid_scope: "The provider does not know one of --oidc-scopes. Keycloak tells groups by a mapper, not by a scope.",
+  invalid_scope:
+    "The provider does not recognise one of the scopes in --oidc-scopes. Keycloak sends groups through a mapper, not a scope.",
   invalid_client: secretAdvice,
   OAUTH_WWW_AUTHENTICATE_CHALLENGE: secretAdvice,
   OAUTH_JSON_ATTRIBUTE_COMPARISON_FAILED:
-    "Write --oidc-issuer as the provider does, with or without a slash at the end.",
-  OAUTH_JWT_TIMESTAMP_CHECK_FAILED: "The clock of this machine or that of the provider is wrong.",
+    "Write --oidc-issuer exactly as the provider does, including any slash at the end.",
+  OAUTH_JWT_TIMESTAMP_CHECK_FAILED: "The clock of this machine or of the provider is wrong.",
 };
 
-/** Converts an error of `openid-client` for the user. Unless the user was merely refused, it also logs advice. */
+/**
+ * Converts an error of `openid-client` or `jose` to an error for the user. Unless the provider simply refused the user,
+ * the cause is also logged with advice for administrators.
+ */
 function reportFailure(cause: unknown, { issuer }: ProviderConfig, logger: Logger): HoldfastError {
   if (cause instanceof HoldfastError) return cause;
   const { error = "", code = "" } = cause as { readonly error?: string; readonly code?: string };
   if (refusedCodes.has(error)) {
-    const message = "The provider did not sign you in, or the page was loaded twice. Nothing was changed. Try again.";
+    const message = phrase(
+      "The identity provider did not sign you in, or this page was loaded twice. Nothing was changed. Try again.",
+    );
     return new HoldfastError("unauthenticated", message, { cause });
   }
   const reason = reasonOf(cause);
   const advice = adviceByError[error] ?? adviceByError[code] ?? "";
   logger.warn("gateway.single_sign_on_failed", { issuer, error, code, reason, advice });
-  if (cause instanceof TypeError || code === "OAUTH_TIMEOUT")
-    return new HoldfastError("unavailable", "The sign-in provider does not answer. Try again, or use your password.", {
-      cause,
-    });
-  const message = "Signing in with the provider does not work as it is set up. An administrator finds why in the log.";
+  if (isUnreachable(cause, code)) {
+    const message = phrase("The identity provider is not responding. Try again, or sign in with your password.");
+    return new HoldfastError("unavailable", message, { cause });
+  }
+  const message = phrase(
+    "Single sign-on is not configured correctly. Ask your administrator to check the gateway's log.",
+  );
   return new HoldfastError("precondition", message, { cause });
 }
 
+/** `fetch` reports a network failure as a `TypeError` with a cause, unlike the `TypeError` of an invalid argument. */
+function isUnreachable(thrown: unknown, code: string): boolean {
+  const isNetworkFailure = thrown instanceof TypeError && thrown.cause !== undefined;
+  return isNetworkFailure || code === "OAUTH_TIMEOUT" || code === errors.JWKSTimeout.code;
+}
 /** Describes an error together with its cause, which is the only place where `fetch` says why it failed. */
 function reasonOf(thrown: unknown): string {
   const hasCause = thrown instanceof Error && thrown.cause instanceof Error;

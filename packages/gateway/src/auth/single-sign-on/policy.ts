@@ -6,8 +6,8 @@ export interface AdmissionRules {
   /** Whether a person's first sign-in creates their account. */
   readonly makesAccounts: boolean;
   /**
-   * The provider's group whose members, and no other users of the provider, are administrators. If it is empty, roles
-   * are managed in Holdfast.
+   * The provider's group whose members are administrators. Other users who sign in with the provider lose that role. If
+   * this is empty, roles are managed in Holdfast.
    */
   readonly adminGroup: string;
 }
@@ -23,7 +23,7 @@ export interface Newcomer {
   readonly sameEmail: Account | undefined;
 }
 
-/** What happens to a `Newcomer`. */
+/** The decision about a `Newcomer`. */
 export type Admission =
   | { readonly kind: "signIn"; readonly account: Account; readonly isConnected: boolean; readonly isAdmin: boolean }
   | { readonly kind: "create"; readonly isAdmin: boolean }
@@ -33,8 +33,8 @@ export type Admission =
 export type RefusalReason = "disabled" | "last-administrator" | "no-email" | "no-account" | "unverified-email";
 
 /**
- * Returns those of a person's groups that match a pattern. A pattern is a name, or a prefix followed by "*", and
- * ignores case. Returns undefined if the person's memberships should stay as they are.
+ * Returns the person's groups that match one of the patterns. A pattern is a name, or a prefix followed by "*", and
+ * ignores case. Returns undefined if the person's memberships should not change.
  */
 export function chooseGroups(
   patterns: readonly string[],
@@ -46,7 +46,7 @@ export function chooseGroups(
   return groups?.filter((name) => patterns.some((pattern) => matches(name.toLowerCase(), pattern.toLowerCase())));
 }
 
-/** Decides what follows when the provider has signed somebody in. */
+/** Decides whether a person whom the provider has authenticated is signed in, gets a new account, or is refused. */
 export function admit(rules: AdmissionRules, { identity, connected, sameEmail }: Newcomer): Admission {
   const isInAdminGroup = identity.groups?.includes(rules.adminGroup) === true;
   const account = connected ?? sameEmail;

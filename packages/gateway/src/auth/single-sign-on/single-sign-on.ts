@@ -6,9 +6,12 @@ import {
   ignoringPrecondition,
   minuteMs,
   must,
+  phrase,
   systemClient,
   toHex,
+  isHoldfastError,
 } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
 import {
   ConnectIdentitySchema,
   DisconnectIdentitySchema,
@@ -25,6 +28,7 @@ import {
 } from "@holdfast/proto/master/v1/users";
 import type { Caller } from "../../fs/caller.ts";
 import type { CommandCase, RequestScope } from "../../fs/ports.ts";
+import { newRequestId } from "../../fs/request-id.ts";
 import { findUser } from "../account-lookup.ts";
 import { decryptState, encryptState } from "../encryptor.ts";
 import type { SessionsDeps, SignInOrigin, StartedSession } from "../session-deps.ts";
@@ -69,31 +73,31 @@ export type SignOnResult =
   | { readonly kind: "connected"; readonly next: string }
   | { readonly kind: "refused"; readonly reason: RefusalReason };
 
-/** Signing in with an OpenID Connect provider. */
+/** Signs users in with an OpenID Connect provider. */
 export interface SingleSignOn {
-  /** Shown to people: "Sign in with NAME". */
+  /** The name in the button "Sign in with NAME". */
   readonly providerName: string;
-  /** Returns the provider's address for the browser, and what the browser has to bring back. */
+  /** Returns the provider's URL for the browser, and the encrypted state that the browser must bring back. */
   begin(start: JourneyStart, scope: RequestScope): Promise<{ readonly location: string; readonly journey: string }>;
   /**
    * Signs the person in, or connects their account. Errors: unauthenticated (refused, expired), unavailable,
    * precondition.
    */
   finish(end: JourneyEnd, scope: RequestScope): Promise<SignOnResult>;
-  /** Whether an account can be used with the provider. */
+  /** Whether an account is connected to an identity at the provider. */
   isConnected(userId: bigint, scope: RequestScope): Promise<boolean>;
-  /** Ends the connections of an account with the provider, and the other sessions that were started with it. */
+  /** Disconnects an account from the provider, and signs out its other sessions that the provider started. */
   disconnect(caller: Pick<Caller, "userId" | "tokenSha256">, scope: RequestScope): Promise<void>;
-  /** Returns the provider's sign-out URL. It is empty if there is none, or the provider did not start the session. */
-  signOutAddress(caller: Pick<Caller, "tokenSha256">, scope: RequestScope): Promise<string>;
-  /** Ends the sessions that the provider has ended. Errors: denied (not the provider's message). */
+  /** Returns the provider's sign-out URL, or undefined if it has none or did not start the session. */
+  signOutAddress(caller: Pick<Caller, "tokenSha256">, scope: RequestScope): Promise<string | undefined>;
+  /** Signs out the sessions that a back-channel logout token names. Errors: denied (invalid token), unavailable. */
   endSessions(logoutToken: string, scope: RequestScope): Promise<void>;
 }
 
 /** A provider, with the rules for who may sign in with it. */
 export interface SignInProvider extends AdmissionRules {
   readonly provider: OpenidProvider;
-  /** Shown to people. */
+  /** The provider's name as users see it. */
   readonly providerName: string;
   /** Selects the provider's groups that are mirrored in Holdfast; see `chooseGroups`. */
   readonly groupPatterns?: readonly string[];
@@ -101,7 +105,7 @@ export interface SignInProvider extends AdmissionRules {
 
 /** Implements `SingleSignOn`. */
 export function createSingleSignOn(
-  deps: SessionsDeps,
+  deps: SessionsDeps & { readonly logger: Logger },
   { provider, providerName, groupPatterns = [], ...rules }: SignInProvider,
 ): SingleSignOn {
   const { clock, random, encryptor } = deps;
@@ -164,11 +168,11 @@ export function createSingleSignOn(
     async signOutAddress({ tokenSha256 }, scope) {
       const request = create(GetSessionRequestSchema, { tokenSha256 });
       const { session } = await deps.masters.queries.getSession(request, scope);
-      return session?.issuer === provider.issuer ? ((await provider.signOutUrl()) ?? "") : "";
+      return session?.issuer === provider.issuer ? provider.signOutUrl() : undefined;
     },
 
     async endSessions(logoutToken, scope) {
-      const { issuer, subject, providerSession } = await provider.readLogoutToken(logoutToken);
+      const { issuer, subject = "", providerSession = "" } = await provider.readLogoutToken(logoutToken);
       const value = create(EndProviderSessionsSchema, { identity: { issuer, subject }, providerSession });
       await execute(deps, { case: "endProviderSessions", value }, scope);
     },
@@ -179,12 +183,15 @@ async function openJourney({ encryptor, clock }: SessionsDeps, text: string, sco
   const ciphertext = fromHex(text);
   const journey = ciphertext && (await decryptState<Journey>(encryptor, purpose, ciphertext, scope.signal));
   if (journey !== undefined && clock.wallMs() - journey.startedAtMs <= journeyMsMax) return journey;
-  throw new HoldfastError("unauthenticated", "Signing in took too long, or cookies are off. Begin again.");
+  throw new HoldfastError(
+    "unauthenticated",
+    phrase("The sign-in took too long, or your browser blocks cookies. Try again."),
+  );
 }
 
 /**
- * Returns the account to connect. Fails with unauthenticated if its session has ended, so that a thief who was signed
- * out cannot finish.
+ * Returns the account to connect. Throws unauthenticated if its session has ended, so that an attacker whose stolen
+ * session was signed out cannot complete the connection.
  */
 async function connectingUser(
   { masters }: SessionsDeps,
@@ -195,10 +202,13 @@ async function connectingUser(
   const request = create(GetSessionRequestSchema, { tokenSha256 });
   const found = await masters.queries.getSession(request, scope).catch(ignoringKinds("notFound"));
   if (found !== undefined) return must(found.user, "a session has an account").userId;
-  throw new HoldfastError("unauthenticated", "Your session has ended. Nothing was connected. Sign in again.");
+  throw new HoldfastError(
+    "unauthenticated",
+    phrase("Your session has ended, so the account was not connected. Sign in again."),
+  );
 }
 
-/** Finds, connects or creates the person's account, and gives it the role that the provider says. */
+/** Finds, connects or creates the person's account, and sets its administrator role from the provider's groups. */
 async function admitUser(
   deps: SessionsDeps,
   { identity, rules }: { readonly identity: ProviderIdentity; readonly rules: AdmissionRules },
@@ -222,7 +232,7 @@ async function admitUser(
   }
   const { userId } = admission.account;
   if (!admission.isConnected) await connect(deps, { userId, identity }, scope);
-  if (isAdmin === admission.account.isAdmin) return must(connected ?? sameEmail, "who signs in has an account");
+  if (isAdmin === admission.account.isAdmin) return must(connected ?? sameEmail, "an admitted person has an account");
   const value = create(ChangeUserSchema, { userId, isAdmin });
   const done = await execute(deps, { case: "changeUser", value }, scope).catch(
     ignoringPrecondition("LastAdministrator"),
@@ -240,24 +250,28 @@ async function connect(
   await execute(deps, { case: "connectIdentity", value }, scope);
 }
 
-/** Sets the person's provider groups. If the masters refuse the names, the sign-in still succeeds. */
+/**
+ * Updates the person's memberships in the provider's groups. If the masters refuse, for example during an upgrade, the
+ * sign-in still succeeds with the old memberships, and the refusal is logged for administrators.
+ */
 async function setGroups(
-  deps: SessionsDeps,
+  deps: SessionsDeps & { readonly logger: Logger },
   { userId, names }: { readonly userId: bigint; readonly names: readonly string[] | undefined },
   scope: RequestScope,
 ): Promise<void> {
   if (names === undefined) return;
   const value = create(SetProviderGroupsSchema, { userId, names: [...names] });
-  await execute(deps, { case: "setProviderGroups", value }, scope).catch(
-    ignoringKinds("precondition", "invalidArgument"),
-  );
+  await execute(deps, { case: "setProviderGroups", value }, scope).catch((thrown: unknown) => {
+    if (!isHoldfastError(thrown, "precondition", "invalidArgument")) throw thrown;
+    deps.logger.warn("gateway.provider_groups_not_set", { userId: Number(userId), reason: thrown.message });
+  });
 }
 
 async function userById(deps: SessionsDeps, userId: bigint, scope: RequestScope): Promise<User> {
   return must(await findUser(deps.masters, { userId }, scope), "an account that was just changed is there");
 }
 
-/** Each command has its own request id, because one request of the browser leads to several. */
+/** Executes a command with a new request id, because one request from the browser leads to several commands. */
 function execute({ masters, random }: SessionsDeps, command: CommandCase, { signal }: RequestScope) {
-  return masters.execute(command, { requestId: toHex(random.bytes(16)), signal, actor });
+  return masters.execute(command, { requestId: newRequestId(random), signal, actor });
 }

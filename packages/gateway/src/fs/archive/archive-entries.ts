@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must, nameCollisionKey, portableName, utf8Length } from "@holdfast/base";
+import { HoldfastError, must, nameCollisionKey, phrase, portableName, utf8Length } from "@holdfast/base";
 import { ArchiveEntrySchema, type ArchiveEntry } from "@holdfast/proto/drive/v1/drive";
 import type { TreeEntry } from "@holdfast/proto/master/v1/archives";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
@@ -10,7 +10,7 @@ const extensionBytesMax = 32;
 const pathBytesMax = 0xffff;
 /** Every path repeats the folders above it, so a deep tree could otherwise fill the gateway's memory. */
 const allPathsBytesMax = 64 * 2 ** 20;
-/** The form of the second name that Windows gives to files: "PROGRA~1" for "Program Files". */
+/** Matches the short (8.3) aliases that Windows gives to files, such as "PROGRA~1" for "Program Files". */
 const shortAlias = /^(?=[^.]{3,8}(?:\.|$))[^.]+~\d+(?:\.[^.]{1,3})?$/;
 
 interface OpenFolder {
@@ -20,8 +20,8 @@ interface OpenFolder {
 }
 
 /**
- * Converts a tree to zip entries that can also be unpacked on Windows and macOS. Names that those systems refuse are
- * changed. A name that they would confuse with an earlier one in the same folder gets a number, so that no file
+ * Converts a tree to zip entries that can also be unpacked on Windows and macOS. Names that are invalid on those
+ * systems are changed. If two names in a folder would collide there, the second gets a number, so that no file
  * overwrites another. Errors: `tooLarge` if the paths are too long.
  */
 export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
@@ -30,7 +30,7 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
   let allPathsBytes = 0;
   for (const item of tree) {
     folders.length = item.depth + 1;
-    const folder = must(folders[item.depth], "a folder comes before what lies in it");
+    const folder = must(folders[item.depth], "a folder comes before its content");
     const isFolder = item.kind === EntryKind.FOLDER;
     // The root folder has no name, so its content is at the top level.
     if (isFolder && item.name === "") {
@@ -44,7 +44,7 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
     if (pathBytes > pathBytesMax || allPathsBytes > allPathsBytesMax)
       throw new HoldfastError(
         "tooLarge",
-        "The paths in this folder are too long for one zip. Download its subfolders separately.",
+        phrase("The paths in this folder are too long for one zip file. Download its subfolders separately."),
       );
     if (isFolder) folders.push({ path, pathBytes, names: new FolderNames() });
     const modifiedAtS = item.modifiedAtMs / 1000n;
@@ -59,9 +59,11 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
 
 /** Assigns unique names to the files and subfolders of one folder. */
 class FolderNames {
-  /** By collision key: the last number that was tried for this name, so that many equal names stay cheap. */
+  /** The last number that was tried for each collision key, so that numbering many equal names stays fast. */
   readonly #lastNumbers = new Map<string, number>();
-  /** The first characters of the names so far. An alias begins like its file's name. */
+  /**
+   * The first character of each name so far. A short alias always begins with the same character as its file's name.
+   */
   readonly #initials = new Set<string>();
 
   take(name: string, isFolder: boolean): string {
@@ -77,7 +79,8 @@ class FolderNames {
 }
 
 /**
- * Adds a number, as in "a (2).txt", unless it is 1 and the name fits. A name that is too long for a disk is shortened.
+ * Adds a number to a name, as in "a (2).txt", and shortens the result to the length that file systems allow. The number
+ * 1 is omitted unless the name has to be shortened.
  */
 function numbered(name: string, number: number, isFolder: boolean): string {
   if (number === 1 && utf8Length(name) <= nameBytesMax) return name;

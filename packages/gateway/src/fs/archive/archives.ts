@@ -2,18 +2,12 @@ import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { deflateRaw, deflateRawSync, inflateRaw, inflateRawSync } from "node:zlib";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import {
-  HoldfastError,
-  mayUseOwn,
-  toHex,
-  unreadableReason,
-  unreadableWords,
-  type UnreadableReason,
-} from "@holdfast/base";
+import { HoldfastError, mayUseOwn, phrase, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import { ArchiveManifestSchema, type ArchiveManifest } from "@holdfast/proto/drive/v1/drive";
 import type { TreeEntry } from "@holdfast/proto/master/v1/archives";
 import type { FileSystemDeps } from "../deps.ts";
-import type { Caller } from "../caller.ts";
+import { isLimitedToFolder, type Caller } from "../caller.ts";
+import { evictOldest } from "../evict-oldest.ts";
 import type { ByteRange, RequestScope } from "../ports.ts";
 import { openFile } from "../read-file.ts";
 import { Requester } from "../requester.ts";
@@ -24,22 +18,23 @@ import { readZip } from "./read-zip.ts";
 import { ZipLayout } from "./zip-layout.ts";
 
 /**
- * Up to this size, synchronous zlib is faster than the thread pool. Virtual time does not wait for that pool, so
- * simulated tests keep their manifests this small.
+ * Up to this size, synchronous zlib is faster than the thread pool. Simulated tests keep their manifests below this
+ * size, because virtual time does not wait for the thread pool.
  */
 const synchronousBytesMax = 4096;
 const deflate = async (bytes: Uint8Array): Promise<Buffer> =>
   bytes.length <= synchronousBytesMax ? deflateRawSync(bytes) : promisify(deflateRaw)(bytes);
 const inflate = async (bytes: Uint8Array, limit: { readonly maxOutputLength: number }): Promise<Buffer> =>
   bytes.length <= synchronousBytesMax ? inflateRawSync(bytes, limit) : promisify(inflateRaw)(bytes, limit);
-/** Maximum number of entries selected for a zip, without their content. */
+/** The maximum number of entries that can be selected for a zip, not counting the content of folders. */
 const chosenMax = 10_000;
 /** Maximum size of a manifest, which is enough for about 200,000 files. */
 const manifestBytesMax = 64 * 2 ** 20;
-/** Zip layouts cached in memory, because browsers request the same one repeatedly. */
+/** The number of zip layouts that are cached in memory, because browsers request the same zip repeatedly. */
 const openArchivesMax = 8;
-/** The memory of the small files that a reader fetches ahead, and of one entry in a manifest and its layout. */
+/** The memory for the small files that one download reads ahead. */
 const readerBytes = 3 * 2 ** 20;
+/** The memory that one entry takes in a manifest and its layout. */
 const entryBytes = 1024;
 
 export interface Archive {
@@ -51,9 +46,11 @@ export interface Archive {
 
 export interface Selection {
   readonly entryIds: readonly bigint[];
-  /** If it is empty, a single entry gives the zip its name, and several are named "Files". */
+  /**
+   * The name of the zip. If it is empty, the zip is named after the selected entry, or "Files" if there are several.
+   */
   readonly name: string;
-  /** Leave out files that can't be read, instead of refusing. */
+  /** Skips files that cannot be read, instead of failing. */
   readonly skipUnreadable?: boolean;
 }
 
@@ -65,7 +62,7 @@ export interface LeftOut {
 
 /** A zip whose content never changes. */
 export interface OpenArchive extends Omit<Archive, "archiveId"> {
-  /** Changes with any name, time, size or checksum. */
+  /** The ETag, which changes whenever a name, time, size or checksum in the zip changes. */
   readonly tag: string;
   /** An estimate of the memory that its list of files and one reader need. */
   readonly memoryBytes: number;
@@ -105,8 +102,7 @@ export function createArchives(deps: FileSystemDeps): Archives {
   const remember = (archiveId: string, archive: LaidOutArchive): LaidOutArchive => {
     opened.delete(archiveId);
     opened.set(archiveId, archive);
-    const [oldest] = opened.keys();
-    if (opened.size > openArchivesMax && oldest !== undefined) opened.delete(oldest);
+    evictOldest(opened, openArchivesMax);
     return archive;
   };
   const load = async (caller: Caller, archiveId: string, scope: RequestScope): Promise<LaidOutArchive> => {
@@ -130,8 +126,8 @@ export function createArchives(deps: FileSystemDeps): Archives {
       const isOwn = known !== undefined && mayUseOwn(Number(caller.userId), "read", Number(known.ownerId));
       const archive = remember(archiveId, isOwn ? known : await load(caller, archiveId, scope));
       // An app password for one folder may open only zips that were created for that folder.
-      if (caller.access.folderId !== 0n && caller.access.folderId !== archive.manifest.folderId)
-        throw new HoldfastError("notFound", "There is no such download (any more). Start it again.");
+      if (isLimitedToFolder(caller.access) && caller.access.folderId !== archive.manifest.folderId)
+        throw new HoldfastError("notFound", phrase("This download is no longer available. Start the download again."));
       const requester = new Requester(deps.masters, caller, scope);
       const { entries, guestEntryIds } = archive.manifest;
       // A viewer must not get versions that were replaced after the zip was prepared.
@@ -152,7 +148,10 @@ async function layOut(deps: FileSystemDeps, requester: Requester, selection: Sel
   const { entryIds, name, skipUnreadable = false } = selection;
   const { caller } = requester;
   if (entryIds.length === 0 || entryIds.length > chosenMax)
-    throw new HoldfastError("invalidArgument", `Choose 1 to ${chosenMax} files and folders. Nothing was made.`);
+    throw new HoldfastError(
+      "invalidArgument",
+      phrase("Select between 1 and {max} items to download.", { max: chosenMax }),
+    );
   const tree = await requester.query("getTree", { entryIds: [...entryIds] });
   const leftOut = unreadableIn(tree.entries);
   if (!skipUnreadable) refuseUnreadable(leftOut);
@@ -227,11 +226,22 @@ function unreadableIn(tree: readonly TreeEntry[]): readonly LeftOut[] {
 function refuseUnreadable(unreadable: readonly LeftOut[]): void {
   const example = unreadable.find(({ reason }) => reason === "lost") ?? unreadable[0];
   if (example === undefined) return;
-  const { path, reason } = example;
-  throw new HoldfastError(
-    reason === "lost" ? "dataLoss" : "unavailable",
-    `${unreadable.length} of the files can't be read, such as "${path}" (${unreadableWords[reason].label}). No zip was made; with "skipUnreadable" they are left out.`,
-  );
+  const values = { count: unreadable.length, path: example.path };
+  throw example.reason === "lost"
+    ? new HoldfastError(
+        "dataLoss",
+        phrase(
+          'The zip file was not created, because {count} of the files cannot be read. For example, the content of "{path}" is lost.',
+          values,
+        ),
+      )
+    : new HoldfastError(
+        "unavailable",
+        phrase(
+          'The zip file was not created, because {count} of the files cannot be read. For example, "{path}" is temporarily unavailable.',
+          values,
+        ),
+      );
 }
 
 function nameOf(tree: readonly TreeEntry[]): string {

@@ -71,5 +71,8 @@ async function prepare(
 
 /** The zip's layout is already fixed, so a file with another length would corrupt everything after it. */
 function wrongLength(): HoldfastError {
-  return new HoldfastError("dataLoss", "A file has not the length that was promised. The download ends here.");
+  return new HoldfastError(
+    "dataLoss",
+    "A file in the zip does not have the expected size, so the download was stopped.",
+  );
 }

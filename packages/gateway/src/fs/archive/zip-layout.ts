@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import type { ByteRange } from "../ports.ts";
 
-/** A folder's path ends in "/"; its size and CRC-32 are 0. */
+/** A file or folder in a zip. A folder's path ends in "/", and its size and CRC-32 are 0. */
 export interface ZipEntry {
   readonly path: string;
   readonly sizeBytes: number;
@@ -15,7 +15,10 @@ export type ZipPiece =
   | { readonly kind: "bytes"; readonly bytes: Uint8Array }
   | { readonly kind: "content"; readonly entryIndex: number; readonly range: ByteRange };
 
-/** From these values on, a Zip64 field holds the number, and the normal field is set to all ones. */
+/**
+ * Sizes, offsets and counts that reach these limits are stored in a Zip64 field, and the normal field is set to all
+ * ones.
+ */
 const zip64BytesMin = 0xffffffff;
 const zip64CountMin = 0xffff;
 const signature = {
@@ -27,6 +30,11 @@ const signature = {
 };
 /** The upper byte of "version made by". It makes readers interpret the external attributes as Unix permissions. */
 const madeOnUnix = 3 << 8;
+const fileVersion = 10;
+const folderVersion = 20;
+/** The external attributes: Unix permissions in the upper 16 bits, and the MS-DOS directory flag in the lower bits. */
+const externalAttributes = { folder: 0o40755 * 0x10000 + 0x10, file: 0o100644 * 0x10000 };
+const extraFieldId = { zip64: 0x0001, extendedTimestamp: 0x5455 };
 const zip64Version = 45;
 const timeSecondsMax = 0x7fffffff;
 const localBytes = 30;
@@ -38,9 +46,9 @@ const endBytes = 22;
 const directoryPieceBytes = 64 * 1024;
 
 /**
- * Computes the bytes of an uncompressed zip from names, sizes, times and checksums. So its length is known in advance,
- * and every gateway can return any range. It uses full local headers and Zip64 only where needed, which most programs
- * can read, even from a pipe. Source: APPNOTE.TXT 6.3.10.
+ * Computes the layout of an uncompressed zip from the names, sizes, times and checksums of its files. The length of the
+ * zip is therefore known in advance, and every gateway can serve any range of it. Local headers are complete, and Zip64
+ * is used only where needed, so that most tools can read the zip, even from a pipe. Source: APPNOTE.TXT 6.3.10.
  */
 export class ZipLayout {
   readonly sizeBytes: number;
@@ -113,7 +121,7 @@ export class ZipLayout {
     header.writeUInt16LE(madeOnUnix | versionNeeded(entry, hasZip64Offset), 4);
     writeCommon(header, 6, entry, versionNeeded(entry, hasZip64Offset));
     header.writeUInt16LE(header.length - centralBytes - name.length, 30);
-    header.writeUInt32LE((isFolder ? 0o40755 : 0o100644) * 0x10000 + (isFolder ? 0x10 : 0), 38);
+    header.writeUInt32LE(isFolder ? externalAttributes.folder : externalAttributes.file, 38);
     header.writeUInt32LE(hasZip64Offset ? zip64BytesMin : start, 42);
     name.copy(header, centralBytes);
     const sizes = entry.sizeBytes >= zip64BytesMin ? [entry.sizeBytes, entry.sizeBytes] : [];
@@ -121,7 +129,7 @@ export class ZipLayout {
     return header;
   }
 
-  /** The records after the directory. */
+  /** Returns the end records, which follow the central directory. */
   #end(): Uint8Array {
     const count = this.#entries.length;
     const directoryStart = this.#startOf(count);
@@ -162,7 +170,7 @@ function* cut(bytes: Uint8Array, start: number, range: Span): Generator<ZipPiece
   if (from < to) yield { kind: "bytes", bytes: bytes.subarray(from, to) };
 }
 
-/** Index of the last start that is <= `position`. */
+/** Returns the index of the last start that is at or before `position`. */
 function lastNotAfter(starts: Float64Array, position: number): number {
   let low = 0;
   let high = starts.length - 1;
@@ -204,7 +212,10 @@ function writeCommon(header: Buffer, at: number, entry: ZipEntry, version: numbe
   header.writeUInt16LE(Buffer.byteLength(entry.path), at + 22);
 }
 
-/** Writes Zip64 values, and the time in UTC, because the normal time field is local and has only even seconds. */
+/**
+ * Writes the extra fields: any Zip64 values, and the time in UTC. The normal time field has no time zone and only even
+ * seconds.
+ */
 function writeExtra(
   header: Buffer,
   start: number,
@@ -212,14 +223,14 @@ function writeExtra(
 ): void {
   let at = start;
   if (zip64Values.length > 0) {
-    header.writeUInt16LE(0x0001, at);
+    header.writeUInt16LE(extraFieldId.zip64, at);
     header.writeUInt16LE(8 * zip64Values.length, at + 2);
     for (const [position, value] of zip64Values.entries())
       header.writeBigUInt64LE(BigInt(value), at + 4 + 8 * position);
     at += 4 + 8 * zip64Values.length;
   }
   if (timeBytes(entry) === 0) return;
-  header.writeUInt16LE(0x5455, at);
+  header.writeUInt16LE(extraFieldId.extendedTimestamp, at);
   header.writeUInt16LE(5, at + 2);
   header.writeUInt8(1, at + 4);
   header.writeInt32LE(entry.modifiedAtS, at + 5);
@@ -236,7 +247,7 @@ function centralExtraBytes(entry: ZipEntry, start: number): number {
 
 function versionNeeded(entry: ZipEntry, hasZip64Offset: boolean): number {
   if (entry.sizeBytes >= zip64BytesMin || hasZip64Offset) return zip64Version;
-  return entry.path.endsWith("/") ? 20 : 10;
+  return entry.path.endsWith("/") ? folderVersion : fileVersion;
 }
 
 /** Formats a time in the DOS format: years 1980 to 2107, even seconds. */

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { HoldfastError, must } from "@holdfast/base";
 
-/** Maps the clients' names of the verified algorithms to those of `node:crypto`. */
+/** Maps the names that clients use for the supported checksum algorithms to the names in `node:crypto`. */
 export const checksumAlgorithms: ReadonlyMap<string, string> = new Map([
   ["SHA1", "sha1"],
   ["MD5", "md5"],
@@ -34,7 +34,7 @@ export async function* verifying(source: AsyncIterable<Uint8Array>, stated: stri
   if (wrong !== undefined)
     throw new HoldfastError(
       "checksumMismatch",
-      `The bytes that arrived do not have the ${wrong.name} that was stated. No file was stored. Send them again.`,
+      `The uploaded data does not match its ${wrong.name} checksum. No file was stored. Upload the file again.`,
     );
 }
 

@@ -38,7 +38,7 @@ export const partsMax = 10_000;
 const sharedChunksMax = 32;
 const completionAttemptsMax = 3;
 
-/** What is kept of a part besides its bytes. */
+/** The digests that are stored with a part. */
 export interface PartDigests {
   /** The ETag without quotes. */
   readonly etag: string;
@@ -57,7 +57,7 @@ export interface UploadedParts {
   readonly parts: readonly UploadedPart[];
 }
 
-/** The object that is made of an upload. */
+/** The object that results from joining the parts of an upload. */
 export interface JoinedParts {
   readonly parts: readonly UploadedPart[];
   readonly etag: string;
@@ -66,7 +66,8 @@ export interface JoinedParts {
 
 export interface Completion {
   /**
-   * A text that describes the request. A call with the same text and conditions is a retry, and gets the first answer.
+   * A text that identifies the request. A call with the same text and conditions counts as a retry, and gets the same
+   * result as the first call.
    */
   readonly identity: string;
   readonly conditions: Partial<PlainOf<ObjectConditions>> | undefined;
@@ -81,8 +82,8 @@ export interface CompletedObject extends Omit<JoinedParts, "parts"> {
 }
 
 /**
- * A multipart upload of S3 (ADR 67). Its parts come in any order and through any gateway. It is listed, limited and expires
- * like those of `Uploads`. Errors of every call: notFound (NoSuchBucket, NoSuchUpload), denied.
+ * An S3 multipart upload (ADR 67). Its parts can arrive in any order and through any gateway. It is listed, limited and
+ * expired in the same way as `Uploads`. Every call can fail with notFound (NoSuchBucket, NoSuchUpload) or denied.
  */
 export class MultipartUpload {
   readonly #deps: FileSystemDeps;
@@ -172,7 +173,10 @@ export class MultipartUpload {
     return execute("storeMultipartSegment", { ...segment, upload: this.#name, etag: digests?.etag, checksum });
   }
 
-  /** Joins parts to an object without copying them, and ends the upload. Errors: those of `join` and of `Bucket.put`. */
+  /**
+   * Joins the parts into an object without copying them, and ends the upload. Errors: those of `join` and of
+   * `Bucket.put`.
+   */
   async complete(completion: Completion): Promise<CompletedObject> {
     const { bucket, key, uploadId } = this.#name;
     const asked = JSON.stringify([bucket, key, uploadId, completion.identity, completion.conditions]);
@@ -185,7 +189,7 @@ export class MultipartUpload {
         const { etag = "", checksum } = must(objectResults[0], "a completion has a result");
         return { versionId, isVersioned, etag, checksum };
       } catch (thrown) {
-        // A late attempt to store a part has replaced it meanwhile, probably with the same bytes.
+        // A delayed attempt to store a part has replaced that part in the meantime, probably with the same bytes.
         if (!isFailedPrecondition(thrown, "PieceReplaced") || attempt === completionAttemptsMax) throw thrown;
       }
     }
@@ -198,8 +202,8 @@ export class MultipartUpload {
       .catch((thrown: unknown) => {
         if (!(thrown instanceof HoldfastError) || thrown.reason !== "NoSuchUpload") throw thrown;
       });
-    // If the upload is gone, the command succeeds only as the retry of a completion whose outcome the masters still
-    // have.
+    // If the upload no longer exists, the command is sent anyway. It succeeds if it is a retry and the masters still
+    // have the first outcome.
     if (found?.object === undefined) return { object: create(ObjectWriteSchema, { bucket, key }) };
     const metadata = fromBinary(ObjectMetadataSchema, found.object.metadata);
     const { parts, etag, checksum } = await join({ metadata, parts: found.parts });
@@ -211,7 +215,7 @@ export class MultipartUpload {
         checksum: checksum === undefined ? "" : (part.checksum?.value ?? ""),
       }),
     );
-    // The bucket may have been renamed since.
+    // The bucket may have been renamed since the upload began.
     const object = { ...found.object, bucket, etag, metadata: toBinary(ObjectMetadataSchema, metadata) };
     return {
       object: { ...object, conditions: conditions && messageOf(ObjectConditionsSchema, conditions) },

@@ -16,23 +16,24 @@ import { verifying } from "./client-checksums.ts";
 import { asCommitted } from "./uploads.ts";
 import { verifiedBytesMax } from "./verify-upload.ts";
 
-/** What a client sends under one number. */
+/** One numbered piece of an upload, as the client sends it. */
 export interface IncomingPiece extends Pick<FileBody, "source" | "lengthBytes"> {
   /** A number below 2^53 - 1. Pieces are joined in the order of their numbers, which may have gaps. */
   readonly number: number;
-  /** How the client spells the number; 1 to 64 characters. */
+  /** The number as the client wrote it, with 1 to 64 characters. */
   readonly name: string;
 }
 
 /** What the client states about the whole file when it commits the upload. */
 export interface JoinedFile extends Omit<FileBody, "source" | "lengthBytes" | "sha256"> {
-  /** Gets the stored pieces, and throws if it can tell that one is missing. */
+  /** Checks the stored pieces, and throws if it can tell that a piece is missing. */
   readonly requireComplete: (pieces: readonly StoredPiece[]) => void;
 }
 
 /**
- * An upload that its client names and fills with pieces of any size, in any order and through any gateway (ADR 60). It
- * is listed, limited and expired like those of `Uploads`. Calls that need an existing upload fail with notFound.
+ * An upload that the client names itself and fills with pieces of any size, in any order and through any gateway (ADR
+ * 60). It is listed, limited and expired in the same way as `Uploads`. Calls fail with notFound if they need the upload
+ * and it does not exist.
  */
 export class NamedUpload {
   readonly #deps: FileSystemDeps;
@@ -46,8 +47,8 @@ export class NamedUpload {
   }
 
   /**
-   * Starts the upload. Anything that `planned` states about the file lets the masters refuse it early. Errors:
-   * nameTaken (the upload exists), denied, quotaExceeded, tooLarge.
+   * Starts the upload. The masters use the details in `planned` to refuse an unacceptable file early. Errors: nameTaken
+   * (the upload exists), denied, quotaExceeded, tooLarge.
    */
   async start(planned: {
     readonly to?: Target | undefined;
@@ -69,7 +70,7 @@ export class NamedUpload {
     return (await this.#id().catch(ignoringKinds("notFound"))) !== undefined;
   }
 
-  /** The upload with its complete pieces, by ascending number. */
+  /** Returns the upload with its complete pieces, in ascending order. */
   get(): Promise<GetUploadResponse> {
     return this.#requester.query("getUpload", { clientName: this.name, withPieces: true });
   }
@@ -90,9 +91,9 @@ export class NamedUpload {
   }
 
   /**
-   * Joins all complete pieces to a file, without copying them, and ends the upload. A file of up to 1 GiB is read once to
-   * verify its `clientChecksums`. Errors: those of `FileSystem.write`; invalidArgument (not the size that `start` was
-   * told), precondition (a piece changed meanwhile).
+   * Joins all complete pieces into a file without copying them, and ends the upload. A file of up to 1 GiB is read once
+   * to verify its `clientChecksums`. Errors: those of `FileSystem.write`, invalidArgument (the size differs from the
+   * size given to `start`), precondition (a piece has changed in the meantime).
    */
   async commit(to: Target, { requireComplete, ...attributes }: JoinedFile, rules: WriteRules): Promise<Entry> {
     const deps = this.#deps;

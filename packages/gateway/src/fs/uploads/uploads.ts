@@ -5,7 +5,7 @@ import type { GetUploadResponse, ListUploadsRequest, ListUploadsResponse } from 
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "../deps.ts";
 import { entryAfter } from "../entry-after.ts";
-import { atMost, requireCaller, requireSha256 } from "../incoming-bytes.ts";
+import { atMost, requireConnected, requireSha256 } from "../incoming-bytes.ts";
 import type { RequestScope, WrittenBytes } from "../ports.ts";
 import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "../refs.ts";
 import { derivedRequestId } from "../request-id.ts";
@@ -46,17 +46,20 @@ export interface UploadStart {
 
 const bodyBytesMin = 64 * 1024;
 
-/** Halves the usual size until it fits through the client's proxy. */
+/** Returns the usual part size, halved until it is within the body size limit of the client's proxy. */
 function partSizeFor(usualBytes: number, bodyBytesMax: number): number {
   if (bodyBytesMax === 0) return usualBytes;
   if (bodyBytesMax < bodyBytesMin)
-    throw new HoldfastError("invalidArgument", `Parts have at least ${bodyBytesMin} bytes. Nothing was stored.`);
+    throw new HoldfastError(
+      "invalidArgument",
+      `The part size must be at least ${bodyBytesMin} bytes. Nothing was stored.`,
+    );
   let partSizeBytes = usualBytes;
   while (partSizeBytes > bodyBytesMax) partSizeBytes = Math.floor(partSizeBytes / 2);
   return partSizeBytes;
 }
 
-/** Resumable uploads in parts. Any gateway can continue them. The file becomes visible with `commit`. */
+/** Manages resumable uploads in parts. Any gateway can continue an upload. The file becomes visible after `commit`. */
 export class Uploads {
   readonly #deps: FileSystemDeps;
   readonly #requester: Requester;
@@ -67,8 +70,8 @@ export class Uploads {
   }
 
   /**
-   * Starts an upload, and returns its maximum part size, which an earlier attempt may have set. Errors: notFound,
-   * nameTaken, invalidArgument.
+   * Starts an upload and returns its maximum part size. A retry returns the size that the first attempt chose. Errors:
+   * notFound, nameTaken, invalidArgument.
    */
   async start(to: Target, upload: UploadStart, rules: WriteRules = {}): Promise<number> {
     const { sizeBytes, modifiedAtMs = 0n, bodyBytesMax = 0 } = upload;
@@ -108,9 +111,9 @@ export class Uploads {
     try {
       const written = await writeGuarded({ write, memory, check }, requester.scope);
       if (written.sizeBytes === 0)
-        throw new HoldfastError("invalidArgument", "A part has at least one byte. Nothing was stored.");
+        throw new HoldfastError("invalidArgument", "A part must not be empty. Nothing was stored.");
       requireSha256(sha256, written.sha256);
-      requireCaller(requester.scope.signal);
+      requireConnected(requester.scope.signal);
       await commitPart(requester, { uploadId, part }, written);
       return { part, lengthBytes: written.sizeBytes, sha256: written.sha256 };
     } finally {
@@ -119,8 +122,8 @@ export class Uploads {
   }
 
   /**
-   * Joins the parts to a file. Idempotent. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken,
-   * invalidArgument.
+   * Joins the parts into a file. Idempotent. Errors: notFound, precondition (parts are missing), checksumMismatch,
+   * nameTaken, invalidArgument.
    */
   async commit(whole: WholeUpload, rules: SavingRules = {}): Promise<Entry> {
     const requester = this.#requester.with({ requestId: commitRequestId(checkedId(whole.uploadId)) });
@@ -139,8 +142,8 @@ export class Uploads {
 }
 
 /**
- * Describes the version that a commit created, even if the file has since been replaced or deleted. With a newer ETag,
- * the client would overwrite content that it has never seen.
+ * Describes the version that a commit created, even if the file has since been replaced or deleted. If the client
+ * received a newer ETag, it could overwrite content that it has never seen.
  */
 export function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigint): Entry {
   const { versionId } = must(done.outcome, "a committed upload has an outcome");
@@ -159,7 +162,7 @@ export function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigi
 
 function checkedId(uploadId: string): string {
   if (/^[0-9a-f]{32}$/.test(uploadId)) return uploadId;
-  throw new HoldfastError("invalidArgument", "An upload id has 32 lower-case hex digits. Nothing was stored.");
+  throw new HoldfastError("invalidArgument", "An upload id must have 32 lower-case hex digits. Nothing was stored.");
 }
 
 /** Clients use the same id to start and to commit an upload, but the masters need a different request id for each. */

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { equalBytes, HoldfastError, ignoringKinds, sumOf } from "@holdfast/base";
+import { equalBytes, HoldfastError, ignoringKinds, phrase, sumOf } from "@holdfast/base";
 import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/uploads";
 import { clientOf } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
@@ -11,7 +11,7 @@ import type { Requester } from "../requester.ts";
  */
 export const verifiedBytesMax = 2n ** 30n;
 
-/** What is only known when all parts were sent. */
+/** The properties of an upload that the client states after it has sent all parts. */
 export interface WholeUpload extends Pick<
   CommitUpload,
   "uploadId" | "sizeBytes" | "sha256" | "clientChecksums" | "birthAtMs"
@@ -22,9 +22,9 @@ export interface WholeUpload extends Pick<
 
 /**
  * Reads the stored parts back and compares them with the SHA-256 that the client states for the whole file. Returns the
- * fields that report this to the masters. They name the parts' hashes, so that no part can be replaced before the
- * commit. Returns undefined if nothing was verified; the masters then drop the SHA-256 or refuse the commit. Errors:
- * checksumMismatch, unavailable.
+ * command fields that report the result to the masters. These include the hash of each part, so that no part can be
+ * replaced before the commit. Returns undefined if nothing was verified, in which case the masters drop the SHA-256 or
+ * refuse the commit. Errors: checksumMismatch, unavailable.
  */
 export async function verifyUpload(
   deps: FileSystemDeps,
@@ -42,7 +42,9 @@ export async function verifyUpload(
   if (!equalBytes(hash.digest(), stated.sha256))
     throw new HoldfastError(
       "checksumMismatch",
-      "The stored parts do not have the SHA-256 that was stated. No file was stored; send the wrong parts again, or cancel the upload.",
+      phrase(
+        "The uploaded parts do not match the SHA-256 checksum of the file. No file was stored. Upload the file again, or cancel the upload.",
+      ),
     );
   const partSha256s = parts.map((part) => part.sha256);
   const statedParts = stated.partSha256s ?? [];

@@ -10,12 +10,12 @@ const knownMax = 10_000;
 export type FeedMessage = Pick<WatchResponse, "index" | "isReset" | "changes">;
 
 /**
- * Filters an account's changes for a caller who is limited to one folder. Changes within the folder are shown, and an
- * entry that leaves it is reported as gone. One object serves one watch, and must get all of the account's messages in
- * order.
+ * Filters an account's changes for a caller who is limited to one folder. Changes inside the folder are shown, and an
+ * entry that leaves the folder is reported as gone. Each instance serves one watch, and must receive all of the
+ * account's messages in order.
  *
- * The masters only know where a folder is now, and a change may be old. So a change is shown only if its folder has not
- * been moved since.
+ * The masters know only the current location of a folder, but a change may be old. A change is therefore shown only if
+ * its folder has not been moved since.
  */
 export class ChangesWithin {
   readonly #requester: Requester;

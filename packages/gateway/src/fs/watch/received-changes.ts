@@ -17,7 +17,7 @@ export class ReceivedChanges {
 
   private constructor(userId: bigint, groupIds: readonly bigint[], shares: readonly HeldShare[]) {
     this.#userId = userId;
-    // The id 0 announces a change for all grantees, which matters only to an account that holds shares.
+    // A change with the grantee id 0 affects all grantees, so it matters only if the account holds any shares.
     this.#granteeIds = new Set([userId, ...groupIds, ...(shares.length > 0 ? [0n] : [])]);
     this.#shares = new Map(shares.map((share) => [share.entryId, share]));
     this.#ancestorIds = new Set(shares.flatMap(({ ancestorIds }) => ancestorIds));
@@ -30,8 +30,8 @@ export class ReceivedChanges {
   }
 
   /**
-   * Whether a message adds, removes, renames or moves one of the shares, including into the trash. This object must
-   * then be replaced.
+   * Whether a message adds, removes, renames, moves or trashes one of the shared entries. If so, this filter must be
+   * replaced with a new one.
    */
   isOutdatedBy({ isReset, changes }: WatchResponse): boolean {
     return isReset || changes.some((change) => this.#changesShares(change));
@@ -56,7 +56,7 @@ export class ReceivedChanges {
    */
   shown({ change }: Change, atMs: bigint): Change | undefined {
     if (this.#shares.size === 0) return undefined;
-    // A replay may reach back to before a share.
+    // Replayed changes can be older than a share, and the account must not see those.
     const held = (ids: readonly bigint[]) =>
       ids.flatMap((id) => this.#shares.get(id) ?? []).filter(({ sinceMs }) => sinceMs <= atMs);
     if (change.case === "entryGone")

@@ -5,7 +5,7 @@ import {
   type WatchResponse as DriveWatchResponse,
 } from "@holdfast/proto/drive/v1/drive";
 import { WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
-import { clientOf, type Caller } from "../caller.ts";
+import { clientOf, isLimitedToFolder, type Caller } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
 import type { Requester } from "../requester.ts";
 import { ChangesWithin, type FeedMessage } from "./changes-within.ts";
@@ -22,15 +22,16 @@ export async function* watchChanges(
 ): AsyncGenerator<DriveWatchResponse> {
   const { caller, scope } = requester;
   const nowIndex = await deps.feed.whenReady(scope.signal);
-  // The feed may only be behind. An index beyond the leader's is from another log, such as the one before a restore.
+  // The feed can lag behind the leader, so an index that is ahead of the feed is compared with the leader's. An index
+  // that is ahead of the leader too comes from another log, for example from before a restore.
   const leaderIndex = fromIndex > nowIndex ? (await requester.query("resolvePath", { path: "/" })).index : nowIndex;
   const isReset = fromIndex > leaderIndex;
   let start: Start | undefined = { index: fromIndex === 0n || isReset ? leaderIndex : fromIndex, isReset };
-  const within = caller.access.folderId === 0n ? undefined : new ChangesWithin(requester);
+  const within = isLimitedToFolder(caller.access) ? new ChangesWithin(requester) : undefined;
   while (start !== undefined) start = yield* watchFrom(deps, requester, start, within);
 }
 
-/** The first message of a watch, or of a part of it. */
+/** The first message of a watch, which is sent again whenever the caller's shares change. */
 type Start = Pick<WatchResponse, "index" | "isReset">;
 
 /**
@@ -88,7 +89,7 @@ function partFor(caller: Caller, received: ReceivedChanges, message: WatchRespon
   return { index, isReset: isTooOld, changes: isTooOld ? [] : changes };
 }
 
-/** The changes of the caller's own entries and lists, and of what is shared with them. */
+/** Returns the changes to the caller's own entries and lists, and to the entries that are shared with the caller. */
 function changesFor(caller: Caller, received: ReceivedChanges, { changes, atMs }: WatchResponse): Change[] {
   return changes.flatMap((change) => (isOwn(caller, change) ? change : (received.shown(change, atMs) ?? [])));
 }
@@ -103,7 +104,7 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
       return mayRead(change.value.ownerId);
     case "personalList":
       return change.value.userId === userId && !(access.isApp && change.value.list === "appPasswords");
-    // These changes are only for gateways. A kind of change from a later release has no case.
+    // These changes are only for gateways. The case is undefined for a kind of change that a later release has added.
     case "access":
     case "node":
     case "sessionGone":

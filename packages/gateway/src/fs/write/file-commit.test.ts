@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { placing } from "./file-commit.ts";
+import { registerChunks } from "./file-commit.ts";
 
 test.each([
   { refusal: "rejected chunks", reason: "ChunksRejected", kind: "unavailable" },
@@ -8,5 +8,5 @@ test.each([
   { refusal: "any other refusal", reason: "Other", kind: "precondition" },
 ] as const)("an upload reports $refusal as $kind", async ({ reason, kind }) => {
   const execution = Promise.reject(new HoldfastError("precondition", "Refused.", { reason }));
-  await expect(placing(execution)).rejects.toMatchObject({ kind });
+  await expect(registerChunks(execution)).rejects.toMatchObject({ kind });
 });

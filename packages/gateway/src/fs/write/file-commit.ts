@@ -1,10 +1,10 @@
-import { HoldfastError, isFailedPrecondition, must } from "@holdfast/base";
+import { HoldfastError, isFailedPrecondition, must, phrase } from "@holdfast/base";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import type { CommitFile } from "@holdfast/proto/master/v1/content";
 import type { WrittenBytes } from "../ports.ts";
 import type { Requester } from "../requester.ts";
 
-/** The content of a whole file, and what the client says about it. */
+/** The content of a whole file, with the metadata that the client has stated. */
 export interface FileBody {
   readonly source: AsyncIterable<Uint8Array>;
   /** Length stated by the client, if any. */
@@ -23,7 +23,7 @@ export interface FileBody {
 
 export interface StoredFile {
   readonly entryId: bigint;
-  /** 0 if the folder was named by its path. */
+  /** The id of the folder, or 0 if the request named the folder by its path. */
   readonly parentId: bigint;
   readonly versionId: bigint;
   /** The ETag of the new version, without quotes. */
@@ -41,8 +41,8 @@ export interface StoredFile {
 }
 
 /**
- * Builds the result from a commit and its outcome. This also holds for a retry, because the masters return an earlier
- * outcome only for the same file.
+ * Builds the result from a commit and its outcome. This is also correct for a retry, because the masters return an
+ * earlier outcome only for the same file.
  */
 export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredFile {
   const outcome = must(done.outcome, "a committed file has an outcome");
@@ -66,20 +66,21 @@ export async function commitPart(
   which: { readonly uploadId: string; readonly part: number },
   { chunks, sizeBytes, sha256 }: WrittenBytes,
 ): Promise<void> {
-  await placing(execute("storeUploadPart", { ...which, sha256, chunks: [...chunks], lengthBytes: sizeBytes }));
+  await registerChunks(execute("storeUploadPart", { ...which, sha256, chunks: [...chunks], lengthBytes: sizeBytes }));
 }
 
 /**
  * Awaits a command with newly written chunks. If the masters refuse the chunks, for example because their grant has
  * expired, sending the data again will succeed, so that refusal is converted to `unavailable`.
  */
-export async function placing(execution: Promise<ExecuteResponse>): Promise<ExecuteResponse> {
+export async function registerChunks(execution: Promise<ExecuteResponse>): Promise<ExecuteResponse> {
   try {
     return await execution;
   } catch (cause) {
     if (!isFailedPrecondition(cause, "ChunksRejected")) throw cause;
-    const message =
-      "The upload took longer than its places in the cluster were kept. Nothing was stored of it. Send it again.";
+    const message = phrase(
+      "The upload took too long, and its storage reservation has expired. Nothing was stored. Upload the file again.",
+    );
     throw new HoldfastError("unavailable", message, { cause });
   }
 }

@@ -5,7 +5,7 @@ import type { UploadMemory } from "./upload-memory.ts";
 export interface GuardedWrite<T> {
   /** The memory of the source that `write` reads. */
   readonly memory: UploadMemory;
-  /** Runs in parallel. If it rejects, the write is aborted and its error is thrown. */
+  /** Runs in parallel with the write. If it rejects, the write is aborted and the check's error is thrown. */
   readonly check?: (scope: RequestScope) => Promise<void>;
   readonly write: (scope: RequestScope) => Promise<T>;
 }

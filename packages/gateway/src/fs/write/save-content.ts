@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { equalBytes, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import {
   ContentComparisonSchema,
   type ContentComparison,
@@ -14,8 +14,8 @@ import { openFile } from "../read-file.ts";
 import { onBehalfOf, type CommandFields, type CommandKind, type Requester } from "../requester.ts";
 
 /**
- * After this time, the content counts as different and becomes a new version. The web app waits 15 s for a copy or a
- * restore.
+ * The time limit for comparing content. After it, the content counts as different and becomes a new version. It is
+ * shorter than the 15 seconds that the web app waits for a copy or a restore.
  */
 const comparisonMsMax = 12_000;
 const questionsMax = 3;
@@ -24,8 +24,8 @@ const questionsMax = 3;
 const noAnswerYet = create(ContentComparisonSchema);
 
 /**
- * Executes a command that gives a file content: a commit, a move, a copy or a restore. The masters make no new version of
- * equal content. Errors: those of the command, and tooBusy if the file keeps changing.
+ * Executes a command that sets a file's content: a commit, a move, a copy or a restore. If the content is unchanged,
+ * the masters create no new version. Errors: those of the command, and tooBusy if the file keeps changing.
  */
 export function saveContent<K extends CommandKind>(
   deps: FileSystemDeps,
@@ -57,7 +57,10 @@ export async function answerComparisons(
     }
     comparison = { ...question, isEqual: await isEqual(deps, requester, question) };
   }
-  throw new HoldfastError("tooBusy", "The file keeps changing. Nothing was stored; retry in a moment.");
+  throw new HoldfastError(
+    "tooBusy",
+    phrase("The file is being changed by someone else. Nothing was stored. Try again in a moment."),
+  );
 }
 
 async function isEqual(deps: FileSystemDeps, requester: Requester, question: ContentComparison): Promise<boolean> {
@@ -77,7 +80,7 @@ async function isEqual(deps: FileSystemDeps, requester: Requester, question: Con
   }
 }
 
-/** Whether a stream consists of exactly these pieces. Stops reading at the first that differs. */
+/** Whether a stream consists of exactly these pieces. Reading stops at the first piece that differs. */
 async function hasPieces(source: AsyncIterable<Uint8Array>, pieces: readonly HashedPiece[]): Promise<boolean> {
   let position = 0;
   let hashedBytes = 0;

@@ -1,19 +1,21 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import { clientOf } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
 import type { Lease, Reclaimable } from "../fair-budget.ts";
 import type { Requester } from "../requester.ts";
 import type { FileBody } from "./file-commit.ts";
 
-/** An upload counts as stalled for as long as the gateway has to wait for this many bytes. */
+/**
+ * An upload makes progress each time that it delivers this many bytes. Until then, the waiting time counts as a stall.
+ */
 const progressBytesMin = 16 * 1024;
 
 /**
- * Accounts for the memory of one upload. Nothing is reserved until its first bytes arrive. It then holds the memory for
- * the one chunk that it is filling, whatever length it has stated. Call `release` when it has ended.
+ * Accounts for the memory of one upload. Nothing is reserved until the first bytes arrive. From then on, the upload
+ * holds the memory for one chunk, however long the file is. Call `release` when the upload has ended.
  */
 export class UploadMemory {
-  /** The body, to be read once. Errors: those of the body; tooBusy if it got no memory, or had to give it up. */
+  /** The body, which can be read once. Errors: those of the body, and tooBusy if memory was refused or reclaimed. */
   readonly source: AsyncIterable<Uint8Array>;
   readonly #deps: FileSystemDeps;
   readonly #requester: Requester;
@@ -44,7 +46,7 @@ export class UploadMemory {
     try {
       for (let step = await this.#next(pieces); step.done !== true; step = await this.#next(pieces)) {
         this.#lease ??= await this.#reserve(lengthBytes);
-        // The write may have failed while this waited for memory.
+        // The write may have failed while this loop was waiting for memory.
         if (this.#isReleased) this.release();
         yield step.value;
       }
@@ -88,6 +90,8 @@ export class UploadMemory {
 function closedForOthers(): HoldfastError {
   return new HoldfastError(
     "tooBusy",
-    "This upload was stopped because it was slow and other uploads were waiting. Nothing was stored. Try again.",
+    phrase(
+      "This upload was stopped because it was slow and other uploads were waiting. Nothing was stored. Try again.",
+    ),
   );
 }

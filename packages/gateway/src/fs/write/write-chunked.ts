@@ -1,22 +1,22 @@
-import { formatBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { formatBytes, HoldfastError, isHoldfastError, phrase, toHex } from "@holdfast/base";
 import type { CommitFile } from "@holdfast/proto/master/v1/content";
 import type { FileSystemDeps } from "../deps.ts";
-import { requireCaller, requireSha256 } from "../incoming-bytes.ts";
+import { requireConnected, requireSha256 } from "../incoming-bytes.ts";
 import type { RequestScope, WrittenBytes } from "../ports.ts";
 import { ownRequestId, type Requester } from "../requester.ts";
-import { commitPart, placing, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
+import { commitPart, registerChunks, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
 import { writeGuarded } from "./guarded-write.ts";
 import { saveContent } from "./save-content.ts";
 import { SegmentedSource } from "./segmented-source.ts";
 import { UploadMemory } from "./upload-memory.ts";
 import { writeSegments, type OnSegment } from "./write-segments.ts";
 
-/** For larger files, the masters are asked in advance whether they would accept them. */
+/** From this size on, the gateway asks the masters early in the upload whether they will accept the file. */
 export const earlyCheckBytesMin = 1024 * 1024;
 
 /**
- * Writes a file as chunks and commits it: with one command, or as an upload in parts if it is longer than a segment.
- * `commit` comes without the content.
+ * Writes a file as chunks and commits it. A file that is longer than one segment is stored as an upload in parts, and
+ * any other file with a single command. This function fills in the content fields of `commit`.
  */
 export async function writeChunked(
   deps: FileSystemDeps,
@@ -47,14 +47,14 @@ export async function writeChunked(
     commit.sha256 = source.sha256() ?? commit.sha256;
     requireSha256(body.sha256, commit.sha256);
     body.complete?.(commit);
-    requireCaller(requester.scope.signal);
+    requireConnected(requester.scope.signal);
     if (long.isBegun) return await long.commit();
-    return storedFileOf(commit, await placing(saveContent(deps, requester, "commitFile", commit)));
+    return storedFileOf(commit, await registerChunks(saveContent(deps, requester, "commitFile", commit)));
   } finally {
     deps.bytes.release(commit.chunks);
-    // After a successful commit there is nothing to delete, unless an earlier attempt of the same request had already
-    // committed the file.
-    long.forget();
+    // Delete any parts that are left over. After a successful commit there are none, unless an earlier attempt of the
+    // same request had already committed the file.
+    long.discardParts();
   }
 }
 
@@ -64,11 +64,14 @@ export async function writeChunked(
  */
 export async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
   const { parentId, parentPath, createParents } = plannedFile;
-  // A visitor may ask nothing about the folder or its owner.
+  // A link visitor may not query the folder or its owner's quota, so only the link's own limit is checked.
   if (caller.visitor !== undefined) {
     if (plannedFile.sizeBytes <= caller.visitor.uploadBytesLeft) return;
     const left = formatBytes(Number(caller.visitor.uploadBytesLeft));
-    throw new HoldfastError("quotaExceeded", `This was not stored, because the link accepts only ${left} more.`);
+    throw new HoldfastError(
+      "quotaExceeded",
+      phrase("The file was not uploaded, because this link accepts only {size} more.", { size: left }),
+    );
   }
   if (parentPath !== undefined && createParents !== true) await query("resolvePath", { path: parentPath });
   if (parentPath === undefined && plannedFile.object === undefined) await query("getEntry", { entryId: parentId });
@@ -76,8 +79,8 @@ export async function requireAcceptable({ query, caller, scope }: Requester, pla
 }
 
 /**
- * The upload in parts for a long file. Each attempt has a new upload id, but the commit always uses the file's request
- * id.
+ * Stores a long file as an upload in parts. Each attempt has a new upload id, but the commit always uses the file's
+ * request id.
  */
 class LongUpload {
   readonly #deps: FileSystemDeps;
@@ -122,10 +125,10 @@ class LongUpload {
     return storedFileOf(wholeFile, await saveContent(this.#deps, this.#requester, "commitUpload", whole));
   }
 
-  /** Deletes the stored parts without waiting. If that fails, the upload expires by itself. */
-  forget(): void {
+  /** Deletes the stored parts in the background. If that fails, the upload expires automatically. */
+  discardParts(): void {
     if (this.#begun === undefined) return;
-    // The request may have ended already. The masters' client has its own deadline.
+    // The request may have ended already, so its signal is not used. The master client applies its own deadline.
     const { execute } = this.#forThisAttempt().with({ signal: new AbortController().signal });
     execute("abortUpload", { uploadId: this.#uploadId }).catch((thrown: unknown) => {
       const { requestId } = this.#requester.scope;
@@ -140,8 +143,8 @@ class LongUpload {
     } catch (refusal) {
       if (!isHoldfastError(refusal, "nameTaken", "versionConflict", "quotaExceeded", "notFound", "locked"))
         throw refusal;
-      // The conflicting file may be this one, from an earlier attempt. Without an upload, the commit succeeds only if
-      // the masters have an outcome for its request id.
+      // The conflict may be with this same file, which an earlier attempt has stored. To find out, send the commit
+      // without an upload. It succeeds only if the masters have an outcome for its request id.
       await this.commit().catch((thrown: unknown) => {
         throw isHoldfastError(thrown, "notFound") ? refusal : thrown;
       });

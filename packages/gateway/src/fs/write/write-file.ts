@@ -3,12 +3,15 @@ import type { FileSystemDeps } from "../deps.ts";
 import { peekBytes, requireSha256, sha256Of } from "../incoming-bytes.ts";
 import type { CommandOptions } from "../ports.ts";
 import type { CommandFields, Requester } from "../requester.ts";
-import { placing, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
+import { registerChunks, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
 import { answerComparisons } from "./save-content.ts";
 import { UploadMemory } from "./upload-memory.ts";
 import { earlyCheckBytesMin, requireAcceptable, writeChunked } from "./write-chunked.ts";
 
-/** Implements `FileSystem.write`: inline, in a pack with other small files, or in chunks of its own. */
+/**
+ * Implements `FileSystem.write`. Depending on its size, a file is stored inline, in a pack with other small files, or
+ * in its own chunks.
+ */
 export async function writeFile(
   deps: FileSystemDeps,
   requester: Requester,
@@ -18,11 +21,11 @@ export async function writeFile(
   const { lengthBytes = 0, modifiedAtMs = 0n, birthAtMs, clientChecksums } = body;
   const command = requester.command("commitFile", { ...target, modifiedAtMs, birthAtMs, clientChecksums });
   const commit = command.value;
-  // Clients of S3 wait for "100 Continue", so after a refusal they send nothing.
+  // S3 clients wait for "100 Continue", so an early refusal saves them from sending the body.
   if (commit.object !== undefined && lengthBytes >= earlyCheckBytesMin)
     await requireAcceptable(requester, { ...commit, sizeBytes: BigInt(lengthBytes) });
   const { groups } = deps.bytes;
-  // A command that makes parents can't share a log entry or a pack with others.
+  // A command that creates parent folders cannot share a log entry or a pack with other commands.
   const isAlone = commit.createParents === true || isDeepKey(commit.object?.key);
   const store = async (whole: Uint8Array): Promise<StoredFile> => {
     const isInline = whole.length <= deps.inlineBytesMax;
@@ -33,7 +36,7 @@ export async function writeFile(
     body.complete?.(commit);
     const send = (options: CommandOptions) =>
       isAlone ? deps.masters.execute(command, options) : groups.execute(command, options, isInline ? undefined : whole);
-    return storedFileOf(commit, await placing(answerComparisons(deps, requester, send)));
+    return storedFileOf(commit, await registerChunks(answerComparisons(deps, requester, send)));
   };
   const isPacked = !isAlone && lengthBytes > deps.inlineBytesMax && (await groups.isSmall(lengthBytes));
   const memory = isPacked ? new UploadMemory(deps, requester, body) : undefined;

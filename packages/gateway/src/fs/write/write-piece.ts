@@ -1,9 +1,9 @@
 import { toHex } from "@holdfast/base";
 import type { FileSystemDeps } from "../deps.ts";
-import { requireCaller, requireSha256 } from "../incoming-bytes.ts";
+import { requireConnected, requireSha256 } from "../incoming-bytes.ts";
 import type { RequestScope, WrittenBytes } from "../ports.ts";
 import type { Requester } from "../requester.ts";
-import { placing, type FileBody } from "./file-commit.ts";
+import { registerChunks, type FileBody } from "./file-commit.ts";
 import { writeGuarded } from "./guarded-write.ts";
 import { SegmentedSource } from "./segmented-source.ts";
 import { UploadMemory } from "./upload-memory.ts";
@@ -30,8 +30,8 @@ export function newWriteId({ random }: FileSystemDeps): bigint {
 }
 
 /**
- * Writes a piece of an upload as segments (ADR 60). The last is stored only after `source` has ended and `sha256` was
- * verified. Errors: those of the source and of `store`, checksumMismatch, noSpace, tooBusy.
+ * Writes a piece of an upload as segments (ADR 60). The last segment is stored only after `source` has ended and
+ * `sha256` has been verified. Errors: those of the source and of `store`, checksumMismatch, noSpace, tooBusy.
  */
 export async function writePiece(
   deps: FileSystemDeps,
@@ -47,9 +47,9 @@ export async function writePiece(
     const sender = requester.withNewId(deps.random);
     try {
       if (isLast) requireSha256(sha256, source.sha256() ?? written.sha256);
-      requireCaller(requester.scope.signal);
+      requireConnected(requester.scope.signal);
       const fields = { writeId, segment, chunks: [...written.chunks], lengthBytes: written.sizeBytes };
-      await placing(store(sender, fields, isLast));
+      await registerChunks(store(sender, fields, isLast));
     } finally {
       deps.bytes.release(written.chunks);
     }
@@ -62,6 +62,7 @@ export async function writePiece(
   const parts = { bytes: deps.bytes, source, memory, onSegment, skipsHash: sha256 === undefined };
   const write = (inner: RequestScope) => writeSegments(parts, inner);
   await writeGuarded({ write, memory }, requester.scope);
-  // Segments become durable in any order, so an empty one closes a long piece.
+  // Segments become durable in any order, so a piece with several segments is completed by an additional, empty
+  // segment.
   if (segmentCount > 1) await storeWritten(segmentCount, { chunks: [], sizeBytes: 0, sha256: new Uint8Array(0) }, true);
 }

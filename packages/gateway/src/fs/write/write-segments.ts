@@ -11,8 +11,8 @@ export type OnSegment = (segment: {
 }) => Promise<void>;
 
 /**
- * Writes a stream segment by segment. While the last chunks of a segment are being written, the next one is read
- * already; at most two are in progress. Stops at the first error.
+ * Writes a stream segment by segment, and stops at the first error. The next segment is read while the last chunks of
+ * the previous one are still being written, so at most two segments are in progress.
  */
 export async function writeSegments(
   parts: {
@@ -30,8 +30,8 @@ export async function writeSegments(
   const inner: RequestScope = { ...scope, signal: stop.signal };
   let failure: { readonly thrown: unknown } | undefined;
   const run = async (number: number, segment: Segment): Promise<void> => {
-    // This is read when the segment ends, because by the time it is durable, the next one may have exhausted the
-    // source.
+    // Check for the end of the source as soon as this segment has been read. By the time that the segment is durable,
+    // the next one may have exhausted the source.
     const isLast = segment.ended.then(() => source.isExhausted);
     try {
       const options = { isHashedByCaller: skipsHash || source.isHashed, tryReserve: memory.tryReserve };

@@ -16,7 +16,10 @@ export interface AcmeOptions {
   readonly hosts: readonly string[];
   /** Folder for the account's key and the certificate. */
   readonly directory: string;
-  /** Gets the answers to open http-01 challenges, by path. The caller serves them on port 80. */
+  /**
+   * This source adds the responses to pending http-01 challenges to this map, by path. The caller serves them on port
+   * 80.
+   */
   readonly challenges: Map<string, string>;
 }
 
@@ -27,9 +30,9 @@ Object.assign(retries, { retryMaxAttempts: 1, retryDefaultDelay: 1 });
 acme.axios.defaults.timeout = timeoutMs;
 
 /**
- * Orders certificates with ACME. At startup, a stored certificate is used however old it is, so that starting does not
- * depend on the authority. Errors: invalidArgument. The supervisor does not restart after that kind of error, which
- * matters because authorities limit failed orders.
+ * Orders certificates with ACME. At startup, a stored certificate is used however old it is, so that the gateway can
+ * start while the certificate authority is offline. Errors: invalidArgument. The supervisor does not restart the
+ * gateway after that kind of error, which matters because authorities limit the number of failed orders.
  */
 export function createAcmeSource(options: AcmeOptions, { clock, logger }: CertificatePorts): CertificateSource {
   // Each authority has its own folder, so that a staging certificate is not kept for production.
@@ -55,7 +58,7 @@ export function createAcmeSource(options: AcmeOptions, { clock, logger }: Certif
   };
 }
 
-/** Key and chain share a file, so that a power cut can't leave one of them new and the other old. */
+/** Splits the stored text. The key and the chain share one file, so that a power cut cannot leave them mismatched. */
 function pairOf(text: string): ServerCertificate {
   const chainStart = text.indexOf("-----BEGIN CERTIFICATE");
   return { key: text.slice(0, chainStart), certificate: text.slice(chainStart) };
@@ -88,7 +91,7 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
     await spareCopies.protect(accountFile);
     return key + chain;
   } catch (cause) {
-    const message = `No certificate for ${hosts.join(" and ")} could be had from ${url}. ${await explain(cause, url)}`;
+    const message = `Could not obtain a certificate for ${hosts.join(" and ")} from ${url}. ${await explain(cause, url)}`;
     throw new HoldfastError("invalidArgument", message, { cause });
   }
 }
@@ -96,13 +99,13 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
 async function explain(thrown: unknown, url: string): Promise<string> {
   if (!(thrown instanceof TypeError)) {
     const advice =
-      "The name must lead to this machine, and port 80 to --http-port (docs/administration/set-up-https.md).";
-    return `It says: ${errorMessageOf(thrown)}. ${advice}`;
+      "Check that the domain name points to this machine and that port 80 is forwarded to --http-port. See /help/administration/set-up-https in the web app.";
+    return `The certificate authority reported: ${errorMessageOf(thrown)}. ${advice}`;
   }
-  // The package turns every network error into the same TypeError, so one more request has to find the reason.
+  // `acme-client` turns every network error into the same TypeError, so another request is needed to find the cause.
   const reason = await fetch(url, { method: "HEAD", signal: AbortSignal.timeout(timeoutMs) }).then(
-    () => "the connection broke",
+    () => "the connection was lost",
     ({ cause, message }: Error) => errorCodeOf(cause) ?? message,
   );
-  return `It cannot be reached: ${reason}.`;
+  return `The certificate authority cannot be reached: ${reason}.`;
 }

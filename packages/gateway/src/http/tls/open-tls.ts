@@ -9,11 +9,11 @@ import { openPrivateSource } from "./private-source.ts";
 import { followCertificate, type CertificatePorts, type CertificateSource } from "./served-certificate.ts";
 import { trustDocuments } from "./trust-page.ts";
 
-/** What the gateway needs to serve HTTPS itself. */
+/** The certificate and its renewal, for a gateway that serves HTTPS itself. */
 export interface Tls {
   /** The certificate to start with. */
   readonly config: NonNullable<HttpConfig["tls"]>;
-  /** Gives the servers every later certificate. Open connections keep theirs. */
+  /** Passes each renewed certificate to the servers. Open connections keep the certificate that they started with. */
   keepRenewed(...servers: readonly HttpServer[]): void;
   stop(): Promise<void>;
 }
@@ -83,7 +83,7 @@ function plainHandler(
     const isBrowsing = ["GET", "HEAD"].includes(request.method ?? "") && !("authorization" in request.headers);
     if (url?.protocol !== "http:" || !isBrowsing) {
       response.writeHead(400, { "Content-Type": "text/plain", Connection: "close" });
-      return void response.end("This Drive is used over HTTPS.\n");
+      return void response.end("This server requires HTTPS.\n");
     }
     const answer = challenges.get(url.pathname);
     if (answer !== undefined) return sendDocument(request, response, { type: "text/plain", text: answer });

@@ -21,7 +21,7 @@ export async function openPrivateSource(
   if (!isIntact(text))
     throw new HoldfastError(
       "invalidArgument",
-      `${file} is damaged. Restore it, or remove it and let every device trust the new one.`,
+      `${file} is damaged. Restore it from a backup, or delete it and install the new certificate on every device.`,
     );
   await spareCopies.protect(file);
   const authority = new X509Certificate(text).toString();

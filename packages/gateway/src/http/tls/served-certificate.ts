@@ -25,7 +25,10 @@ export interface CertificatePorts {
   readonly metrics: Metrics;
 }
 
-/** Whether two thirds of the lifetime are over. A fixed number of days would not suit authorities with short lifetimes. */
+/**
+ * Whether two thirds of a certificate's lifetime have passed. A fixed number of days would not suit short-lived
+ * certificates.
+ */
 export function isRenewalDue({ certificate }: ServerCertificate, nowMs: number): boolean {
   const { validFromDate, validToDate } = new X509Certificate(certificate);
   return nowMs >= (validFromDate.getTime() + 2 * validToDate.getTime()) / 3;
@@ -39,13 +42,13 @@ export function checkCertificate({ certificate, key }: ServerCertificate): strin
     createSecureContext({ cert: certificate, key });
     return undefined;
   } catch (thrown) {
-    return `they must be in PEM, the key without a password (${errorMessageOf(thrown)})`;
+    return `both must be in PEM format, and the key must not have a password (${errorMessageOf(thrown)})`;
   }
 }
 
 /**
- * Calls `use` with every new certificate of the source. After a failure the last one stays in use. Returns a function that
- * stops it and waits for a renewal under way, so that its certificate is stored.
+ * Calls `use` with every new certificate from the source. If a renewal fails, the current certificate stays in use.
+ * Returns a stop function, which waits for any renewal in progress so that its certificate is stored.
  */
 export function followCertificate(
   source: CertificateSource,
@@ -55,7 +58,7 @@ export function followCertificate(
 ): () => Promise<void> {
   const expiry = metrics.gauge({
     name: "holdfast_gateway_certificate_expiry_timestamp_seconds",
-    help: "When the certificate for HTTPS ends.",
+    help: "When the HTTPS certificate expires.",
   });
   let current = first;
   let lastReason: string | undefined;

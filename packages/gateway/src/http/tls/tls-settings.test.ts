@@ -32,14 +32,14 @@ test.each([
 });
 
 test.each([
-  [{ tlsKey: "key.pem" }, "go together"],
+  [{ tlsKey: "key.pem" }, "or neither"],
   [{ httpPort: 80 }, "which is off"],
-  [{ ...files, https: "acme" }, "leave it out"],
+  [{ ...files, https: "acme" }, "cannot be combined"],
   [{ ...files, publicUrl: "http://files.lan" }, "must begin with https"],
   [{ https: "private", publicUrl: "" }, "--public-url https://files.lan:443"],
-  [{ https: "acme", publicUrl: "https://192.0.2.1" }, "needs a name"],
-  [{ https: "acme", port: 80 }, "can't share"],
-  [{ passkeyDomain: "https://old.org" }, "is a name"],
+  [{ https: "acme", publicUrl: "https://192.0.2.1" }, "requires a domain name"],
+  [{ https: "acme", port: 80 }, "cannot share"],
+  [{ passkeyDomain: "https://old.org" }, "lower-case domain name"],
 ] as const)("%j is refused", (settings, words) => {
   expect(() => planTls({ ...plain, ...settings })).toThrow(words);
 });

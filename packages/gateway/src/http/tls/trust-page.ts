@@ -4,21 +4,21 @@ import type { PublicDocument } from "../public-documents.ts";
 const stepsByDevice = {
   Windows: [
     "Open the file, and choose <b>Install Certificate</b>.",
-    "Place it in the store <b>Trusted Root Certification Authorities</b>.",
+    "Place the certificate in the <b>Trusted Root Certification Authorities</b> store.",
   ],
   Mac: [
-    "Open the file; <b>Keychain Access</b> adds it.",
-    "Open it there, and choose <b>Always Trust</b> under <b>Trust</b>.",
+    "Open the file to add it to <b>Keychain Access</b>.",
+    "Open the certificate in Keychain Access, and choose <b>Always Trust</b> under <b>Trust</b>.",
   ],
   "iPhone and iPad": [
-    "Download it with Safari. In <b>Settings</b>, choose <b>Profile Downloaded</b>, then <b>Install</b>.",
-    "Switch it on under <b>General › About › Certificate Trust Settings</b>.",
+    "Download the file with Safari. In <b>Settings</b>, choose <b>Profile Downloaded</b>, then <b>Install</b>.",
+    "Turn on the certificate under <b>General › About › Certificate Trust Settings</b>.",
   ],
   Android: ["In <b>Settings</b>, search for <b>CA certificate</b>.", "Confirm, and choose the file."],
   Linux: [
-    "Chrome: add it to the trusted certificates at <code>chrome://certificate-manager</code>.",
-    "Firefox: search the settings for <b>Certificates</b>, and import it under <b>Authorities</b>.",
-    "Other programs on Debian and Ubuntu: copy it to <code>/usr/local/share/ca-certificates/</code>, and run <code>sudo update-ca-certificates</code>.",
+    "Chrome: add the file to the trusted certificates at <code>chrome://certificate-manager</code>.",
+    "Firefox: search the settings for <b>Certificates</b>, and import the file under <b>Authorities</b>.",
+    "Other apps on Debian and Ubuntu: copy the file to <code>/usr/local/share/ca-certificates/</code>, and run <code>sudo update-ca-certificates</code>.",
   ],
 } as const;
 
@@ -65,19 +65,19 @@ function page(address: PublicAddress): string {
 <style>${style}</style>
 <main>
   <b>Holdfast</b>
-  <h1>Let this device trust ${hostname}</h1>
-  <p>Do this once on each device. The browser then stops warning, and passkeys work. The certificate is limited to this
-  Drive's address.</p>
-  <h2>1. Get the certificate</h2>
+  <h1>Trust ${hostname} on this device</h1>
+  <p>Install this certificate once on each device. Your browser then stops showing security warnings, and you can use
+  passkeys. The certificate is valid only for this server's address.</p>
+  <h2>1. Download the certificate</h2>
   <p><a href="holdfast.crt">Download holdfast.crt</a></p>
-  <h2>2. Make sure that it is the right one</h2>
-  <p>Ask your administrator for the fingerprint that Holdfast prints when it starts. Open the file, and find the same one under
-  its details, as SHA-256. In a terminal:</p>
+  <h2>2. Verify the certificate</h2>
+  <p>Ask your administrator for the fingerprint that Holdfast prints when it starts. Open the file, and check that the
+  SHA-256 fingerprint in its details is the same. You can also show the fingerprint in a terminal:</p>
   <p><code>openssl x509 -in holdfast.crt -noout -fingerprint -sha256</code></p>
-  <h2>3. Install it</h2>
+  <h2>3. Install the certificate</h2>
   ${devices.join("")}
-  <h2>4. Start the browser again</h2>
-  <p><a href="${linkTo(address)}/">Open the Drive</a></p>
+  <h2>4. Restart your browser</h2>
+  <p><a href="${linkTo(address)}/">Open Holdfast</a></p>
 </main>
 </html>`;
 }

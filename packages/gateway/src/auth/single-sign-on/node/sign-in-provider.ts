@@ -28,10 +28,10 @@ export async function openSignInProvider(
   const { oidcIssuer: issuer, oidcClientId: clientId, oidcClientSecretFile: secretFile } = settings;
   if (issuer === "") return undefined;
   if (!/^https?:\/\//.test(issuer) || !URL.canParse(issuer))
-    throw wrongSetting(`--oidc-issuer is no web address: "${issuer}".`);
+    throw wrongSetting(`--oidc-issuer must be a URL, but it is "${issuer}".`);
   if (clientId === "" || secretFile === "")
     throw wrongSetting(
-      "--oidc-issuer needs --oidc-client-id and --oidc-client-secret-file, which the provider gave you.",
+      "--oidc-issuer requires --oidc-client-id and --oidc-client-secret-file. Your identity provider issues both values.",
     );
   const provider = createOpenidProvider(
     {
