@@ -24,7 +24,7 @@ const bodyOf = (lengthBytes = 10) => ({ source: once(new Uint8Array(lengthBytes)
 const store = (name: string, sizeBytes?: number) =>
   simulated.settle(files().write({ parent: { path: "/" }, name }, bodyOf(sizeBytes)));
 
-test("files that may have a thumbnail get it unasked, by every way in", async () => {
+test("suitable files get a thumbnail automatically, however they are uploaded", async () => {
   const { settle } = simulated;
   await store("inline.jpg");
   await store("notes.txt");
@@ -52,7 +52,7 @@ test("files that may have a thumbnail get it unasked, by every way in", async ()
   expect(jobs).toEqual(made.map((job) => `${job} background`));
 });
 
-test("nothing is begun while files arrive, and a deleted file holds up no other", async () => {
+test("no thumbnail is started while files are arriving, and a deleted file does not block the others", async () => {
   const gone = await store("gone.jpg");
   await store("kept.jpg");
   await simulated.settle(files().remove({ id: gone.entryId }, { isPermanent: true }));
@@ -65,7 +65,7 @@ test("nothing is begun while files arrive, and a deleted file holds up no other"
   expect(jobs).toEqual(["kept.jpg small background"]);
 });
 
-test("a long upload is waited for", async () => {
+test("thumbnails wait until a long upload has finished", async () => {
   const rest = Promise.withResolvers<void>();
   async function* source(): AsyncGenerator<Uint8Array> {
     yield new Uint8Array(1_200_000);

@@ -4,7 +4,7 @@ import { GetHistoryRequestSchema } from "@holdfast/proto/fleet/v1/fleet";
 import { expect, test } from "vitest";
 import { startSimulatedGateway } from "./testing/simulated-gateway.ts";
 
-test("failed requests reach the history once, although the answer to their report is lost", async () => {
+test("failed requests are counted once in the history, even if the response to their report is lost", async () => {
   const simulated = await startSimulatedGateway();
   const { gateway, masters, world } = simulated;
   const { history } = masters;
@@ -24,6 +24,6 @@ test("failed requests reach the history once, although the answer to their repor
   const { samples } = await simulated.settle(masters.fleet.getHistory(create(GetHistoryRequestSchema)));
   expect(samples.reduce((sum, { failedRequests = 0n }) => sum + failedRequests, 0n)).toBe(3n);
   expect(reportCount).toBe(3);
-  // Real nodes report it.
+  // Real nodes report their load, so the sample includes it.
   expect(samples.at(-1)?.busyPermille).toBeDefined();
 });

@@ -32,7 +32,7 @@ function run(parameters: readonly string[], environment: Record<string, string> 
     directory,
     ...parameters,
   ];
-  // Node's own settings select the bundle and the compile cache.
+  // The `NODE_` variables are passed on, because they select the bundle and the compile cache.
   const inherited = Object.entries(process.env).filter(([name]) => /^(PATH$|NODE_)/.test(name));
   const child = spawn(process.execPath, all, { env: { ...Object.fromEntries(inherited), ...environment } });
   let output = "";
@@ -49,7 +49,7 @@ async function origin({ output, child }: Run): Promise<string> {
   }
 }
 
-test("without masters it runs but is not ready, gives the reason, and stops cleanly", async () => {
+test("without masters, the gateway runs but is not ready, gives the reason, and stops cleanly", async () => {
   const gateway = run(["--port", "0"]);
   const at = await origin(gateway);
   expect((await fetch(`${at}/healthz`)).status).toBe(200);
@@ -62,7 +62,7 @@ test("without masters it runs but is not ready, gives the reason, and stops clea
   expect(await gateway.exit).toBe(0);
 });
 
-test("a malformed accounts file stops the start with all errors, but without secrets", async () => {
+test("a malformed accounts file prevents startup and reports all errors, without revealing secrets", async () => {
   const store = join(directory, "user_store.json");
   await writeFile(
     store,
@@ -75,7 +75,7 @@ test("a malformed accounts file stops the start with all errors, but without sec
   expect(gateway.output()).not.toContain("hunter2");
 });
 
-test("an incomplete default user, or a weak password, stops the start", async () => {
+test("an incomplete default user or a weak password prevents startup", async () => {
   const half = run(["--port", "0"], { DFS_DEFAULT_USER_EMAIL: "ada@example.org" });
   expect(await half.exit).toBe(2);
   expect(half.output()).toContain("or neither");

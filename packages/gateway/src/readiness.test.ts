@@ -9,7 +9,10 @@ import { Readiness, type ReadinessAnswer } from "./readiness.ts";
 
 const { LIVE: live, DEAD: dead, UNSPECIFIED: unknown } = Liveness;
 
-/** The last answer, when checks a second apart find these nodes. Uploads need two. */
+/**
+ * Runs one readiness check per second, each with the given node states, and returns the last result. Uploads need two
+ * nodes.
+ */
 async function answerAfter(...checks: (Liveness[] | "no leader")[]): Promise<ReadinessAnswer> {
   const getClusterStatus: Masters["queries"]["getClusterStatus"] = async () => {
     const found = checks.shift();
@@ -29,12 +32,12 @@ it("stays ready while the nodes have yet to report to a new leader", async () =>
   expect(await answerAfter([live, live], "no leader", [live, unknown])).toEqual({ isReady: true, reason: "ready" });
 });
 
-it("does not become ready by nodes that have not reported, and advises nothing", async () => {
+it("does not count nodes that have not reported yet, and gives no advice about them", async () => {
   const waiting = { isReady: false, reason: "The nodes have not reported to the new leader yet." };
   expect(await answerAfter([live, unknown])).toEqual(waiting);
   expect(await answerAfter([live, live], [live, dead], [live, unknown])).toEqual(waiting);
 });
 
-it("is not ready if the nodes that may still report are too few", async () => {
+it("is not ready if too few nodes could still report", async () => {
   expect(await answerAfter([live, live], [dead, unknown])).toMatchObject({ isReady: false });
 });

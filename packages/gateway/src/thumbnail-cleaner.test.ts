@@ -7,7 +7,7 @@ import { thumbnailSourceOf } from "./http/answer-thumbnail.ts";
 import { apiOf } from "./testing/calls.ts";
 import { startSimulatedGateway } from "./testing/simulated-gateway.ts";
 
-test("a thumbnail leaves the disk with its file or version, however that goes, but not for the trash", async () => {
+test("a thumbnail is erased whenever its file or version is deleted, but not when the file is moved to the trash", async () => {
   const onDisk = new Map<Origin, string>([[{ ownerId: 1, entryId: 999, versionId: 999 }, "deleted while it was off"]]);
   const cached: CachedOrigins = {
     list: async () => [...onDisk.keys()],
@@ -50,7 +50,7 @@ test("a thumbnail leaves the disk with its file or version, however that goes, b
   const [trashed, replaced, purged] = [await stored("trashed"), await stored("replaced"), await stored("purged")];
   expect(await leftAfter(api().trashEntry({ entryId: trashed.entryId }))).toBe("kept,inside,trashed,replaced,purged");
   expect(await leftAfter(api().purgeEntry({ entryId: purged.entryId }))).toBe("kept,inside,trashed,replaced");
-  // Its worker was still at it.
+  // This thumbnail arrives late, as if its worker had still been running.
   add(purged.origin, "late");
   expect(await leftAfter(Promise.resolve())).toBe("kept,inside,trashed,replaced");
   expect(await leftAfter(write("replaced"))).toBe("kept,inside,trashed");

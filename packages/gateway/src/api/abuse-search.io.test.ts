@@ -1,4 +1,7 @@
-/** Nobody learns from a search what is in a file that they may not read: no byte of their answers changes with it. */
+/**
+ * Search must reveal nothing about files that the caller may not read: changing such a file must not change a single
+ * byte of the response.
+ */
 import { toJsonString } from "@bufbuild/protobuf";
 import { IndexState, SearchResponseSchema } from "@holdfast/proto/drive/v1/drive";
 import { SortKey } from "@holdfast/proto/master/v1/entries";
@@ -17,7 +20,7 @@ beforeAll(async () => {
   guest = await edge.addPerson("guest@example.org");
   [sharedId, privateId] = [await edge.mkdir("Shared"), await edge.mkdir("Private")];
   await edge.api().setShares({ entryId: sharedId, granteeNames: [guest.email], role: Role.VIEWER });
-  // With BM25, their order would tell which of the two words the owner's other files have more often.
+  // With BM25 ranking, the order of these files would reveal which word is more common in the owner's other files.
   await edge.write("one.txt", "merger merger merger layoffs", sharedId);
   await edge.write("two.txt", "merger layoffs layoffs layoffs", sharedId);
   await edge.names("merger");
@@ -32,7 +35,7 @@ async function answersFor(caller: Caller): Promise<string[]> {
   return answers;
 }
 
-test("the answers of a guest, a stranger and an app password for one folder stay the same", async () => {
+test("private files do not affect the search results of a guest, a stranger or a folder-limited app password", async () => {
   const program = { ...edge.caller, rootEntryId: sharedId, access: { ...edge.caller.access, folderId: sharedId } };
   const askers = [guest, program, await edge.addPerson("stranger@example.org")];
   const all = () => Promise.all(askers.map(answersFor));
@@ -42,7 +45,7 @@ test("the answers of a guest, a stranger and an app password for one folder stay
     ["one.txt", "two.txt"],
     null,
   ]);
-  // They rank above the shared files, and are more than the masters are asked about at first.
+  // These files rank above the shared files, and there are more of them than the first permission query checks.
   const secret = `${"merger ".repeat(30)}canary`;
   await Promise.all(Array.from({ length: 410 }, (_, number) => edge.write(`${number}.txt`, secret, privateId)));
   await edge.names("canary");
@@ -54,7 +57,7 @@ test("the answers of a guest, a stranger and an app password for one folder stay
   edge.heldNames.clear();
 });
 
-test("a file is out of reach at once when it leaves a share, and when the share is revoked", async () => {
+test("a file disappears from search results as soon as it leaves a share or the share is revoked", async () => {
   const entryId = await edge.write("moved.txt", "ferret", sharedId);
   const stays = await edge.write("alone.txt", "ferret", privateId);
   await edge.api().setShares({ entryId: stays, granteeNames: [guest.email], role: Role.VIEWER });

@@ -17,20 +17,20 @@ import { apiOf } from "../testing/calls.ts";
 const mallory = { email: "mallory@example.org", password: "battery staple" };
 const eve = { email: "eve@example.org", password: "battery staple" };
 
-/** Somebody who tries to get at the victim's things. */
+/** An attacker who tries to read or change the victim's data. */
 interface Intruder {
   readonly name: string;
-  /** Asked before each method, because some end the session. */
+  /** Returns the attacker's credential. It is called before each method, because some methods end the session. */
   readonly credential: () => Promise<string | undefined>;
-  /** Whether anything may be served that needs somebody. */
+  /** Whether the attacker has a valid credential, so that some authenticated requests may succeed. */
   readonly isSomebody?: boolean;
-  /** What answers may not contain. */
+  /** Texts that must not appear in any response. */
   readonly secrets?: readonly string[];
-  /** The victim's own program: it may change something in its folder. */
+  /** Set for the victim's own app password, which may make changes in the folder that it is limited to. */
   readonly hasFolder?: boolean;
-  /** The visitor of a link sends everything below its address, such as "/s/TOKEN". */
+  /** For a link visitor, the path below which all requests are sent, such as "/s/TOKEN". */
   readonly linkPath?: string;
-  /** A guest of the victim's folder may cause these kinds of events in it. */
+  /** The kinds of events that a guest may cause in the victim's shared folder. */
   readonly guestEvents?: readonly string[];
 }
 
@@ -38,9 +38,9 @@ let edge: HttpGateway;
 let origins: readonly string[];
 let victim: Victim;
 let targets: readonly Target[];
-/** Of the victim's browser. */
+/** The device token of the victim's browser. */
 let deviceToken: string | undefined;
-/** What was committed since the last attack. */
+/** The batches that were committed since the last attack. */
 const batches: { readonly actor: string; readonly events: readonly object[] }[] = [];
 const ended = { session: "", appPassword: "", expiredSession: "", expiredAppPassword: "", ticket: "", foreign: "" };
 
@@ -91,7 +91,7 @@ beforeAll(async () => {
 });
 afterAll(async () => edge.stop());
 
-/** Ends the session and the app password after both gateways have seen them. */
+/** Revokes the session and the app password after both gateways have cached them. */
 async function endEverywhere(): Promise<void> {
   const credentials = [ended.session, ended.appPassword];
   const served = async (): Promise<number> => {
@@ -111,21 +111,25 @@ async function endEverywhere(): Promise<void> {
 
 let addressCount = 0;
 
-/** The gateways get the requests of a method by turns. Both get a single one, and in a soak every one. */
+/**
+ * The requests for a method alternate between the gateways. If there is only one request, or in a soak run, both
+ * gateways get every request.
+ */
 const originsFor = (position: number, requestCount: number): readonly string[] =>
   requestCount === 1 || inject("isSoak") ? origins : origins.slice(position % 2).slice(0, 1);
 
-/** Attacks both gateways at once. Returns what succeeded, and prints the counts. */
+/** Attacks both gateways at once. Prints the request counts and returns the attacks that succeeded. */
 async function attack(intruder: Intruder, chosen = targets): Promise<readonly string[]> {
   const secrets = intruder.secrets ?? victim.secrets;
   const successes: string[] = [];
   let requestCount = 0;
-  // To be quick: for what a share has no part in, a guest is like any other person, whom both gateways have refused.
+  // To save time, guests skip the methods that shares do not affect. Both gateways have already refused those to other
+  // users.
   const isGuest = intruder.guestEvents !== undefined;
   const attacked = chosen.filter(({ permission }) => !isGuest || !/^(nobody|confirmed|administrator)/.test(permission));
   for (const { name, permission, requests } of attacked) {
     const credential = await intruder.credential();
-    // Where only the credential counts, one request is enough.
+    // If only the credential decides the outcome, one request is enough.
     const { linkPath = "" } = intruder;
     const isKnown =
       linkPath === ""
@@ -145,7 +149,7 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
       if (isServed && permission !== "nobody" && intruder.isSomebody !== true) successes.push(`${name} was served`);
       for (const secret of secrets) if (text.includes(secret)) successes.push(`${name} tells ${secret}`);
     }
-    // Anybody can make a gateway count attempts, and send a link for a new password to the owner.
+    // Anybody can make a gateway count sign-in attempts, or send a password reset link to the owner.
     const changes = batches.filter(({ actor }) => actor !== "sign-in");
     for (const event of changes.flatMap(({ events }) => events))
       if (touches(event, intruder) && !isOfGuest(event, intruder))
@@ -160,11 +164,11 @@ async function isServedBelow(origin: string, requests: Target["requests"]): Prom
   return answer?.body.includes("There is nothing at this address") !== true;
 }
 
-/** Notes a use, or is the list of a zip file that is kept for a day. */
+/** Whether an event only records a use, or stores the file list of a zip. */
 const isHarmless = (event: object): boolean =>
   "kind" in event && ["appPasswordUsed", "archiveKept", "archiveEnded"].includes(String(event.kind));
 
-/** Whether an event is about something of the victim's, by the names of its fields. */
+/** Whether an event concerns the victim's data, judging by the names of its fields. */
 function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder">): boolean {
   if (isHarmless(event)) return false;
   const fields = Object.entries(event);
@@ -180,7 +184,7 @@ function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder
   });
 }
 
-/** Whether the intruder's share allows an event. It gives nothing in the victim's root folder and trash. */
+/** Whether the attacker's share allows an event. A share never allows changes in the victim's root folder or trash. */
 function isOfGuest(event: object, { guestEvents = [] }: Intruder): boolean {
   const outsideIds = victim.entryIds.slice(-2).map(Number);
   const isOutside = Object.entries(event).some(
@@ -195,7 +199,7 @@ const asNobody = (name: string, credential: string | undefined): Intruder => ({
 });
 
 test(
-  "nobody gets in without a valid credential, and others don't get at an account",
+  "requests without a valid credential are refused, and other users cannot access an account",
   { timeout: 120_000 },
   async () => {
     const hash = Buffer.from(tokenSha256(await signIn(ada, deviceToken))).toString("base64url");
@@ -218,7 +222,7 @@ test(
   },
 );
 
-test("app passwords keep to their limits", { timeout: 120_000 }, async () => {
+test("app passwords cannot exceed their permissions", { timeout: 120_000 }, async () => {
   const readOnly = await newAppPassword({ isReadOnly: true });
   const limited = await newAppPassword({ folderId: victim.limitFolderId });
   const name = "an app password";
@@ -235,7 +239,7 @@ test("app passwords keep to their limits", { timeout: 120_000 }, async () => {
   for (const intruder of intruders) expect(await attack(intruder)).toEqual([]);
 });
 
-test("another person's app password gets nothing of an account by WebDAV or the sync API", async () => {
+test("another user's app password cannot access an account through WebDAV or the sync API", async () => {
   const { gateway } = edge;
   const caller = await gateway.sessions.authenticate(await signIn(mallory), edge.scope());
   const request = { name: "app", isReadOnly: false, folderId: 0n, lifetimeMs: 0n, mayDeletePermanently: true };
@@ -245,31 +249,35 @@ test("another person's app password gets nothing of an account by WebDAV or the 
   expect(await attack(intruder, ofApps)).toEqual([]);
 });
 
-test("the visitors of a link keep to it, also with the owner's session", { timeout: 120_000 }, async () => {
-  const session = await signIn(ada, deviceToken);
-  const links = clientOf(edge, LinkService, session);
-  const linkTo = async (entryId: bigint | undefined, isUploadOnly: boolean) => {
-    const { address, linkId } = must((await links.createLink({ entryId: entryId ?? 0n, isUploadOnly })).link, "made");
-    return { linkId, linkPath: new URL(address).pathname };
-  };
-  const [viewing, uploading] = [await linkTo(victim.limitFolderId, false), await linkTo(victim.limitFolderId, true)];
-  const removed = await linkTo(victim.entryIds[0], false);
-  await links.removeLink({ linkId: removed.linkId });
-  const credential = async () => session;
-  const intruders: readonly Intruder[] = [
-    { name: "a link for viewing", ...viewing, credential, isSomebody: true },
-    { name: "an upload-only link", ...uploading, credential, isSomebody: true, hasFolder: true },
-    { name: "a removed link", ...removed, credential },
-    asNobody("the token of a link", viewing.linkPath.slice("/s/".length)),
-  ];
-  for (const intruder of intruders.slice(0, inject("isSoak") ? undefined : 2))
-    expect(await attack(intruder)).toEqual([]);
-  // The visitor has started an upload with the id that later tests use as nobody's. It ends with the link.
-  await links.removeLink({ linkId: uploading.linkId });
-});
+test(
+  "link visitors can access only the link, even if they also send the owner's session",
+  { timeout: 120_000 },
+  async () => {
+    const session = await signIn(ada, deviceToken);
+    const links = clientOf(edge, LinkService, session);
+    const linkTo = async (entryId: bigint | undefined, isUploadOnly: boolean) => {
+      const { address, linkId } = must((await links.createLink({ entryId: entryId ?? 0n, isUploadOnly })).link, "made");
+      return { linkId, linkPath: new URL(address).pathname };
+    };
+    const [viewing, uploading] = [await linkTo(victim.limitFolderId, false), await linkTo(victim.limitFolderId, true)];
+    const removed = await linkTo(victim.entryIds[0], false);
+    await links.removeLink({ linkId: removed.linkId });
+    const credential = async () => session;
+    const intruders: readonly Intruder[] = [
+      { name: "a link for viewing", ...viewing, credential, isSomebody: true },
+      { name: "an upload-only link", ...uploading, credential, isSomebody: true, hasFolder: true },
+      { name: "a removed link", ...removed, credential },
+      asNobody("the token of a link", viewing.linkPath.slice("/s/".length)),
+    ];
+    for (const intruder of intruders.slice(0, inject("isSoak") ? undefined : 2))
+      expect(await attack(intruder)).toEqual([]);
+    // The visitor has started an upload with an id that later tests expect to be unused. Revoking the link deletes it.
+    await links.removeLink({ linkId: uploading.linkId });
+  },
+);
 
-// The other attacks find nothing locked, so that no lock hides a hole in the rule for access.
-test("others neither see nor break a lock, and editors don't get past it", { timeout: 120_000 }, async () => {
+// The other attacks run without locks, so that a lock cannot hide a gap in the access rules.
+test("other users can neither see nor break a lock, and editors cannot bypass it", { timeout: 120_000 }, async () => {
   const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
   const locks = () => edge.gateway.files(edge.caller, edge.scope()).locks;
   const entryId = must(victim.entryIds[0], "the victim has a folder");
@@ -290,49 +298,58 @@ test("others neither see nor break a lock, and editors don't get past it", { tim
   await locks().unlock({ id: entryId }, lock.token);
 });
 
-test("guests keep to their role, and lose all of it with their share", { timeout: 360_000 }, async () => {
-  const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
-  const entryId = must(victim.entryIds[0], "the victim has a folder");
-  const guest = { credential: async () => signIn(mallory), isSomebody: true };
-  const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link"];
-  const ofViewers = ["starChanged", "fileOpened", "shareHidden"];
-  const ofEditors = ["folderCreated", "fileCreated", "versionCommitted", "versionResaved", "uploadStarted"];
-  const roles = [
-    ["a viewer", Role.VIEWER, ofViewers],
-    ["an editor", Role.EDITOR, [...ofViewers, ...ofEditors, "entryMoved", "entryTrashed", "entryRestored"]],
-  ] as const;
-  for (const [name, role, guestEvents] of roles) {
-    await api().setShares({ entryId, granteeNames: [mallory.email], role });
-    expect.soft(await attack({ ...guest, name, secrets, guestEvents })).toEqual([]);
-  }
-  await api().removeShare({ entryId, granteeName: mallory.email });
-  // They have made copies, which have the names and the content of that time.
-  const later = "written after the share";
-  await edge.put(later, Buffer.from(later), { parent: String(entryId) });
-  expect(await attack({ ...guest, name: "a former editor", secrets: [...secrets, later], guestEvents: [] })).toEqual(
-    [],
-  );
-});
+test(
+  "guests cannot exceed their role, and lose all access when their share is removed",
+  { timeout: 360_000 },
+  async () => {
+    const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
+    const entryId = must(victim.entryIds[0], "the victim has a folder");
+    const guest = { credential: async () => signIn(mallory), isSomebody: true };
+    const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link"];
+    const ofViewers = ["starChanged", "fileOpened", "shareHidden"];
+    const ofEditors = ["folderCreated", "fileCreated", "versionCommitted", "versionResaved", "uploadStarted"];
+    const roles = [
+      ["a viewer", Role.VIEWER, ofViewers],
+      ["an editor", Role.EDITOR, [...ofViewers, ...ofEditors, "entryMoved", "entryTrashed", "entryRestored"]],
+    ] as const;
+    for (const [name, role, guestEvents] of roles) {
+      await api().setShares({ entryId, granteeNames: [mallory.email], role });
+      expect.soft(await attack({ ...guest, name, secrets, guestEvents })).toEqual([]);
+    }
+    await api().removeShare({ entryId, granteeName: mallory.email });
+    // The guests have made copies with the earlier names and content, so only new content counts as secret.
+    const later = "written after the share";
+    await edge.put(later, Buffer.from(later), { parent: String(entryId) });
+    expect(await attack({ ...guest, name: "a former editor", secrets: [...secrets, later], guestEvents: [] })).toEqual(
+      [],
+    );
+  },
+);
 
-test("the same requests get the owner further, so they are no empty threat", { timeout: 120_000 }, async () => {
-  const answersFor = async (credential: string, { requests }: Target): Promise<readonly RawAnswer[]> =>
-    Promise.all(requests.map((send) => send({ origin: edge.origin, credential, ip: "10.2.0.1" })));
-  const inClear = ({ body }: RawAnswer): string => body.replaceAll(/"requestId":"\w+"/g, "");
-  const worthless: string[] = [];
-  const unnoticed: string[] = [];
-  for (const target of targets) {
-    if (!target.isAboutThings || target.permission === "nobody" || target.permission.endsWith("dministrator")) continue;
-    const others = (await answersFor(await signIn(mallory), target)).map(inClear);
-    // The attacks on the password have not locked out the owner's own browser.
-    const credential = await signIn(ada, deviceToken);
-    victim.tokenHashes.add(toHex(tokenSha256(credential)));
-    batches.splice(0);
-    const owners = await answersFor(credential, target);
-    if (!owners.some((answer, position) => answer.isServed || inClear(answer) !== others[position]))
-      worthless.push(target.name);
-    for (const { actor, events } of batches)
-      if (actor === `user:${victim.userId}` && !events.some((event) => touches(event, {}) || isHarmless(event)))
-        unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
-  }
-  expect({ worthless, unnoticed }).toEqual({ worthless: [], unnoticed: [] });
-});
+test(
+  "the attack requests succeed for the owner, which shows that they are valid requests",
+  { timeout: 120_000 },
+  async () => {
+    const answersFor = async (credential: string, { requests }: Target): Promise<readonly RawAnswer[]> =>
+      Promise.all(requests.map((send) => send({ origin: edge.origin, credential, ip: "10.2.0.1" })));
+    const inClear = ({ body }: RawAnswer): string => body.replaceAll(/"requestId":"\w+"/g, "");
+    const worthless: string[] = [];
+    const unnoticed: string[] = [];
+    for (const target of targets) {
+      if (!target.isAboutThings || target.permission === "nobody" || target.permission.endsWith("dministrator"))
+        continue;
+      const others = (await answersFor(await signIn(mallory), target)).map(inClear);
+      // The password guesses have not locked out the owner's own browser.
+      const credential = await signIn(ada, deviceToken);
+      victim.tokenHashes.add(toHex(tokenSha256(credential)));
+      batches.splice(0);
+      const owners = await answersFor(credential, target);
+      if (!owners.some((answer, position) => answer.isServed || inClear(answer) !== others[position]))
+        worthless.push(target.name);
+      for (const { actor, events } of batches)
+        if (actor === `user:${victim.userId}` && !events.some((event) => touches(event, {}) || isHarmless(event)))
+          unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
+    }
+    expect({ worthless, unnoticed }).toEqual({ worthless: [], unnoticed: [] });
+  },
+);

@@ -1,13 +1,13 @@
 /**
- * Who may do what, cell by cell, through every way in. The entries are:
+ * Tests each combination of caller, entry and action through every protocol. The entries are:
  *
  *     above/
  *       folder/        is shared
  *         subfolder/
  *           file
- *         trashed      a file that the owner has put into the trash
- *         deleted      a file that the guest has put into the trash, while an editor
- *       alone          a file that is shared by itself
+ *         trashed      a file that the owner has moved to the trash
+ *         deleted      a file that the guest has moved to the trash while they were an editor
+ *       alone          a file that is shared on its own
  *       beside         a file that is not shared
  *
  * A cell has a letter for each action that is allowed; `testing/access-table/ways.ts` and `dav-ways.ts` have their requests.
@@ -15,12 +15,13 @@
  *     r  read: details, listing, bytes, thumbnails, zip      a  add to a folder
  *     v  versions, activity, locks, search, live changes     e  edit a file: replace it, restore or pin a version
  *     w  see who has access                                  m  rename, move, trash, restore
- *     c  copy a file, star it, have it among the recent      s  share, revoke, make and see links
+ *     c  copy a file, star it, add it to Recent              s  share, revoke, make and see links
  *     b  break a lock that the owner holds                   p  delete permanently, also a version
  *     h  read earlier versions of a file
  *
- * All else is refused and changes nothing. With "-" the answers are those for an entry that never existed, and no answer
- * has its name, its content or its id. Rows marked "soak" run only in `npm run soak -- long-forms`.
+ * Every other action must be refused and change nothing. For a cell with "-", the responses must be the same as for an
+ * entry that never existed, and must not contain the entry's name, content or id. Rows marked "soak" run only in
+ * `npm run soak -- long-forms`.
  */
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
@@ -69,7 +70,7 @@ const withApp = (role: Role, limits: (scene: Scene) => Parameters<Scene["appPass
 };
 const forFolder = (scene: Scene) => ({ folderId: scene.place("folder").entryId });
 
-/** How each row gets its access. */
+/** For each row of the table, the function that grants its caller access. */
 const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> = {
   owner: async (scene) => scene.session(scene.owner),
   manager: asGuest(Role.MANAGER),
@@ -112,7 +113,7 @@ const rows = table
   .map(([who = "", cells = ""]) => [who, cells.split(/ +/)] as const);
 
 let edge: HttpGateway;
-/** The kinds of events that people and links have caused. */
+/** The kinds of events that users and link visitors have caused. */
 const events: string[] = [];
 
 beforeAll(async () => {
@@ -155,7 +156,7 @@ test.each(rows)("%s", async (who, row) => {
   expect(wrong).toEqual([]);
 });
 
-/** What names entries without being asked for one. */
+/** The methods that list entries without being given an entry id. */
 const lists = [
   ...["ListFolder", "ListTrash", "ListStarred", "ListRecent", "ListLargest"].map(
     (method) => [method, "drive"] as const,
@@ -165,7 +166,10 @@ const lists = [
   ["ListNotifications", "activity"],
 ] as const;
 
-/** These note a use, concern only the person's own "Shared with me", or take the lock that somebody tries to break. */
+/**
+ * These events record a use, affect only the user's own "Shared with me", or belong to the lock that the test tries to
+ * break.
+ */
 const harmlessEvents = new Set(["appPasswordUsed", "linkVisited", "shareHidden", "lockSet", "unlocked"]);
 
 async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: Asker }, cells: readonly Cell[]) {
@@ -173,7 +177,7 @@ async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: 
   let unknown: RawAnswer | undefined;
   const askUnknown = async () => (unknown ??= await way.ask({ ...who, ...nothing, kind: "file" }));
   const wrong: string[] = [];
-  // The newest first, so that a folder is deleted after what it holds.
+  // The newest entries come first, so that a folder is deleted after its content.
   const ordered = cells.toSorted((one, other) => Number(other.entryId - one.entryId));
   for (const cell of ordered.filter(({ kind }) => way.kinds.includes(kind))) {
     events.splice(0);
@@ -188,19 +192,23 @@ async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: 
   return wrong;
 }
 
-/** Without the request's id, which the details of an error also have in base64. */
+/** Returns a response without its request id, which an error's details also contain in base64. */
 function wordsOf({ body }: RawAnswer): string {
   return body.replaceAll(/"(requestId|value)":"[^"]*"/g, "");
 }
 
-/** The owner changes every entry outside the trash. The watch must tell of exactly those with a "v". */
+/**
+ * Lets the owner change every entry outside the trash, and checks that the watch reports exactly the entries with a
+ * "v".
+ */
 async function checkLiveChanges(scene: Scene, asker: Asker, cells: readonly Cell[]): Promise<readonly string[]> {
   const { index } = await scene.files().stat({ path: "/" });
   const changed = cells.filter(({ kind }) => kind !== "trashed");
   for (const { kind, entryId, parentId, name } of changed)
     if (kind === "file") await scene.save({ parentId, name });
     else await scene.files().mkdir({ parent: { id: entryId }, name: `in ${name}` });
-  // The last thing that they are told: a folder of their own, or if they can make none, the reset after a new share.
+  // A final message marks the end of the watch: a new folder of the caller's own, or for read-only callers the reset
+  // after a new share.
   const last = newName();
   if (!(await asker.call("CreateFolder", { name: last })).isServed) {
     const { entryId } = await scene.files().mkdir({ parent: { id: 0n }, name: last });

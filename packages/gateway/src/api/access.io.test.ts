@@ -18,8 +18,8 @@ function servedServices(): readonly DescService[] {
   return [...new Set(servedMethods.map(({ method }) => method.parent))];
 }
 
-describe("every method that is served", () => {
-  test("says what it needs, and nobody who lacks it gets in", async () => {
+describe("every Connect method", () => {
+  test("declares a permission and refuses callers who lack it", async () => {
     const guest = { email: "guest@example.org", password: "correct horse" };
     const account = { ...guest, isAdmin: false, phone: "", channels: [], isForced: false };
     await apiOf(edge.gateway, edge.caller, edge.scope()).createUser(account);
@@ -64,7 +64,7 @@ describe("every method that is served", () => {
     expect(refusals).toBeGreaterThan(100);
   });
 
-  test("is closed to app passwords, except for files, their sharing and the question whose they are", () => {
+  test("refuses app passwords, unless it is about files, sharing or the caller's identity", () => {
     const isOpen = (path: string): boolean => /^(read|write|purge)/.test(permissionOfMethod(path, undefined) ?? "");
     const others = [...methodByPath.keys()].filter((path) => isOpen(path) && !path.includes("DriveService"));
     expect(others.map((path) => path.slice(path.lastIndexOf("/") + 1))).toEqual([
@@ -84,7 +84,7 @@ describe("every method that is served", () => {
   });
 });
 
-test("a command that may lose files needs the administrator's password again, others do not", () => {
+test("only commands that may lose files require the administrator's password again", () => {
   const permissionOf = (isForced: boolean) => {
     const command = { case: "removeNode", value: { nodeId: 1, isForced } } as const;
     const request = create(AdminService.method.changeFleet.input, { command: { command } });
@@ -99,14 +99,14 @@ test("changing the mail server requires the administrator's password again", () 
   );
 });
 
-test("giving up files and chunks needs the password again", () => {
+test("giving up lost files and freeing orphaned chunks require the password again", () => {
   const needs = ["GiveUp", "FreeOrphans"].map((name) =>
     permissionOfMethod(`/holdfast.fsck.v1.FsckService/${name}`, undefined),
   );
   expect(needs).toEqual(["confirmedAdministrator", "confirmedAdministrator"]);
 });
 
-test("whoever finds an administrator's open session can't make an administrator or take over an account", () => {
+test("an unattended administrator session cannot create an administrator or take over an account", () => {
   const permissionOf = (change: { readonly isAdmin?: boolean; readonly isForced?: boolean }) =>
     permissionOfMethod(
       "/holdfast.drive.v1.AdminService/CreateUser",
@@ -119,7 +119,7 @@ test("whoever finds an administrator's open session can't make an administrator 
   ]);
 });
 
-test("codes and links in the outbox are only read with the password", async () => {
+test("reading codes and links in the outbox requires the password again", async () => {
   await apiOf(edge.gateway, edge.caller, edge.scope()).sendTestMessage({ address: "ann@example.org" });
   const admin = clientOf(edge, AdminService, edge.bearer.Authorization.slice(7));
   const textsOf = async (withTexts: boolean): Promise<readonly boolean[]> =>
@@ -129,7 +129,7 @@ test("codes and links in the outbox are only read with the password", async () =
   expect(permissionOfMethod("/holdfast.drive.v1.AdminService/ListOutbox", request)).toBe("confirmedAdministrator");
 });
 
-test("an app password destroys nothing unless it was given that permission", async () => {
+test("an app password cannot delete anything permanently without that permission", async () => {
   const security = clientOf(edge, SecurityService, edge.bearer.Authorization.slice(7));
   const outcomesWith = async (mayDeletePermanently: boolean): Promise<readonly string[]> => {
     const name = `deletes: ${mayDeletePermanently}`;

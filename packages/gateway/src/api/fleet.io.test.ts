@@ -55,7 +55,7 @@ describe("managing nodes", () => {
     expect((await fleet.getFleet({})).tasks).toMatchObject([{ nodeId: 2, kind: "drain", reason: "old disks" }]);
   });
 
-  test("a refusal of the masters keeps its kind and message; an empty command is refused", async () => {
+  test("a refusal by the masters keeps its kind and message, and an empty command is refused", async () => {
     expect(await refusalOf(admin.changeFleet({ requestId: "", command: drainOf(404) }))).toEqual({
       kind: "notFound",
       message: expect.stringContaining("404") as string,
@@ -109,7 +109,7 @@ describe("queries about nodes", () => {
     expect((await refusalOf(fleet.getChunkLedger({ chunkId: 404n }))).kind).toBe("notFound");
   });
 
-  test("users who are no administrators are denied, and a session is required", async () => {
+  test("users who are not administrators are denied, and a session is required", async () => {
     await admin.createUser(guest);
     const { token } = await edge.signIn(guest);
     for (const [authorization, kind] of [

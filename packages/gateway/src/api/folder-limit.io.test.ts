@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(async () => edge.stop());
 
-/** What is inside and outside the folder of an app password. */
+/** Entries inside and outside the folder that an app password is limited to. */
 interface Places {
   readonly limitId: bigint;
   readonly insideId: bigint;
@@ -24,7 +24,7 @@ interface Places {
   readonly outsideUploadId: string;
 }
 
-/** Requests that reach outside, for each method; a method that is missing here is a type error. */
+/** For each method, requests that try to reach outside the folder. Omitting a method is a type error. */
 const reachingOut: {
   readonly [M in keyof (typeof DriveService)["method"]]: (places: Places) => readonly object[];
 } = {
@@ -40,7 +40,7 @@ const reachingOut: {
   search: () => [],
   listUploads: () => [],
   watch: () => [],
-  // Its refusals are inside the answer; it has a test of its own.
+  // This method reports refusals inside its response, so it has a separate test.
   putFiles: () => [],
   createFolder: ({ outsideFolderId }) => [{ parentId: outsideFolderId, name: "x" }],
   moveEntry: ({ limitId, insideId, outsideFolderId, outsideFileId }) => [
@@ -77,7 +77,7 @@ const reachingOut: {
   abortUpload: ({ outsideUploadId }) => [{ uploadId: outsideUploadId }],
 };
 
-describe("an app password for one folder", () => {
+describe("an app password that is limited to one folder", () => {
   let places: Places;
   let app: string;
   const folderIn = async (parentId: bigint, name: string): Promise<bigint> => {
@@ -115,14 +115,14 @@ describe("an app password for one folder", () => {
     app = await makeAppPassword(edge, { folderId: limitId, mayDeletePermanently: true });
   });
 
-  /** Everything that the account has, with revisions. */
+  /** Returns all of the account's entries with their revisions. */
   async function everything(): Promise<unknown> {
     const requester = new Requester(edge.masters, edge.caller, edge.scope());
     const { entries } = await requester.query("getTree", { entryIds: [edge.caller.rootEntryId] });
     return entries.map(({ entryId, depth, name, versionId }) => [entryId, depth, name, versionId]);
   }
 
-  test("reaches nothing outside, whatever it calls", async () => {
+  test("cannot access anything outside the folder with any method", async () => {
     const before = await everything();
     const client = clientOf(edge, DriveService, app);
     for (const [method, requestsOf] of Object.entries(reachingOut))
@@ -136,7 +136,7 @@ describe("an app password for one folder", () => {
     ).toBe("done");
   });
 
-  test("stores nothing outside among many files", async () => {
+  test("cannot store files outside the folder with PutFiles", async () => {
     const before = await everything();
     const files = ["a", "b", "c"].map((name) => ({ parentId: places.outsideFolderId, name }));
     const { results, folderResults } = await clientOf(edge, DriveService, app).putFiles({ files, folders: files });
@@ -145,12 +145,12 @@ describe("an app password for one folder", () => {
     expect(await everything()).toEqual(before);
   });
 
-  test("finds nothing outside by name, and no folder above its own", async () => {
+  test("cannot find items outside the folder by name, or see the folders above it", async () => {
     const { entries } = await clientOf(edge, DriveService, app).search({ text: "p .txt" });
     expect(entries.map(({ folderPath, entry }) => [folderPath, entry?.name])).toEqual([["/sub", "photo.txt"]]);
   });
 
-  test("reaches nothing outside by plain HTTP", async () => {
+  test("cannot access anything outside the folder through the plain HTTP routes", async () => {
     const headers = { Authorization: `Basic ${btoa(`anything:${app}`)}` };
     const ask = async (path: string, init: RequestInit = {}): Promise<number> =>
       (await fetch(`${edge.origin}/api/v1${path}`, { headers, ...init })).status;
@@ -175,7 +175,7 @@ describe("an app password for one folder", () => {
     ]).toEqual([404, 404, 404, 404, 404, 404, 404, 404, 200]);
   });
 
-  test("sees its folder as the top, with everything that one can do there", async () => {
+  test("sees its folder as the top folder, and can use all features there", async () => {
     const client = clientOf(edge, DriveService, app);
     const { limitId, insideId } = places;
     const { entry, ancestors } = await client.getEntry({ path: "/sub/photo.txt" });
@@ -204,7 +204,7 @@ describe("an app password for one folder", () => {
     await client.trashEntry({ entryId: made?.entryId ?? 0n });
   });
 
-  test("is told of changes in its folder only, and of what leaves it as gone", async () => {
+  test("is notified only of changes in its folder, and sees items that leave the folder as deleted", async () => {
     const { limitId, insideId, outsideFolderId } = places;
     const stop = new AbortController();
     const client = clientOf(edge, DriveService, app);
@@ -226,7 +226,7 @@ describe("an app password for one folder", () => {
     expect(told.filter((name) => name !== "sub" && name !== "limit")).toEqual(["moved", `entryGone ${moved}`, "last"]);
   });
 
-  test("gives nothing while its folder is in the trash", async () => {
+  test("has no access while its folder is in the trash", async () => {
     const folderId = await folderIn(0n, "short-lived");
     const client = clientOf(edge, DriveService, await makeAppPassword(edge, { folderId }));
     expect(await outcomeOf(client, "listFolder")).toBe("done");

@@ -25,11 +25,11 @@ let webDirectory: string;
 let links: Client<typeof LinkService>;
 let admin: Client<typeof LinkAdminService>;
 let drive: Client<typeof DriveService>;
-/** What the gateway has logged, and the masters have committed. */
+/** Everything that the gateway has logged and the masters have committed. */
 const written: string[] = [];
 const eventKinds: string[] = [];
 let folderCount = 0;
-/** The files that the workers were given. */
+/** The names of the files that the preview workers have read. */
 const readNames = new Set<string>();
 
 beforeAll(async () => {
@@ -63,7 +63,7 @@ async function store(parentId: bigint, name: string, content: string): Promise<b
   return BigInt(((await response.json()) as { entryId: string }).entryId);
 }
 
-/** A new folder with "a.txt" in it, and a link to that folder or to the file. */
+/** Creates a folder that contains "a.txt", and a link to that folder or to the file. */
 async function linked(
   settings: MessageInitShape<typeof CreateLinkRequestSchema> = {},
   to: "folder" | "file" = "folder",
@@ -78,7 +78,7 @@ const basic = (password: string) => ({ Authorization: `Basic ${btoa(`anybody:${p
 const namesIn = async (folderId: bigint) => (await drive.listFolder({ folderId })).entries.map(({ name }) => name);
 const stateOf = async ({ address }: Link) => (await admin.listAllLinks({ address })).links[0]?.state;
 
-test("a visitor sees the folder as the top, and only the current versions in it", async () => {
+test("a visitor sees the shared folder as the top folder, and sees only current versions", async () => {
   const { link, folderId, fileId } = await linked();
   const { versionId } = must((await drive.getEntry({ entryId: fileId })).entry, "there");
   await store(folderId, "a.txt", "newer");
@@ -98,7 +98,7 @@ test("a visitor sees the folder as the top, and only the current versions in it"
   expect(await visitor.status(String(zip.json["address"]))).toBe(404);
 });
 
-test("line 14: /download gives the file or the zip with name and ranges, and logs one visit", async () => {
+test("/download returns the file or a zip with its name, supports ranges, and records one visit", async () => {
   const file = visitorOf((await linked({}, "file")).link, { isBrowser: false });
   const part = await file.send("/download", { headers: { Range: "bytes=7-" } });
   expect([part.status, part.text, part.headers.get("content-disposition")]).toEqual([
@@ -119,7 +119,7 @@ test("line 14: /download gives the file or the zip with name and ranges, and log
   expect((await links.listLinkVisits({ linkId })).visits).toMatchObject([{ ip: "192.0.2.7", hasDownloaded: true }]);
 });
 
-test("lines 14 and 15: a password goes as Basic or once, guesses are slowed, and a new one ends visits", async () => {
+test("a password is accepted as Basic authentication or entered once, guesses are slowed, and changing it ends all visits", async () => {
   const { link, linkId, fileId } = await linked({ password: "sesame" });
   const [program, browser] = [visitorOf(link, { isBrowser: false }), visitorOf(link)];
   const asked = await program.send("/download");
@@ -139,7 +139,7 @@ test("lines 14 and 15: a password goes as Basic or once, guesses are slowed, and
   expect(written.join()).not.toContain("sesame");
 });
 
-test("line 13: the limit counts visitors who get bytes, and they can go on", async () => {
+test("the visitor limit counts visitors who download, and lets them resume their downloads", async () => {
   const { link, linkId, fileId } = await linked({ visitorsMax: 2 }, "file");
   const [browser, program, late] = [visitorOf(link), visitorOf(link, { isBrowser: false }), visitorOf(link)];
   const content = `/api/v1/files/${fileId}/content`;
@@ -156,7 +156,8 @@ test("line 13: the limit counts visitors who get bytes, and they can go on", asy
   expect([await browser.status(), await program.status("/download", rest), await program.status()]).toEqual([
     200, 206, 404,
   ]);
-  // A player that has asked for the first two bytes, or a download manager that gets to the first piece last.
+  // This resembles a media player that requested the first two bytes, or a download manager that requests the first
+  // piece last.
   expect(await program.status("/download", { Range: "bytes=0-5" })).toBe(206);
   expect([await late.status(content, rest), await late.status(`/api/v1/files/${fileId}/thumbnail`)]).toEqual([
     404, 404,
@@ -166,7 +167,7 @@ test("line 13: the limit counts visitors who get bytes, and they can go on", asy
   expect(race.toSorted((one, other) => one - other)).toEqual([200, 404, 404]);
 });
 
-test("line 17: only open links have Open Graph, and none is indexed", async () => {
+test("only unprotected links have Open Graph tags, and search engines may index no link", async () => {
   const { link, linkId, folderId } = await linked();
   await store(folderId, "b.jpg", "a picture");
   await drive.moveEntry({ entryId: folderId, targetName: '"><b>$&' });
@@ -174,7 +175,7 @@ test("line 17: only open links have Open Graph, and none is indexed", async () =
   expect(text).toContain('<meta property="og:title" content="&#34;&#62;&#60;b&#62;$&#38;" />');
   expect(text).toContain(`content="${link.address}/preview"`);
   expect(text).toContain('src="../a.js"');
-  // This gateway makes no thumbnails, and says so of the picture.
+  // This gateway creates no thumbnails, so the preview image is reported as unavailable.
   expect((await visitorOf(link).send("/preview")).json["message"]).toBe("No preview is available for this file type.");
   expect([headers.get("x-robots-tag"), headers.get("referrer-policy")]).toEqual(["noindex, nofollow", "no-referrer"]);
   for (const settings of [{ password: "sesame" }, { password: "", visitorsMax: 1 }]) {
@@ -185,7 +186,7 @@ test("line 17: only open links have Open Graph, and none is indexed", async () =
   expect((await links.listLinkVisits({ linkId })).visits).toEqual([]);
 });
 
-test("line 18: an upload-only link shows nothing, keeps both without telling, and says who sent it", async () => {
+test("an upload-only link reveals no content, silently keeps both files in a conflict, and records the sender", async () => {
   const { link, linkId, folderId, fileId } = await linked({ isUploadOnly: true });
   const ownId = must((await drive.createFolder({ parentId: folderId, name: "Photos" })).entry, "made").entryId;
   const [jonna, ilvo] = [visitorOf(link), visitorOf(link)];
@@ -221,7 +222,7 @@ test("line 18: an upload-only link shows nothing, keeps both without telling, an
   expect(visits.at(-1)).toMatchObject({ senderName: "Jonna", uploadedFileCount: 2, uploadedBytes: 5n });
 });
 
-test("line 18: uploads resume, are their visitor's own, and end at the limit of size and with the link", async () => {
+test("a visitor can resume only their own uploads, which stop at the size limit or when the link is revoked", async () => {
   const { link, linkId, folderId } = await linked({ isUploadOnly: true, uploadBytesMax: 10n });
   const [jonna, ilvo] = [visitorOf(link), visitorOf(link)];
   for (const one of [jonna, ilvo]) await one.begin();
@@ -252,13 +253,13 @@ test("line 18: uploads resume, are their visitor's own, and end at the limit of 
   expect(await namesIn(folderId)).toEqual(["a (2).txt", "a.txt"]);
 });
 
-test("a photo that came through an upload-only link gets its thumbnail unasked", async () => {
+test("a photo that is uploaded through an upload-only link gets a thumbnail automatically", async () => {
   const { link } = await linked({ isUploadOnly: true });
   await visitorOf(link, { isBrowser: false }).put("dropped.jpg", "photo");
   await expect.poll(() => [...readNames], { timeout: 20_000 }).toContain("dropped.jpg");
 });
 
-test("line 18: files of every size come through, and their versions say so", async () => {
+test("files of every size can be uploaded through a link, and their versions record that", async () => {
   const { link, folderId } = await linked({ isUploadOnly: true, uploadBytesMax: 1_500_000n });
   const program = visitorOf(link, { isBrowser: false });
   const statuses = [];
@@ -271,7 +272,7 @@ test("line 18: files of every size come through, and their versions say so", asy
   expect(versions).toMatchObject([{ isFromLink: true }]);
 });
 
-test("line 19: the address is shown again, but not to administrators, and is in no log", async () => {
+test("a link's URL can be shown again, but not to administrators, and never appears in a log", async () => {
   const { link, folderId, fileId } = await linked();
   await visitorOf(link).status();
   expect((await links.listLinks({ entryId: folderId })).links).toMatchObject([
@@ -287,7 +288,7 @@ test("line 19: the address is shown again, but not to administrators, and is in 
   expect(written.join() + metrics).not.toContain(link.address.slice(-26));
 });
 
-test("bad input is refused", async () => {
+test("invalid input is refused", async () => {
   const { folderId: entryId, fileId } = await linked();
   const requests = [
     { entryId: edge.caller.rootEntryId },
@@ -302,7 +303,7 @@ test("bad input is refused", async () => {
   expect((await links.createLink(retried)).link?.address).toBe((await links.createLink(retried)).link?.address);
 });
 
-test("the policy holds for new links, and existing ones sleep until they comply", async () => {
+test("the link policy applies to new links, and existing links stop working until they comply", async () => {
   const { link, linkId, folderId: entryId } = await linked();
   const inDays = (days: number) => BigInt(Date.now() + days * dayMs);
   await admin.setLinkPolicy({ policy: { requiresPassword: true, requiresExpiry: true, expiryDaysMax: 7 } });
@@ -321,7 +322,7 @@ test("the policy holds for new links, and existing ones sleep until they comply"
   expect(await visitorOf(link).status("/download", basic("sesame"))).toBe(200);
 });
 
-test("line 5: a former manager's link stops until the owner takes it over, and pauses while the owner is disabled", async () => {
+test("a former manager's link stops working until the owner takes it over, and while the owner is disabled", async () => {
   const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
   const bob = { email: "bob@example.org", password: "battery staple" };
   await api().createUser(bob);
@@ -345,7 +346,7 @@ test("line 5: a former manager's link stops until the owner takes it over, and p
   expect(await visitorOf(link).status()).toBe(200);
 });
 
-test("the masters refuse a visitor whom a gateway has let in, once the link has changed", async () => {
+test("the masters refuse a visitor after the link has changed, even if a gateway has admitted the visitor", async () => {
   const { link, linkId, fileId } = await linked();
   const request = { token: link.address.slice(-26), cookie: undefined, password: "", ip: undefined, client: "" };
   const caller = must((await edge.gateway.linkVisits.open(request, edge.scope())).caller, "no password");
@@ -356,7 +357,7 @@ test("the masters refuse a visitor whom a gateway has let in, once the link has 
   await expect(files.open({ id: fileId })).rejects.toMatchObject({ message: linkGoneMessage });
 });
 
-test("lines 3 and 16: unknown, removed, trashed and expired links look alike; the last two come back", async () => {
+test("unknown, revoked, trashed and expired links look alike, and trashed and expired links can work again", async () => {
   const expiresAtMs = BigInt(Date.now() + 60_000);
   const [removed, trashed, expired] = [await linked(), await linked({}, "file"), await linked({ expiresAtMs })];
   const unknown = { ...removed.link, address: `${edge.origin}/s/${"a".repeat(26)}` };
@@ -379,8 +380,8 @@ test("lines 3 and 16: unknown, removed, trashed and expired links look alike; th
   expect([await visitorOf(trashed.link).status(), await visitorOf(expired.link).status()]).toEqual([200, 200]);
 });
 
-// Last, because this gateway can't show addresses afterwards.
-test("line 19: after a change of the key, the new one alone opens the tokens", async () => {
+// This test must run last, because the gateway cannot show link URLs afterwards.
+test("after the encryption key has changed, link tokens can be decrypted with the new key alone", async () => {
   const { link, linkId } = await linked();
   const { masters, random, passwordHasher: hasher } = edge.gateway;
   const { signal } = edge.scope();

@@ -37,7 +37,7 @@ async function signIn(email: string, chosen = password): Promise<string> {
 
 const tokenOf = (link: string): string => link.slice(link.indexOf("#") + 1);
 
-test("an invited person chooses a password, and stores no more than the quota", async () => {
+test("an invited user chooses a password, and cannot exceed the storage quota", async () => {
   const invitation = { email: "Eva@example.org", name: "Eva", quotaBytes: 3_000_000n, pageUrl };
   const { link, userId } = await admin.inviteUser(invitation);
   expect(link).toMatch(/^https:\/\/drive\.example\.org\/files\/invite#[\w-]{43}$/);
@@ -61,7 +61,7 @@ test("an invited person chooses a password, and stores no more than the quota", 
   expect(activities[position]).toMatchObject({ usedBytes: 2_000_000n, sessionCount: 1, invitationExpiresAtMs: 0n });
 });
 
-test("people change their own name, and keep role and quota", async () => {
+test("users can change their own name, but not their role or quota", async () => {
   const { link, userId } = await admin.inviteUser({ email: "finn@example.org", quotaBytes: 5000n, pageUrl });
   await nobody.setPasswordByLink({ token: tokenOf(link), password, name: "Finn" });
   const finn = createClient(SessionService, transportOf(await signIn("finn@example.org")));
@@ -73,7 +73,7 @@ test("people change their own name, and keep role and quota", async () => {
   expect(listed).toMatchObject({ name: "Finn Ek", isAdmin: false, quotaBytes: 5000n });
 });
 
-test("a common password needs an administrator's force, and then signs in", async () => {
+test("a common password is accepted only if an administrator forces it, and then works for signing in", async () => {
   const account = { email: "gus@example.org", password: "password" };
   await expect(admin.createUser(account)).rejects.toThrow("too common");
   await admin.createUser({ ...account, isForced: true });
@@ -81,7 +81,7 @@ test("a common password needs an administrator's force, and then signs in", asyn
   await expect(gus.changePassword({ oldPassword: "password", newPassword: "Password1" })).rejects.toThrow("too common");
 });
 
-test("an account that is disabled, or whose role changes, is signed out at once", async () => {
+test("an account is signed out immediately when it is disabled or its role changes", async () => {
   const { userId } = await admin.createUser({ email: "bob@example.org", password });
   const isIn = async (authorization: string): Promise<boolean> =>
     createClient(SessionService, transportOf(authorization))
@@ -104,7 +104,7 @@ test("an account that is disabled, or whose role changes, is signed out at once"
   expect(await isIn(await signIn("bob@example.org", "a newer password"))).toBe(true);
 });
 
-test("only administrators look after accounts, and one of them stays", async () => {
+test("only administrators can manage accounts, and the last administrator cannot be removed", async () => {
   await admin.createUser({ email: "carl@example.org", password });
   const carl = createClient(AdminService, transportOf(await signIn("carl@example.org")));
   const userId = edge.caller.userId;

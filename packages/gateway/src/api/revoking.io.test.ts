@@ -1,4 +1,4 @@
-/** Access ends at one gateway, while the guest is in the middle of everything at another. */
+/** Revokes access at one gateway while the guest has transfers and watches in progress at another. */
 import { randomBytes } from "node:crypto";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -8,13 +8,13 @@ import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const revocationMs = 1000;
-/** Several chunks, and more than a zip reads ahead. */
+/** Enough for several chunks, and more than a zip reads ahead. */
 const sizeBytes = 300_000;
 
 /** The guest's gateway. */
 let edge: HttpGateway;
 let otherOrigin: string;
-/** While one of these is pending, the nodes send no more than the beginning of that file. */
+/** While a file's promise in this map is pending, the nodes send only the beginning of that file. */
 const stalls = new Map<bigint, Promise<void>>();
 
 beforeAll(async () => {
@@ -34,9 +34,9 @@ afterAll(async () => edge.stop());
 
 interface Access {
   readonly reader: Entrance;
-  /** Default: the reader. */
+  /** The caller who uploads. Defaults to the reader. */
   readonly uploader?: Entrance;
-  /** `owner` and `administrator` are at the other gateway. */
+  /** Revokes the access. `owner` and `administrator` use the other gateway. */
   readonly end: (by: { readonly owner: Asker; readonly administrator: Asker }) => Promise<unknown>;
 }
 
@@ -72,8 +72,8 @@ const cases: Readonly<Record<string, (scene: Scene, entryId: bigint, granteeId: 
   },
 };
 
-// They wait for their second together.
-test.concurrent.each(Object.entries(cases))("nothing goes on a second after %s", async (_what, grant) => {
+// The cases run concurrently, so that they share the one-second wait.
+test.concurrent.each(Object.entries(cases))("all transfers stop within a second after %s", async (_what, grant) => {
   const scene = await Scene.create(edge);
   const [{ entryId: folderId }, file] = [scene.place("folder"), scene.place("file")];
   const { versionId } = await scene.save(file, sizeBytes);
@@ -115,7 +115,7 @@ test.concurrent.each(Object.entries(cases))("nothing goes on a second after %s",
   const second = edge.process.timers.sleep(revocationMs);
   expect(await working({ ...repeatable, "the commit": upload.commit })).toEqual([]);
 
-  // The owner goes on working. Neither a request that is repeated nor the watch tells of it.
+  // The owner continues to make changes. Neither a repeated request nor the watch may reveal them.
   await scene
     .files()
     .move({ id: madeId }, { name: "canarylater" })
@@ -134,14 +134,14 @@ test.concurrent.each(Object.entries(cases))("nothing goes on a second after %s",
   }
 });
 
-/** Waits for the beginning of a download. `ended` gives its length when it is complete or broken. */
+/** Waits until a download has begun. `ended` resolves with its length when it completes or fails. */
 async function begin({ origin, credential, cookie = "" }: Entrance, path: string) {
   const headers = credential === undefined ? { Cookie: cookie } : { Authorization: `Bearer ${credential}` };
   const { status, body } = await fetch(origin + path, { headers });
   expect(status).toBe(200);
   let receivedBytes = 0;
   const counter = new WritableStream<Uint8Array>({ write: ({ length }) => void (receivedBytes += length) });
-  // At once: Node cancels a body that nobody reads when its response is collected as garbage.
+  // Start reading immediately, because Node cancels an unread body when its response is garbage collected.
   const reading = body?.pipeTo(counter).catch(() => undefined);
   return { ended: Promise.resolve(reading).then(() => receivedBytes) };
 }

@@ -89,7 +89,7 @@ describe("sessions", () => {
     },
   );
 
-  test("signing out ends the session at once, and deletes the cookie", async () => {
+  test("signing out ends the session immediately and deletes the cookie", async () => {
     const cookie = await signInToPage();
     const signedIn = await call("SessionService/WhoAmI", {}, { Cookie: cookie, ...fromPage });
     expect(signedIn.headers.get("set-cookie")).toContain(cookie);
@@ -108,7 +108,7 @@ describe("sessions", () => {
     ]);
   });
 
-  test("a session is listed and ended from another one", async () => {
+  test("a session can be listed and signed out from another session", async () => {
     const [cookie, other] = [await signInToPage(), await signInToPage()];
     const listed = (await (await call("SessionService/ListSessions", {}, { Cookie: cookie, ...fromPage })).json()) as {
       sessions: { sessionId: string; isCurrent?: boolean }[];
@@ -143,7 +143,7 @@ describe("sessions", () => {
     expect(upload.status).toBe(403);
   });
 
-  test("errors carry their kind, words and the request id", async () => {
+  test("errors include their kind, a message and the request id", async () => {
     const client = createClient(DriveService, createConnectTransport({ baseUrl: edge.origin, httpVersion: "1.1" }));
     const failure = await client
       .getEntry({ path: "/" })
@@ -184,7 +184,7 @@ describe("password guessing", () => {
     return { status: response.status, code: ((await response.json()) as { code: string }).code };
   };
 
-  test("an address runs out of attempts", async () => {
+  test("an IP address runs out of attempts", async () => {
     const guarded = await startHttpGateway({ http: { trustedProxies: ["127.0.0.1"] } });
     const attempt = (email: string): ReturnType<typeof attemptAt> =>
       attemptAt(guarded, { email, from: "198.51.100.7" });
@@ -220,7 +220,7 @@ describe("watching", () => {
     };
   };
 
-  test("changes arrive, also after the masters' stream broke", async () => {
+  test("changes arrive even after the stream from the masters was interrupted", async () => {
     const { drive } = clientFor();
     const gone = new AbortController();
     const messages = drive.watch({}, { signal: gone.signal })[Symbol.asyncIterator]();
@@ -239,7 +239,7 @@ describe("watching", () => {
     gone.abort();
   });
 
-  test("the status is for administrators", async () => {
+  test("only administrators can watch the cluster status", async () => {
     const { admin } = clientFor();
     for await (const { status } of admin.watchStatus({})) {
       expect(status?.nodes).toHaveLength(3);

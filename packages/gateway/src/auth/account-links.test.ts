@@ -19,10 +19,10 @@ async function gatewayWithMail() {
   return { ...simulated, sent, ask };
 }
 
-test("somebody who forgot the password gets a link, which nobody else can read out of the answer", async () => {
+test("a password reset link is sent by e-mail and cannot be derived from the response", async () => {
   const { ask, commands, gateway, scope, sent, settle, signIn, world } = await gatewayWithMail();
   expect(await ask(" Ada@example.org ")).toBe("asked");
-  // The account is looked up after the answer.
+  // The account is looked up only after the response has been sent.
   expect(commands.at(-1)).toBe("countAttempts");
   expect([await ask("nobody@example.org"), await ask("no address")]).toEqual(["asked", "invalidArgument"]);
   await world.runFor(100);
@@ -33,7 +33,7 @@ test("somebody who forgot the password gets a link, which nobody else can read o
   expect((await signIn({ ...ada, password: "a newer password" })).caller.email).toBe(ada.email);
 });
 
-test("a link is sent five times an hour, and the sixth refusal does not tell whether there is an account", async () => {
+test("at most five links are sent per hour, and the refusal does not reveal whether the account exists", async () => {
   const { ask, sent, world } = await gatewayWithMail();
   for (const address of [ada.email, "nobody@example.org"]) {
     const answers = [];

@@ -12,9 +12,9 @@ const hourMs = 3_600_000;
 interface WithApp extends SimulatedGateway {
   readonly userId: bigint;
   readonly hash: Uint8Array;
-  /** What the app password leads to now: "in", or the kind of the refusal. */
+  /** Authenticates with the app password. Returns "in" on success, or else the kind of error. */
   ask(ip?: string): Promise<string>;
-  /** Executes a command as another gateway does. */
+  /** Executes a command as if it came from another gateway. */
   elsewhere(command: CommandCase): Promise<void>;
 }
 
@@ -43,14 +43,14 @@ async function withApp(lifetimeMs = 0): Promise<WithApp> {
   };
 }
 
-test("an app password that was ended at another gateway is refused at once", async () => {
+test("an app password that was revoked at another gateway is refused immediately", async () => {
   const { ask, elsewhere, hash, userId } = await withApp();
   expect(await ask()).toBe("in");
   await elsewhere({ case: "endAppPassword", value: create(EndAppPasswordSchema, { tokenSha256: hash, userId }) });
   expect(await ask()).toBe("unauthenticated");
 });
 
-test("a new password of the account does not end it, disabling the account does", async () => {
+test("an app password survives a change of the account password, but not the disabling of the account", async () => {
   const { ask, elsewhere, userId } = await withApp();
   const changed = create(ChangePasswordSchema, { userId, passwordHash: "$argon2id$other" });
   await elsewhere({ case: "changePassword", value: changed });
@@ -61,14 +61,14 @@ test("a new password of the account does not end it, disabling the account does"
   expect(await ask()).toBe("unauthenticated");
 });
 
-test("it stops when its time is over", async () => {
+test("an app password stops working when it expires", async () => {
   const { advanceDate, ask } = await withApp(hourMs);
   expect(await ask()).toBe("in");
   await advanceDate(hourMs);
   expect(await ask()).toBe("unauthenticated");
 });
 
-test("repeated use asks the masters nothing, and is recorded once an hour with the address", async () => {
+test("repeated use of an app password needs no queries, and is recorded once an hour with the IP address", async () => {
   const { advanceDate, ask, commands, gateway, masters, scope, settle, signIn, world } = await withApp();
   const { caller } = await signIn();
   await ask("192.0.2.1");
@@ -85,7 +85,7 @@ test("repeated use asks the masters nothing, and is recorded once an hour with t
   expect(commands.filter((name) => name === "recordUse")).toHaveLength(1);
   const [own] = await settle(gateway.appPasswords.list(caller, scope()));
   expect(own?.appPassword.lastAddress).toBe("192.0.2.1");
-  // A gateway's own pause between two records does not follow the date.
+  // The minimum interval between two records uses the monotonic clock, so advancing the date is not enough.
   await world.runFor(60_000);
   await advanceDate(hourMs - 60_000);
   await ask("192.0.2.3");
@@ -94,7 +94,7 @@ test("repeated use asks the masters nothing, and is recorded once an hour with t
   expect(later?.appPassword.lastAddress).toBe("192.0.2.3");
 });
 
-test("dangerous changes need the password again after 10 minutes, and any gateway knows that it was given", async () => {
+test("sensitive changes require the password again after 10 minutes, and a confirmation is valid at every gateway", async () => {
   const { advanceDate, elsewhere, gateway, scope, settle, signIn } = await withApp();
   const { caller, token } = await signIn();
   const { tokenSha256: hash, userId } = caller;

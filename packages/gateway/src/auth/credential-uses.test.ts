@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 
-test("a session shows where it was used last, and costs no command while it stays where it began", async () => {
+test("a session shows where it was last used, and needs no command while its IP address stays the same", async () => {
   const { commands, gateway, scope, settle, signIn, world } = await startSimulatedGateway();
   const { caller, token } = await signIn();
   const home = caller.lastUse.address;

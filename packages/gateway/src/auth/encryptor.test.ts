@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { createEncryptor } from "./encryptor.ts";
 
-test("an encrypted text can be read by every gateway, only for its purpose and only undamaged", async () => {
+test("every gateway can decrypt a ciphertext, but only for its purpose and only if it is intact", async () => {
   const { masters, process, settle } = await startSimulatedGateway();
   const { signal } = new AbortController();
   const [one, other] = [createEncryptor(masters, process.random), createEncryptor(masters, process.random)];

@@ -25,7 +25,7 @@ async function usersOf({ masters, settle }: SimulatedGateway): Promise<readonly 
   return (await settle(masters.queries.listUsers(create(ListUsersRequestSchema)))).users;
 }
 
-/** A gateway that has a leader, and takes `hashMs` to hash the password of its default user. */
+/** Starts a gateway that has a leader and takes `hashMs` to hash its default user's password. */
 async function startSlowly(hashMs: number, imported: readonly (typeof bob)[] = []): Promise<SimulatedGateway> {
   const hasher = createMemoryPasswordHasher();
   const hashing = Promise.withResolvers<void>();
@@ -41,30 +41,30 @@ async function startSlowly(hashMs: number, imported: readonly (typeof bob)[] = [
 }
 
 describe("while the default user is being created", () => {
-  test("signing in waits for it", async () => {
+  test("a sign-in waits until the account exists", async () => {
     const { signIn } = await startSlowly(2000);
     expect((await signIn()).caller.email).toBe(ada.email);
   });
 
-  test("if that takes long, its password is not called wrong", async () => {
+  test("a sign-in that times out is not reported as a wrong password", async () => {
     const { signIn } = await startSlowly(3_600_000);
     await expect(signIn()).rejects.toMatchObject({ kind: "unavailable" });
   });
 
-  test("the page is not told to ask for a set-up link", async () => {
+  test("the web app is not told to ask for a set-up link", async () => {
     const { gateway, settle, scope } = await startSlowly(2000);
     expect(await settle(gateway.sessions.needsSetUp(scope()))).toBe(false);
   });
 
-  test("others can sign in, however long it takes", async () => {
+  test("other users can sign in, however long the creation takes", async () => {
     const passwordHash = await createMemoryPasswordHasher().hash(ada.password, systemClient);
     const { signIn } = await startSlowly(3_600_000, [{ ...bob, passwordHash, channels: [] }]);
     expect((await signIn({ ...ada, email: bob.email })).caller.email).toBe(bob.email);
   });
 });
 
-describe("accounts at the start", () => {
-  test("wait for a leader, then the gateway is ready", async () => {
+describe("the first accounts", () => {
+  test("are created once there is a leader, and then the gateway is ready", async () => {
     const simulated = createSimulatedGateway();
     const { gateway, world, settle, setMastersDown } = simulated;
     setMastersDown(true);
@@ -117,7 +117,7 @@ describe("accounts at the start", () => {
     expect(setupTokens).toEqual([]);
   });
 
-  test("the set-up link is removed as soon as an account is made elsewhere", async () => {
+  test("the set-up link is removed as soon as an account is created at another gateway", async () => {
     const { masters, world, setupTokens, scope, settle } = await startSimulatedGateway({ firstAccounts: none });
     await world.runFor(1000);
     expect(setupTokens).toHaveLength(1);
@@ -128,7 +128,7 @@ describe("accounts at the start", () => {
     expect(setupTokens).toEqual([]);
   });
 
-  test("a gateway that can't give out a set-up link leaves that of another gateway valid", async () => {
+  test("a gateway that cannot publish a set-up link does not invalidate another gateway's link", async () => {
     const simulated = await startSimulatedGateway({ firstAccounts: none });
     const { gateway, masters, process, world, setupTokens, scope, settle } = simulated;
     await world.runFor(1000);
@@ -146,7 +146,7 @@ describe("accounts at the start", () => {
     expect((await settle(gateway.sessions.setUp(request, scope()))).caller.isAdmin).toBe(true);
   });
 
-  test("the set-up link is renewed before it expires, and nothing is asked meanwhile", async () => {
+  test("the set-up link is renewed before it expires, with no queries in between", async () => {
     const { masters, process, settle, world } = await startSimulatedGateway({ firstAccounts: none });
     const nobody = await settle(masters.queries.listUsers(create(ListUsersRequestSchema)));
     let askedCount = 0;
@@ -177,7 +177,7 @@ describe("accounts at the start", () => {
     expect(askedCount).toBe(2);
   });
 
-  test("too few live chunkservers: not ready, with the reason", async () => {
+  test("with too few online nodes, the gateway is not ready and gives the reason", async () => {
     const { cluster, gateway, world, settle } = await startSimulatedGateway();
     cluster.nodes[1]?.kill();
     cluster.nodes[2]?.kill();

@@ -10,8 +10,8 @@ import {
 
 const hourMs = 3_600_000;
 
-describe("lifetimes", () => {
-  test("are as designed", () => {
+describe("session lifetimes", () => {
+  test("have the expected limits", () => {
     const of = (isAdmin: boolean, channel: "browser" | "cli", keepSignedIn: boolean) =>
       sessionLifetime({ isAdmin, channel, keepSignedIn });
     expect(of(false, "browser", false)).toEqual({ absoluteMs: 24 * hourMs, idleMs: hourMs });
@@ -29,7 +29,7 @@ describe("lifetimes", () => {
   });
 });
 
-test("valid passwords and addresses", () => {
+test("passwords and e-mail addresses are validated", () => {
   expect([checkPassword("1234567"), checkPassword("x".repeat(257))].every((problem) => problem !== undefined)).toBe(
     true,
   );
@@ -80,7 +80,7 @@ describe("checkPermission", () => {
     expect(Object.values(callers).map((caller) => checkPermission(permission, caller, nowMs)?.kind)).toEqual(expected);
   });
 
-  test("the permission to delete permanently does not widen a folder's reach", () => {
+  test("the permission to delete permanently does not lift a folder limit", () => {
     const permitted = { ...callers.folder, access: { ...callers.folder.access, mayDeletePermanently: true } };
     const needs = ["purge", "purgeAll"] as const;
     expect(needs.map((permission) => checkPermission(permission, permitted, nowMs)?.kind)).toEqual([yes, no]);

@@ -49,7 +49,7 @@ test("an account that does not exist gets no recovery link", () => {
   expect(cluster.output()).toContain("There is no account nobody@example.org");
 });
 
-test("an authenticator app and an S3 key work on after the encryption key was changed, and the one before was given up", async () => {
+test("an authenticator app and an S3 key still work after the encryption key is rotated and the old key is deleted", async () => {
   const log = (): Promise<string> => readFile(path.join(dataPath, "run/gateway-1.log"), "utf8");
   for (const count of [1, 2]) {
     await new CommandLine(path.join(dataPath, "run")).ok(["admin", "new-encryption-key", "--data", dataPath]);
@@ -63,11 +63,11 @@ test("an authenticator app and an S3 key work on after the encryption key was ch
   const ticket = (await signIn()).secondStep?.ticket ?? "";
   const code = app.generate({ timestamp: Date.now() + 30_000 });
   expect((await sessions().continueSignIn({ ticket, code, way: "authenticator" })).account?.isAdmin).toBe(true);
-  // Only a request with a right signature gets this answer.
+  // Only a correctly signed request gets this response.
   expect((await new S3Client(cluster.s3Endpoint, s3Key).send("GET", "/b?policy")).outcome).toBe("501 NotImplemented");
 });
 
-test("a recovery link changes nothing until it is used, and then opens the account without its app, once", async () => {
+test("a recovery link changes nothing until it is used, and then gives access once without the authenticator app", async () => {
   await restart("--recover-account", testUser.email.toUpperCase());
   const [, token = ""] = /\/reset#(\S+)/.exec(cluster.output()) ?? [];
   expect((await signIn()).token).toBe("");

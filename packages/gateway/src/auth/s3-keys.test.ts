@@ -26,7 +26,7 @@ async function withKey() {
     caller,
     key,
     find: (accessKeyId = key.accessKeyId, ip = "192.0.2.1") => settle(gateway.s3Keys.find(accessKeyId, ip, scope())),
-    /** Executes a command as another gateway does. */
+    /** Executes a command as if it came from another gateway. */
     elsewhere: async (command: CommandCase) => {
       await settle(masters.execute(command, { ...scope(), actor: "gateway:gateway-2" }));
       await world.runFor(10);
@@ -34,7 +34,7 @@ async function withKey() {
   };
 }
 
-test("a key gives its secret and a limited caller, is no app password, and is used only when that is noted", async () => {
+test("a key resolves to its secret and a limited caller, does not work as an app password, and records only noted uses", async () => {
   const { caller, find, gateway, key, scope, settle, world } = await withKey();
   const found = must(await find(), "the key exists");
   expect(found).toMatchObject({ ...key, caller: { userId: caller.userId, access: { isApp: true, isReadOnly: true } } });
@@ -50,26 +50,29 @@ test("a key gives its secret and a limited caller, is no app password, and is us
   expect(await listed()).toMatchObject({ lastAddress: "192.0.2.1" });
 });
 
-test.each(["ended", "disabled", "expired"])("a cached key gives no access at once: %s", async (how) => {
-  const { advanceDate, caller, elsewhere, find, gateway, key, masters, settle } = await withKey();
-  const { userId } = caller;
-  expect(await find()).toBeDefined();
-  if (how === "expired") await advanceDate(hourMs);
-  else if (how === "ended") {
-    const tokenSha256 = s3KeySha256(key.accessKeyId);
-    await elsewhere({ case: "endAppPassword", value: create(EndAppPasswordSchema, { tokenSha256, userId }) });
-  } else {
-    const other = { email: "root@example.org", passwordHash: "$argon2id$other", isAdmin: true };
-    await elsewhere({ case: "createUser", value: create(CreateUserSchema, other) });
-    await elsewhere({ case: "disableUser", value: create(DisableUserSchema, { userId }) });
-  }
-  expect(gateway.s3Keys.cached(key.accessKeyId)).toBeUndefined();
-  expect(await find()).toBeUndefined();
-  const { keys } = await settle(masters.queries.listAllS3Keys(create(ListAllS3KeysRequestSchema)));
-  expect(keys).toHaveLength(how === "ended" ? 0 : 1);
-});
+test.each(["ended", "disabled", "expired"])(
+  "a cached key stops working immediately: %s",
+  async (how) => {
+    const { advanceDate, caller, elsewhere, find, gateway, key, masters, settle } = await withKey();
+    const { userId } = caller;
+    expect(await find()).toBeDefined();
+    if (how === "expired") await advanceDate(hourMs);
+    else if (how === "ended") {
+      const tokenSha256 = s3KeySha256(key.accessKeyId);
+      await elsewhere({ case: "endAppPassword", value: create(EndAppPasswordSchema, { tokenSha256, userId }) });
+    } else {
+      const other = { email: "root@example.org", passwordHash: "$argon2id$other", isAdmin: true };
+      await elsewhere({ case: "createUser", value: create(CreateUserSchema, other) });
+      await elsewhere({ case: "disableUser", value: create(DisableUserSchema, { userId }) });
+    }
+    expect(gateway.s3Keys.cached(key.accessKeyId)).toBeUndefined();
+    expect(await find()).toBeUndefined();
+    const { keys } = await settle(masters.queries.listAllS3Keys(create(ListAllS3KeysRequestSchema)));
+    expect(keys).toHaveLength(how === "ended" ? 0 : 1);
+  },
+);
 
-test("unknown ids reach the leader two at a time, and shut out no real key, even at the same address", async () => {
+test("unknown key ids are looked up two at a time, and do not block a valid key from the same IP address", async () => {
   const { find, gateway, key, masters, scope, settle } = await withKey();
   const { getAppPassword } = masters.queries;
   let [questions, openCount, openCountMax] = [0, 0, 0];

@@ -23,23 +23,26 @@ import { certificateFor } from "../testing/self-signed.ts";
 import { requestsNaming } from "../testing/abuse/requests-naming.ts";
 import { parseSeed } from "./authenticator-code.ts";
 
-/** Where a secret may be in clear, because somebody has to find it there. These files are only for their owner. */
+/**
+ * The files that may contain a secret in plain text, because somebody has to read it there. Only their owner can read
+ * them.
+ */
 const shownOnPurpose = [
   // The first administrator opens this link. It is deleted when there is an account.
   "run/setup-url",
-  // For an administrator whose own code could not be sent.
+  // An administrator reads their own sign-in code here if it could not be sent.
   "run/outbox.json",
 ];
 
-/** Fields of requests and answers that hold secrets; new ones are found by their names. */
+/** Matches the request and response fields that hold secrets, so that new fields are covered automatically. */
 const secretFields = /(password|token|ticket|secret|codes?|link|uri|joinToken|secretAccessKey)$/i;
 
 let cluster: LocalCluster;
 let mailServer: MailServer;
 let folder: string;
-/** What each secret is, by its text. */
+/** A description of each secret, by its value. */
 const secrets = new Map<string, string>();
-/** Refusals, outputs and other texts that people see or copy into reports. */
+/** Error messages, output and other texts that people see or copy into bug reports. */
 const told: string[] = [];
 
 beforeAll(async () => {
@@ -50,7 +53,7 @@ beforeAll(async () => {
     cert,
     disabledCommands: [],
     authOptional: false,
-    // So the messages come into the outbox.
+    // Refusing the login sends all messages to the outbox.
     onAuth: (_login, _session, done) => done(new Error("Wrong password")),
   });
   const mailPassword = "canary of the mailbox";
@@ -78,7 +81,7 @@ function remember(value: JsonValue | undefined, name = ""): void {
     for (const [key, inner] of Object.entries(value)) remember(inner, key);
 }
 
-/** The secret part of a link or a command. */
+/** Returns the secret part of a link or a command. */
 const secretOf = (text: string): string => /(?:#|HOLDFAST_JOIN=|secret=)([^\s&]+)/.exec(text)?.[1] ?? text;
 
 interface Answer {
@@ -86,7 +89,7 @@ interface Answer {
   readonly cookie: string;
 }
 
-/** Calls a method as a page or a program does, and remembers every secret on the way. */
+/** Calls a method as a client would, and remembers every secret in the request and the response. */
 async function call(method: DescMethod, request: JsonObject, credential?: string): Promise<Answer> {
   const response = await fetch(`${cluster.origin}/${method.parent.typeName}/${method.name}`, {
     method: "POST",
@@ -112,7 +115,7 @@ const { signIn, continueSignIn, setUp, openAccountLink, setPasswordByLink, chang
 const { createAppPassword, prepareAuthenticator, setAuthenticator } = SecurityService.method;
 const { createUser, listOutbox, inviteUser, createJoinToken, createPasswordLink } = AdminService.method;
 
-test("no secret is in clear in any file, log, output or refusal", { timeout: 600_000 }, async () => {
+test("no secret appears in plain text in any file, log, output or error message", { timeout: 600_000 }, async () => {
   const ada = { email: "ada@example.org", password: "canary of ada" };
   const setupLink = await readFile(path.join(cluster.dataPath, "run/setup-url"), "utf8");
   const token = must(/token=(\S+)/.exec(setupLink)?.[1], "the set-up link has a token");
@@ -166,7 +169,7 @@ test("no secret is in clear in any file, log, output or refusal", { timeout: 600
   await callTheRest(admin);
 
   told.push(await (await fetch(`${cluster.origin}/metrics`)).text(), ...(await processesInfo()));
-  // The line of `npm start` with the set-up link is for whoever starts the cluster.
+  // `npm start` prints the set-up link on purpose, for the person who starts the cluster.
   told.push(cluster.output().replaceAll(token, ""));
   await cluster.stop();
   const places = await everyPlace();
@@ -180,7 +183,7 @@ test("no secret is in clear in any file, log, output or refusal", { timeout: 600
   expect([...new Set(found)]).toEqual([]);
 });
 
-/** The newest code in the outbox. */
+/** Returns the newest sign-in code in the outbox. */
 async function outboxCode(admin: string): Promise<string> {
   let code = "";
   await waitFor("the code in the outbox", async () => {
@@ -192,7 +195,7 @@ async function outboxCode(admin: string): Promise<string> {
   return code;
 }
 
-/** Methods with secrets in their requests that were not called: each with made-up ones. */
+/** Calls the remaining methods that take secrets, with invented values. */
 async function callTheRest(admin: string): Promise<void> {
   const methods = [SessionService, SecurityService, AdminService].flatMap((service) => service.methods);
   for (const method of methods.filter((one) => one.methodKind === "unary" && !called.has(one))) {
@@ -203,7 +206,7 @@ async function callTheRest(admin: string): Promise<void> {
   }
 }
 
-/** What other programs of the same user see of the processes. */
+/** Returns the information about the cluster's processes that other processes of the same user can see. */
 async function processesInfo(): Promise<readonly string[]> {
   const names = (await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"));
   const pids = await Promise.all(names.map((name) => cluster.pid(name.slice(0, -4))));
@@ -213,11 +216,14 @@ async function processesInfo(): Promise<readonly string[]> {
 
 interface Place {
   readonly name: string;
-  /** Bytes as latin1. */
+  /** The bytes, decoded as Latin-1. */
   readonly text: string;
 }
 
-/** Everything that was told, all files, and the rows of the masters' stores, which are compressed in their files. */
+/**
+ * Returns every place where a secret could leak: all output, all files, and the rows of the masters' stores, which are
+ * compressed on disk.
+ */
 async function everyPlace(): Promise<readonly Place[]> {
   const places: Place[] = told.map((text) => ({ name: `what was told: ${text.slice(0, 60)}`, text }));
   const storePaths: string[] = [];
@@ -242,14 +248,14 @@ async function rowsOf(storePath: string): Promise<string> {
   return rows.join("\n");
 }
 
-/** How a secret may be written: in clear, for addresses, in hex, and in base64 at any position. */
+/** Returns the encodings in which a secret could appear: plain, URL-encoded, hex, and base64 at any offset. */
 function formsOf(secret: string): readonly string[] {
   const seed = parseSeed(secret);
   const contents = [Buffer.from(secret), ...(seed === undefined ? [] : [Buffer.from(seed)])];
   if (/^[\w-]{43}$/.test(secret)) contents.push(Buffer.from(secret, "base64url"));
   const forms = contents.flatMap((bytes) => {
     const clear = bytes.toString("latin1");
-    // Six digits are in many numbers.
+    // Short secrets such as six-digit codes would match by chance in other encodings.
     if (bytes.length < 8) return [clear];
     const inBase64 = [0, 1, 2].map((offset) => {
       const text = Buffer.concat([Buffer.alloc(offset), bytes]).toString("base64");

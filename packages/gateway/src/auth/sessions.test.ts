@@ -7,11 +7,11 @@ import { tokenSha256 } from "./token.ts";
 
 interface SignedIn extends SimulatedGateway {
   readonly token: string;
-  /** What a token leads to now: "in", or the kind of the refusal. */
+  /** Authenticates with a token. Returns "in" on success, or else the kind of error. */
   ask(token?: string): Promise<string>;
-  /** Ends the session as a request at another gateway does. */
+  /** Ends the session as if the user had signed out at another gateway. */
   endElsewhere(): Promise<void>;
-  /** From now on nothing of what changes reaches this gateway. */
+  /** Stops the change feed from reaching this gateway. */
   goDeaf(): Promise<void>;
 }
 
@@ -44,7 +44,7 @@ async function signedIn(): Promise<SignedIn> {
 }
 
 describe("a session", () => {
-  test("that ended at another gateway is refused at once here", async () => {
+  test("is refused immediately after it has ended at another gateway", async () => {
     const { ask, endElsewhere, world } = await signedIn();
     expect(await ask()).toBe("in");
     await endElsewhere();
@@ -52,7 +52,7 @@ describe("a session", () => {
     expect(await ask()).toBe("unauthenticated");
   });
 
-  test("whose end was missed is refused within 10 s, or 30 s while no master answers", async () => {
+  test("is refused within 10 s if the gateway missed its end, or within 30 s while no master answers", async () => {
     const { ask, endElsewhere, goDeaf, setMastersDown, world } = await signedIn();
     await goDeaf();
     expect(await ask()).toBe("in");
@@ -68,7 +68,7 @@ describe("a session", () => {
     expect(await ask()).toBe("unauthenticated");
   });
 
-  test("is refused after its absolute life, however much it is used", async () => {
+  test("is refused after its absolute lifetime, however often it is used", async () => {
     const { ask, process, signIn, world } = await signedIn();
     const { caller, token } = await signIn();
     const eighthMs = (caller.expiresAtMs - process.clock.wallMs()) / 8;
@@ -80,7 +80,7 @@ describe("a session", () => {
     expect(answers).toEqual([...Array.from({ length: 7 }, () => "in"), "unauthenticated"]);
   });
 
-  test("is not cached again by an answer from before its end", async () => {
+  test("is not cached again by a delayed response from before it ended", async () => {
     const { ask, endElsewhere, gateway, masters, scope, settle, token, world } = await signedIn();
     const { getSession } = masters.queries;
     let answerNow = (): void => undefined;
@@ -100,7 +100,7 @@ describe("a session", () => {
   });
 });
 
-test("a new password ends the other sessions of the account", async () => {
+test("changing the password signs out the account's other sessions", async () => {
   const { gateway, world, token, signIn, ask, scope, settle } = await signedIn();
   const { token: other } = await signIn();
   const caller = await settle(gateway.sessions.authenticate(token, scope()));
@@ -115,7 +115,7 @@ test("a new password ends the other sessions of the account", async () => {
   await expect(signIn()).rejects.toMatchObject({ kind: "unauthenticated" });
 });
 
-test("a new password also ends the sign-in that is just checking the old one at another gateway", async () => {
+test("changing the password also fails a sign-in that is checking the old password at another gateway", async () => {
   const { masters, scope, signIn } = await signedIn();
   const { execute } = masters;
   masters.execute = async (command, options) => {
@@ -143,7 +143,7 @@ test("after three wrong passwords the next attempt takes a second, and attempts 
   expect((await signIn()).token).toHaveLength(43);
 });
 
-test("guessers are slowed down by all gateways together, and can't keep the owner out", async () => {
+test("all gateways slow down password guessing together, and guesses cannot lock the owner out", async () => {
   const { gateway, scope, settle, signIn } = await signedIn();
   const { deviceToken } = await signIn();
   const guess = (count: number, device?: string): Promise<object> =>

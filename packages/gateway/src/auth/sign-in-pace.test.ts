@@ -5,7 +5,7 @@ import { SignInPace } from "./sign-in-pace.ts";
 import { ada, startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { storeFile } from "../testing/calls.ts";
 
-test("during an upload new browsers sign in at a limited rate, first tries before others, and known ones always", async () => {
+test("during an upload, sign-ins from new browsers are rate-limited with priority for first tries, and known browsers are exempt", async () => {
   const edge = await startSimulatedGateway({ signInPace: { burstMax: 6, perSecond: 0.1 } });
   const { caller, deviceToken } = await edge.signIn();
   const signIn = async (count: number, token?: string, ip = "10.0.0.1"): Promise<string[]> => {
@@ -57,7 +57,7 @@ test("during an upload new browsers sign in at a limited rate, first tries befor
   expect(await signIn(4)).toEqual(["ok", "ok", "ok", "ok"]);
 });
 
-test("a flood from the many addresses of one network leaves first tries for other networks", async () => {
+test("a flood from many addresses in one network leaves room for first tries from other networks", async () => {
   const pace = new SignInPace({ burstMax: 100, perSecond: 1 }, { monotonicMs: () => 0, wallMs: () => 0 }, () => true);
   const take = (ip: string) => pace.take(anonymousClient(ip), async () => undefined);
   const flood = await Promise.allSettled(Array.from({ length: 100 }, (_, count) => take(`2001:db8:1:${count}::1`)));

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { isTokenShaped, newAppPassword, newToken, plainAppPassword, tokenSha256 } from "./token.ts";
 
-test("is base64url of its bytes", () => {
+test("a token is its random bytes in base64url", () => {
   fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (bytes) => {
       const token = newToken({ fraction: () => 0, bytes: () => bytes });

@@ -51,14 +51,14 @@ const resend = (ticket: string, way: string): Promise<unknown> =>
     edge.gateway.sessions.sendCode({ ticket, way }, edge.scope()).catch((thrown: { kind: string }) => thrown.kind),
   );
 
-/** The code in the newest message. */
+/** Returns the code in the newest message. */
 const newestCode = (): string =>
   must(/^\d{3} \d{3}/.exec(sent.at(-1)?.text ?? "")?.[0], "a message begins with its code");
-/** Another one. */
+/** Returns a code that differs in its last digit. */
 const wrong = (code: string): string => `${code.slice(0, -1)}${(Number(code.at(-1)) + 1) % 10}`;
 
-describe("an account with channels", () => {
-  test("is opened by password and code, at any gateway, once", async () => {
+describe("an account that receives codes by e-mail or SMS", () => {
+  test("signs in with the password and a code at any gateway, and each code works once", async () => {
     const { ticket, ways, sentBy, nextCodeInMs } = await passwordGiven();
     expect({ ways: ways.map(({ sentTo }) => sentTo), sentBy, nextCodeInMs }).toEqual({
       ways: ["b•••@example.org", "+49•••78"],
@@ -75,7 +75,7 @@ describe("an account with channels", () => {
     expect(await enter(ticket, newestCode())).toBe("notFound");
   });
 
-  test("has five tries a code, and a new code replaces the old one", async () => {
+  test("has five tries per code, and a new code replaces the old one", async () => {
     const { ticket } = await passwordGiven();
     const first = newestCode();
     expect(await enter(ticket, "12 34")).toBe("invalidArgument");
@@ -88,7 +88,7 @@ describe("an account with channels", () => {
     expect(await enter(ticket, newestCode())).toHaveLength(43);
   });
 
-  test("gets five codes an hour, and wrong tickets lead nowhere", async () => {
+  test("gets at most five codes an hour, and invalid tickets are refused", async () => {
     const { ticket } = await passwordGiven();
     const answers: unknown[] = [];
     for (const way of ["sms", "email", "sms", "email", "sms", "email"]) answers.push(await resend(ticket, way));
@@ -97,7 +97,7 @@ describe("an account with channels", () => {
     expect(await enter("", newestCode())).toBe("notFound");
   });
 
-  test("is not kept out by somebody who has the password and uses up its codes", async () => {
+  test("cannot be locked out by an attacker who knows the password and requests too many codes", async () => {
     const { ticket } = await passwordGiven();
     const proof = { ticket, code: newestCode(), way: "", ip: origin.ip };
     const { deviceToken } = await edge.settle(edge.gateway.sessions.continueSignIn(proof, edge.scope()));
@@ -107,7 +107,7 @@ describe("an account with channels", () => {
     expect(await enter(own.ticket, newestCode())).toHaveLength(43);
   });
 
-  test("gets its codes although others ask for links to a new password", async () => {
+  test("still gets codes while others request password reset links for it", async () => {
     for (let count = 0; count < 5; count++)
       await edge.settle(edge.gateway.accountLinks.request({ email: bob.email, ip: undefined }, edge.scope()));
     await edge.world.runFor(100);
@@ -115,7 +115,7 @@ describe("an account with channels", () => {
     expect(await enter(ticket, newestCode())).toHaveLength(43);
   });
 
-  test("has a time limit", async () => {
+  test("must enter the code within a time limit", async () => {
     const { ticket } = await passwordGiven();
     await edge.advanceDate(5 * 60_000);
     expect(await enter(ticket, newestCode())).toBe("precondition");
@@ -125,7 +125,7 @@ describe("an account with channels", () => {
 });
 
 describe("an account with an authenticator app", () => {
-  /** What the app shows now, or so many ms later. */
+  /** Returns the code that the app shows now, or `laterMs` from now. */
   const shown = (secret: string, laterMs = 0): string =>
     new TOTP({ secret }).generate({ timestamp: edge.process.clock.wallMs() + laterMs });
 
@@ -135,7 +135,7 @@ describe("an account with an authenticator app", () => {
     const caller = await edge.settle(sessions.authenticate(await enter(ticket, newestCode()), edge.scope()));
     const { secret, uri } = authenticators.prepare(caller);
     expect(uri).toMatch(/^otpauth:\/\/totp\/Holdfast:bob%40example\.org\?/);
-    // Several apps ignore other parameters, and show wrong codes.
+    // Several authenticator apps ignore other parameter values and then show wrong codes.
     expect(Object.fromEntries(new URL(uri).searchParams)).toMatchObject({
       algorithm: "SHA1",
       digits: "6",
@@ -148,7 +148,7 @@ describe("an account with an authenticator app", () => {
     return { secret, recoveryCodes };
   }
 
-  test("makes a guesser of codes wait for minutes, but not the owner with a new password", async () => {
+  test("delays an attacker who guesses codes for minutes, but not the owner after a password change", async () => {
     const { secret } = await setUp();
     const way = "authenticator";
     const answers: string[] = [];
@@ -168,7 +168,7 @@ describe("an account with an authenticator app", () => {
     expect(await enter(ticket, shown(secret), { way })).toHaveLength(43);
   });
 
-  test("needs the app's code, each once, and takes a recovery code or a sent one instead", async () => {
+  test("accepts each code from the app once, and also accepts a recovery code or a sent code", async () => {
     const { secret, recoveryCodes } = await setUp();
     sent.splice(0);
     const { ticket, ways, sentBy } = await passwordGiven();
@@ -191,7 +191,7 @@ describe("an account with an authenticator app", () => {
   });
 });
 
-/** As another gateway of the same cluster: nothing in its memory. */
+/** Returns the sessions service of another gateway in the same cluster, with an empty cache. */
 function sessionsElsewhere(): Sessions {
   const { masters, process } = edge;
   const { clock, random, timers } = process;

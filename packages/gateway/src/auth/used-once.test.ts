@@ -34,7 +34,7 @@ async function ticketOf({ gateway, settle, scope }: SimulatedGateway, person: ty
   return "ticket" in answer ? answer.ticket : "";
 }
 
-test("a code opens one session for its owner, and nothing for others", async () => {
+test("a sign-in code starts only one session, and only for its owner", async () => {
   const sent: Message[] = [];
   const email = { send: async (message: Message) => void sent.push(message), close: () => undefined };
   const edge = await startSimulatedGateway({}, { messageTransports: { email } });
@@ -49,7 +49,7 @@ test("a code opens one session for its owner, and nothing for others", async () 
   expect(await countSuccesses(edge, useWith(bobs))).toBe(1);
 });
 
-test("a recovery code opens one session, also if it is used in several sign-ins at once", async () => {
+test("a recovery code starts only one session, even if it is used in several sign-ins at once", async () => {
   const edge = await startSimulatedGateway();
   await addAccount(edge, bob, []);
   const { caller } = await edge.signIn(bob);
@@ -63,7 +63,7 @@ test("a recovery code opens one session, also if it is used in several sign-ins 
   expect(await countSuccesses(edge, use)).toBe(1);
 });
 
-test("a link sets one password", async () => {
+test("a password link sets a password only once", async () => {
   const edge = await startSimulatedGateway();
   const userId = await addAccount(edge, bob, []);
   const { caller } = await edge.signIn();
@@ -75,7 +75,7 @@ test("a link sets one password", async () => {
   expect(await countSuccesses(edge, use)).toBe(1);
 });
 
-test("a set-up link makes one account", async () => {
+test("a set-up link creates only one account", async () => {
   const edge = await startSimulatedGateway({ firstAccounts: { defaultUser: undefined, imported: [] } });
   const token = must(edge.setupTokens.at(-1), "a new cluster has a set-up link");
   const origin = { ip: undefined, client: "" };

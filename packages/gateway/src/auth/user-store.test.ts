@@ -4,7 +4,7 @@ import { parseUserStore } from "./user-store.ts";
 const passwordHash = "$argon2id$v=19$m=19456,t=2,p=1$c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc";
 const file = (...users: unknown[]): string => JSON.stringify({ version: 1, users });
 
-test("accounts with all fields and with only the required ones", () => {
+test("accounts are parsed with all fields or with only the required fields", () => {
   const all = {
     email: "Ada@Example.org",
     passwordHash,

@@ -42,7 +42,7 @@ beforeEach(async () => {
   await inBucket((bucket) => bucket.create());
 });
 
-test("objects of every size keep their content and metadata, also when equal content is stored again", async () => {
+test("objects of every size keep their content and metadata, even when identical content is stored again", async () => {
   for (const sizeBytes of [0, 10, 10_000, 200_000, 600_000]) {
     const key = `${sizeBytes}/in/file`;
     const first = await inBucket((bucket) => bucket.put(key, bodyOf("one", sizeBytes)));
@@ -56,7 +56,7 @@ test("objects of every size keep their content and metadata, also when equal con
   }
 });
 
-test("small objects share log entries, also below new folders, and keep their own refusals", async () => {
+test("small objects share log entries, even in new folders, and are refused individually", async () => {
   await put("file");
   const store = (key: string) => filesOf().bucket("data").put(key, bodyOf(key, 5000));
   const all = Array.from({ length: 20 }, (_, number) => store(`new/${number % 3}/${number}`));
@@ -66,7 +66,7 @@ test("small objects share log entries, also below new folders, and keep their ow
   expect((await head("new/1/7")).etag).toBe("new/1/7");
 });
 
-test("conditions are judged at the commit, and a retry gets the first outcome", async () => {
+test("conditions are evaluated at the commit, and a retry gets the first outcome", async () => {
   const scope = simulated.scope();
   const create = () =>
     simulated.settle(
@@ -87,7 +87,7 @@ test("conditions are judged at the commit, and a retry gets the first outcome", 
   expect(await keys()).toEqual([]);
 });
 
-test("refusals have their reasons", async () => {
+test("errors have the matching S3 error codes", async () => {
   await put("d/e\u0301");
   expect(await refusal(put("d"))).toBe("ExistingObjectIsDirectory");
   expect(await refusal(put("d/\u00e9"))).toBe("KeySpellingConflict");
@@ -100,7 +100,7 @@ test("refusals have their reasons", async () => {
   expect(await refusal(inBucket((bucket) => bucket.remove()))).toBe("BucketNotEmpty");
 });
 
-test("only what S3 has stored is deleted permanently, and the rest finds its way back", async () => {
+test("only content that was stored through S3 is deleted permanently, and other content can be restored", async () => {
   await put("a/b/own");
   await put("c/own");
   const other = await run((files) => files.write({ parent: { path: "/data/a/b" }, name: "other" }, bodyOf()));
@@ -120,7 +120,7 @@ test("an implied folder stays implied when its file is renamed, and is kept when
   expect(await keys()).toEqual(["d/"]);
 });
 
-test("a batch of deletions has a result for each key, also if one is locked", async () => {
+test("a batch of deletions has a result for each key, even if one key is locked", async () => {
   const objects = Array.from({ length: 260 }, (_, number) => ({ key: `d/${number}` }));
   await simulated.settle(Promise.all(objects.map(({ key }) => filesOf().bucket("data").put(key, bodyOf()))));
   await run((files) => files.locks.lock({ path: "/data/d/255" }, {}));
@@ -146,7 +146,7 @@ test("copies carry metadata and tags, unless they replace them", async () => {
   expect(await refusal(unmet)).toBe("PreconditionFailed");
 });
 
-test("a caller with a folder has that as a bucket, and no more than their role allows", async () => {
+test("a folder-limited caller sees that folder as a bucket, and cannot exceed their role", async () => {
   await put("sub/k");
   await inBucket((bucket) => bucket.configure({ tags: [{ name: "a", value: "b" }] }));
   await inBucket((bucket) => bucket.configure({ corsRules: [] }));

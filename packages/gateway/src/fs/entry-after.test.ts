@@ -18,7 +18,7 @@ test("a repeated rename succeeds even if the file was deleted meanwhile", async 
   });
 });
 
-test("a change needs no second question to the leader", async () => {
+test("a change needs no additional query to the leader", async () => {
   const { settle, scope, gateway, signIn, masters } = await startSimulatedGateway();
   const { caller } = await signIn();
   masters.queries = { ...masters.queries, getEntry: () => Promise.reject(new Error("asked again")) };
@@ -27,7 +27,7 @@ test("a change needs no second question to the leader", async () => {
   });
 });
 
-test("a repeated commit answers with its own version, not with what somebody stored since", async () => {
+test("a repeated commit returns its own version, not a version that was stored later", async () => {
   const { settle, scope, gateway, signIn } = await startSimulatedGateway();
   const { caller } = await signIn();
   const uploadId = "a".repeat(32);

@@ -38,7 +38,7 @@ function start(limits: Partial<FairBudgetLimits> = {}) {
   return { world, budget, fill, ask, reclaimed };
 }
 
-test("the capacity holds, every request is admitted in the end, and everything is released", async () => {
+test("the capacity is never exceeded, every request is eventually admitted, and everything is released", async () => {
   const request = fc.record({
     client: fc.constantFrom(ada, bob, visitor(1, 1), visitor(1, 2), visitor(2, 1)),
     amount: fc.nat(150),
@@ -74,7 +74,7 @@ test("the capacity holds, every request is admitted in the end, and everything i
   );
 });
 
-test("an account gets half, a link a third, and a visitor a quarter; more links don't exceed a half", () => {
+test("an account gets half of the budget, a link a third and a visitor a quarter, and all links together at most half", () => {
   expect(start({ capacity: 192 }).fill(ada)).toBe(95);
   const { fill, budget } = start({ capacity: 192 });
   expect(fill(visitor(1, 1))).toBe(47);
@@ -97,7 +97,7 @@ test("a full queue refuses the client that has filled it, and a wait ends at its
   await expect(budget.acquire(ada, 1, AbortSignal.abort())).rejects.toMatchObject({ kind: "cancelled" });
 });
 
-test("a stalled transfer is left alone until a request waits", async () => {
+test("a stalled transfer is not reclaimed until a request is waiting", async () => {
   const { world, fill, ask, reclaimed } = start();
   fill(ada, 60_000);
   await world.runFor(60_000);
@@ -106,7 +106,7 @@ test("a stalled transfer is left alone until a request waits", async () => {
   expect(reclaimed).toEqual([ada]);
 });
 
-test("a client cannot close its own moving transfers, or the stalled one of a client that holds less", async () => {
+test("a client cannot displace its own active transfers, or the stalled transfer of a client that holds less", async () => {
   const { world, budget, fill, ask, reclaimed } = start();
   await budget.acquire(bob, 1, never, { stalledMs: () => 60_000, onReclaimed: () => void reclaimed.push(bob) });
   fill(ada);
@@ -114,14 +114,14 @@ test("a client cannot close its own moving transfers, or the stalled one of a cl
   expect(reclaimed).toEqual([]);
 });
 
-test("clients that fill the budget together make room for a newcomer, even if their transfers move", async () => {
+test("clients that fill the budget together make room for a new client, even if their transfers are active", async () => {
   const { world, budget, fill, ask, reclaimed } = start();
   for (let userId = 10; budget.held < 100; userId++) fill(accountClient(userId));
   expect(await world.settle(ask(ada), 7000)).toBe("admitted");
   expect(reclaimed).toEqual([accountClient(10)]);
 });
 
-test("two visitors cannot keep a third one away from a link", async () => {
+test("two visitors cannot block a third visitor of the same link", async () => {
   const { world, fill, ask, reclaimed } = start();
   for (const host of [1, 2]) fill(visitor(1, host));
   expect(await world.settle(ask(visitor(1, 3)), 7000)).toBe("admitted");

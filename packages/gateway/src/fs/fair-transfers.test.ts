@@ -107,7 +107,7 @@ test("a visitor's downloads beyond their share wait or are refused, while others
   for (const reader of readers) void reader.return?.();
 });
 
-test("the client with the most watches loses one when another client needs the place", async () => {
+test("the client with the most watches loses one when another client needs a watch", async () => {
   const watch = (caller: Caller) => filesOf(caller).watch(0n)[Symbol.asyncIterator]();
   const { gateway, settle, scope } = simulated;
   const bob = { email: "bob@example.org", password: "a password of Bob's" };

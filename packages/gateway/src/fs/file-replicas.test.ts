@@ -5,7 +5,7 @@ import { storeFile } from "../testing/calls.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";
 
-test("a file's replicas are those on nodes that run, and their last check is what the nodes know", async () => {
+test("a file's replica list covers the running nodes, with the verification times that the nodes report", async () => {
   const { gateway, settle, scope, signIn, world, cluster, process } = await startSimulatedGateway();
   const { caller } = await signIn();
   const store = async (name: string, sizeBytes: number) => {
@@ -38,7 +38,7 @@ test("a file's replicas are those on nodes that run, and their last check is wha
   await world.runFor(15_000);
   expect(await textOf(late)).toBe("Unavailable: its nodes are not running");
 
-  // They have forgotten their writes, so only the scrub can tell.
+  // The restarted nodes have forgotten when they wrote the replicas, so only a scrub can supply a time.
   for (const node of cluster.nodes) node.start();
   await world.runFor(5000);
   expect(await textOf(late)).toBe("3 replicas, checked just now");

@@ -14,7 +14,7 @@ const replace = { onConflict: ConflictPolicy.REPLACE };
 
 let simulated: SimulatedGateway;
 let caller: Caller;
-/** What was sent to the leader in a caller's name. */
+/** The requests that were sent to the leader on behalf of a caller. */
 let sent: string[];
 
 beforeEach(async () => {
@@ -70,16 +70,19 @@ test("each call by path is one request to the leader", async () => {
   expect(await run(async (files) => [await listed(files, "/"), await listed(files, "/x")])).toEqual([["x"], ["g"]]);
 });
 
-test.each([9, 5000, 2 * segmentBytes + 1])("files of %i bytes that arrive together make their folder", async (size) => {
-  const write = (name: string) =>
-    simulated.gateway
-      .files(caller, simulated.scope())
-      .write({ parent: { path: "/new/deep" }, name }, body(size), { createParents: true });
-  await simulated.settle(Promise.all(["a", "b", "c"].map(write)));
-  expect(await run((files) => listed(files, "/new/deep"))).toEqual(["a", "b", "c"]);
-});
+test.each([9, 5000, 2 * segmentBytes + 1])(
+  "files of %i bytes that arrive together create their parent folder",
+  async (size) => {
+    const write = (name: string) =>
+      simulated.gateway
+        .files(caller, simulated.scope())
+        .write({ parent: { path: "/new/deep" }, name }, body(size), { createParents: true });
+    await simulated.settle(Promise.all(["a", "b", "c"].map(write)));
+    expect(await run((files) => listed(files, "/new/deep"))).toEqual(["a", "b", "c"]);
+  },
+);
 
-test("a decomposed name is stored in NFC, on every way in", async () => {
+test("a decomposed name is stored in NFC, whichever method creates it", async () => {
   const { settle } = simulated;
   const typed = (way: number) => `e\u0301${way}`;
   const { entryId } = await run((files) => files.write({ parent: top, name: typed(0) }, body(1)));
@@ -100,7 +103,7 @@ test("a name that the masters would refuse is refused before a byte is sent", as
   expect(sent).toEqual([]);
 });
 
-test("a move onto a file makes a version of it, at the stated ETag only, and not through the public API", async () => {
+test("a move onto a file creates a version of it, only with a matching ETag, and never through the public API", async () => {
   const file = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
   const { entryId, versionId } = await run((files) => files.write({ parent: top, name: "tmp" }, body(2)));
   const byApi = api().moveEntry({ entryId, targetName: "file", conflict: ConflictPolicy.REPLACE });
@@ -114,24 +117,30 @@ test("a move onto a file makes a version of it, at the stated ETag only, and not
   });
 });
 
-test.each(["move", "copy"] as const)("a %s replaces a file at the stated version only", async (call) => {
-  const { versionId } = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
-  await run((files) => files.write({ parent: top, name: "tmp" }, body(2)));
-  const transfer = (name: string, ifVersionId: bigint) =>
-    run<unknown>((files) => files[call]({ path: "/tmp" }, { name }, { ifVersionId }));
-  await expect(transfer("file", versionId + 7n)).rejects.toMatchObject({ kind: "versionConflict" });
-  await expect(transfer("absent", 0n)).rejects.toMatchObject({ kind: "versionConflict" });
-  await transfer("file", versionId);
-  expect((await run((files) => files.stat({ path: "/file" }))).entry).toMatchObject({ sizeBytes: 2n });
-});
+test.each(["move", "copy"] as const)(
+  "a %s replaces a file only if it has the stated version",
+  async (call) => {
+    const { versionId } = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
+    await run((files) => files.write({ parent: top, name: "tmp" }, body(2)));
+    const transfer = (name: string, ifVersionId: bigint) =>
+      run<unknown>((files) => files[call]({ path: "/tmp" }, { name }, { ifVersionId }));
+    await expect(transfer("file", versionId + 7n)).rejects.toMatchObject({ kind: "versionConflict" });
+    await expect(transfer("absent", 0n)).rejects.toMatchObject({ kind: "versionConflict" });
+    await transfer("file", versionId);
+    expect((await run((files) => files.stat({ path: "/file" }))).entry).toMatchObject({ sizeBytes: 2n });
+  },
+);
 
-test.each([false, true])("an entry is removed at the stated ETag only; permanently: %s", async (isPermanent) => {
-  const { versionId } = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
-  const remove = (ifEtag: string) => run((files) => files.remove({ path: "/file" }, { ifEtag, isPermanent }));
-  await expect(remove("v0")).rejects.toMatchObject({ kind: "versionConflict" });
-  await remove(`v${versionId}`);
-  expect(await run((files) => listed(files, "/"))).toEqual([]);
-});
+test.each([false, true])(
+  "an entry is deleted only if it has the stated ETag (permanently: %s)",
+  async (isPermanent) => {
+    const { versionId } = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
+    const remove = (ifEtag: string) => run((files) => files.remove({ path: "/file" }, { ifEtag, isPermanent }));
+    await expect(remove("v0")).rejects.toMatchObject({ kind: "versionConflict" });
+    await remove(`v${versionId}`);
+    expect(await run((files) => listed(files, "/"))).toEqual([]);
+  },
+);
 
 test("an app password for one folder sees nothing above or beside it", async () => {
   const { entryId: folderId } = await run((files) => files.mkdir({ parent: { id: 0n }, name: "reach" }));

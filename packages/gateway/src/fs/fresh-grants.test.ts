@@ -7,7 +7,7 @@ async function* oneChunk(): AsyncGenerator<Uint8Array> {
   yield new Uint8Array(10_000);
 }
 
-it("writes with the new number of replicas at once, although it had asked for grants in advance", async () => {
+it("uses a new replica count immediately, even though it has fetched grants in advance", async () => {
   const simulated = await startSimulatedGateway();
   const { masters, bytes, world } = simulated;
   const replicaCounts: number[] = [];

@@ -48,7 +48,7 @@ function start(digit: string, parentId = 0n) {
   return simulated.settle(apiOf(gateway, caller, simulated.scope()).startUpload(upload));
 }
 
-test("the limit of entries follows the quota until an administrator sets one", async () => {
+test("the entry limit is derived from the quota until an administrator sets a limit", async () => {
   const seen = [];
   for (const change of [
     {},
@@ -63,7 +63,7 @@ test("the limit of entries follows the quota until an administrator sets one", a
   expect(seen).toEqual([5_000_000n, 1000n, 2_000_000n, 7n, 5_000_000n]);
 });
 
-test("every way to make an entry stops at the limit, until the trash is emptied", async () => {
+test("every method that creates an entry is refused at the limit until the trash is emptied", async () => {
   const { settle, scope } = simulated;
   const copy = (entryId: bigint) => settle(gateway.files(caller, scope()).copy({ id: entryId }, { name: "copy" }));
   await set({ entriesMax: 5n });
@@ -86,7 +86,7 @@ test("every way to make an entry stops at the limit, until the trash is emptied"
   expect(await limits()).toMatchObject({ entryCount: 3n, uploadCount: 0n });
 });
 
-test("unfinished uploads are limited and listed, and cancelling one makes room", async () => {
+test("unfinished uploads are limited and listed, and cancelling one allows another", async () => {
   const { settle, scope } = simulated;
   const list = (who: Caller, limit = 0, cursor: Uint8Array = noBytes) =>
     settle(gateway.files(who, scope()).uploads.list({ limit, cursor }));

@@ -43,7 +43,7 @@ beforeEach(async () => {
 });
 
 describe("a listing", () => {
-  /** Renames the last entry to come first, before each of the next so many pages that follow another. */
+  /** Before each of the next `count` follow-up pages, renames the last entry so that it sorts first. */
   function disturb(count: number, { losesSnapshot = false } = {}): void {
     const { masters } = simulated;
     const { queries } = masters;
@@ -57,12 +57,12 @@ describe("a listing", () => {
     masters.queries = { ...queries, listFolder };
   }
 
-  test("shows one moment, however the folder changes between its pages", async () => {
+  test("shows a consistent snapshot, however the folder changes between pages", async () => {
     disturb(Infinity);
     expect(namesIn(await pagesOf("/in", { pageEntries: 1 }))).toEqual(["b", "c", "d"]);
   });
 
-  test("begins again if the leader has lost its snapshot, and at last fails before its first page", async () => {
+  test("restarts if the leader has lost its snapshot, and after repeated losses fails before the first page", async () => {
     disturb(1, { losesSnapshot: true });
     expect(namesIn(await pagesOf("/in", { pageEntries: 1 }))).toEqual(["a0", "b", "c"]);
     await run((files) => files.move({ path: "/in/a0" }, { name: "d" }));
@@ -71,7 +71,7 @@ describe("a listing", () => {
     await expect(first).rejects.toMatchObject({ kind: "unavailable" });
   });
 
-  test("has the same entries as a page, and dead properties on request only", async () => {
+  test("has the same entries as listPage, and includes dead properties only on request", async () => {
     const properties = [{ namespace: "urn:a", name: "colour", value: "red" }];
     await write("/in/sub/e");
     await simulated.settle(api().createUser(bobs));
@@ -88,7 +88,7 @@ describe("a listing", () => {
   });
 
   test("has every entry once, a few hundred at a time", async () => {
-    // A soak also has more than the leader reads in one slice.
+    // In a soak run, there are also more entries than the leader reads in one slice.
     const names = Array.from({ length: inject("isSoak") ? 2100 : 210 }, (_, number) => `folder ${number}`);
     const make = (name: string) => simulated.gateway.files(owner, simulated.scope()).mkdir(target(`/in/${name}`));
     for (let first = 0; first < names.length; first += 210)
@@ -110,7 +110,7 @@ describe("a listing", () => {
   });
 });
 
-describe("what is shared", () => {
+describe('the folder "Shared with me"', () => {
   let guest: Caller;
 
   beforeEach(async () => {
@@ -119,7 +119,7 @@ describe("what is shared", () => {
     await write("/in/sub/deep/e");
   });
 
-  test("is in the listing of the root, whose ETag changes with it and with nothing else", async () => {
+  test("appears in the root folder's listing, whose ETag changes with the shared items but not with items beside them", async () => {
     let before = (await stat("/", guest)).tag;
     const changes = async (change: () => Promise<unknown>) => {
       await change();
@@ -148,7 +148,7 @@ describe("what is shared", () => {
     ]);
   });
 
-  /** What the masters let a caller do, found by trying. */
+  /** Finds out what the masters let a caller do, by trying each action. */
   async function tried({ entryId: id, name }: Entry, who: Caller) {
     const may = async (work: (files: FileSystem) => Promise<unknown>) =>
       (await run(work, who).then(() => true, ignoringKinds("denied", "invalidArgument"))) === true;
@@ -156,7 +156,7 @@ describe("what is shared", () => {
       mayAdd: await may((files) => files.mkdir({ parent: { id }, name: "tried" }, { keepExisting: true })),
       mayEdit: await may((files) => files.setAttributes({ id }, {})),
       mayMove: await may((files) => files.move({ id }, { name })),
-      // A refusal for the ETag comes after that for the access.
+      // Access is checked before the ETag, so a version conflict means that the deletion would be allowed.
       mayRemove: await may((files) => files.remove({ id }, { ifEtag: "none" }).catch(ignoringKinds("versionConflict"))),
     };
   }

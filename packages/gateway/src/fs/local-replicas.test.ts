@@ -9,7 +9,7 @@ import { storeFile } from "../testing/calls.ts";
 const chunkSizeBytes = 1024 * 1024;
 const content = Uint8Array.from({ length: chunkSizeBytes + 100 }, (_, at) => at % 251);
 
-/** The gateway shares its machine with `node-1`. `open` is how it reaches that node's disk. */
+/** Starts a gateway on the same machine as `node-1`. `through` can wrap the function that opens that node's files. */
 async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["disk"]["open"] = (open) => open) {
   const openedPaths: string[] = [];
   const machine = {
@@ -46,7 +46,7 @@ async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["
   return { machine, openedPaths, readOften, events, disk, settle, world, open, scope };
 }
 
-test("the memory of a piece is used again only after it was given back", async () => {
+test("a piece's memory is reused only after it has been recycled", async () => {
   const { machine, open, scope, settle } = await start();
   machine.hasAddress = async () => true;
   const file = await open();
@@ -64,7 +64,7 @@ test("the memory of a piece is used again only after it was given back", async (
 test("a small extent comes from the node on this machine, and from another one if it is damaged there", async () => {
   const { open, scope, settle, world, events, readOften, openedPaths, disk } = await start();
   await readOften();
-  // The last 100 bytes are a chunk of their own, which has the next id.
+  // The last 100 bytes are in a separate chunk, which has the next id.
   const path = must(openedPaths[0], "a file was read").replace(/(.)\.1$/, (_, digit) => `${Number(digit) + 1}.1`);
   await settle((await settle(disk.open(path, "readWrite"))).write(Uint8Array.of(255), 0));
   const piece = await settle((await open()).readAtOnce({ offsetBytes: chunkSizeBytes, lengthBytes: 100 }, scope()));
@@ -85,7 +85,7 @@ test("a part of a chunk comes from the node, because only the node can verify it
   expect(openedPaths).toEqual([]);
 });
 
-test("a damaged file is not served, and its node sets it aside", async () => {
+test("a damaged chunk file is not served, and its node sets it aside", async () => {
   const { readOften, openedPaths, events, disk, settle, world } = await start();
   await readOften();
   const file = await settle(disk.open(must(openedPaths[0], "a file was read"), "readWrite"));
@@ -95,7 +95,7 @@ test("a damaged file is not served, and its node sets it aside", async () => {
   expect(events).toContain("replicaLost");
 });
 
-test("files that the gateway may not open come over the network, and are left alone for a while", async () => {
+test("chunk files that the gateway may not open are read over the network, and not tried again for a while", async () => {
   const { readOften, openedPaths } = await start(() => () => Promise.reject(new HoldfastError("diskFailed", "EACCES")));
   await readOften();
   const triedCount = openedPaths.length;
@@ -103,7 +103,7 @@ test("files that the gateway may not open come over the network, and are left al
   expect([triedCount > 0, openedPaths.length]).toEqual([true, triedCount]);
 });
 
-test("a disk that hangs fails no read, and gets only three threads", async () => {
+test("a hanging disk causes no read to fail, and occupies at most three threads", async () => {
   const { readOften, openedPaths, machine, world } = await start(() => () => new Promise(() => undefined));
   machine.hasAddress = async () => true;
   await readOften();
@@ -118,7 +118,7 @@ test("a read is not left hanging when every replica is on a disk that hangs", as
   await readOften(undefined, 1);
 });
 
-test("reads that are cancelled while they wait for their turn open nothing", async () => {
+test("queued reads that are cancelled open no files", async () => {
   const gate = Promise.withResolvers<void>();
   const { readOften, openedPaths, machine, world } = await start(
     (open) => (path, mode) => gate.promise.then(() => open(path, mode)),

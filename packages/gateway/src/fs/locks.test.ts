@@ -28,7 +28,7 @@ function save(name: string, source: AsyncIterable<Uint8Array>, lengthBytes: numb
 
 const saveSmall = (name: string, ...tokens: string[]) => save(name, once(Uint8Array.of(1)), 1, ...tokens);
 
-test.each([1, 20_000, 300_000])("a file of %i bytes carries the tokens of its request", async (sizeBytes) => {
+test.each([1, 20_000, 300_000])("a write of %i bytes presents the lock tokens of its request", async (sizeBytes) => {
   const name = `of ${sizeBytes}`;
   const { lock, isCreated } = await simulated.settle(files(owner).locks.lock({ path: `/${name}` }));
   const saveWith = (...tokens: string[]) => save(name, once(new Uint8Array(sizeBytes)), sizeBytes, ...tokens);
@@ -40,7 +40,7 @@ test.each([1, 20_000, 300_000])("a file of %i bytes carries the tokens of its re
   ]);
 });
 
-test("a large file is refused before it has been sent", async () => {
+test("a large write to a locked file is refused before it has been sent", async () => {
   await simulated.settle(files(owner).locks.lock({ path: "/large" }));
   let sentMiB = 0;
   async function* slowly() {
@@ -49,7 +49,7 @@ test("a large file is refused before it has been sent", async () => {
   expect([await save("large", slowly(), 20 * 2 ** 20), sentMiB < 5]).toEqual(["locked", true]);
 });
 
-test("a retry gets the same lock, which outlasts a restart of the master, and lapses by itself", async () => {
+test("a retry gets the same lock, which survives a restart of the master and expires automatically", async () => {
   const scope = simulated.scope();
   const take = () =>
     simulated.settle(simulated.gateway.files(owner, scope).locks.lock({ path: "/kept" }, { timeoutSeconds: 600 }));
@@ -67,7 +67,7 @@ test("a retry gets the same lock, which outlasts a restart of the master, and la
   expect(await simulated.settle(files(owner).locks.of({ path: "/kept" }))).toEqual([]);
 });
 
-test("who may only read gets a lock that blocks nobody", async () => {
+test("a read-only caller gets a lock that blocks nobody", async () => {
   const account = { email: "viewer@example.org", password: "a long password" };
   const api = () => apiOf(simulated.gateway, owner, simulated.scope());
   await simulated.settle(api().createUser(account));

@@ -27,7 +27,7 @@ async function start(config: Parameters<typeof startSimulatedGateway>[0] = {}) {
     ...simulated,
     write,
     open,
-    /** Lets other programs fill the disks of these machines. */
+    /** Fills the disks of these machines, as other software could. */
     fillDisks: async (hosts: readonly Pick<(typeof cluster.nodes)[number], "machine">[], leftBytes: number) => {
       for (const {
         machine: { disk },
@@ -56,12 +56,12 @@ async function start(config: Parameters<typeof startSimulatedGateway>[0] = {}) {
           files.map(({ entryId }) => gateway.files(caller, scope()).remove({ id: entryId }, { isPermanent: true })),
         ),
       ),
-    /** How often a kind of event is in each log entry that has it. */
+    /** Returns the number of events of a kind in each log entry that has any. */
     perEntry: (kind: string) => batches.map((kinds) => kinds.filter((one) => one === kind).length).filter(Boolean),
   };
 }
 
-test("the first file goes alone, and those behind it share a chunk and a log entry", async () => {
+test("the first file is written alone, and the files queued behind it share a chunk and a log entry", async () => {
   const { writeAll, perEntry, read } = await start();
   const files = await writeAll("abcdef");
   expect(perEntry("versionCommitted")).toEqual([1, 5]);
@@ -92,11 +92,11 @@ test("each file of a group has its own refusal, cancellation and request id", as
   void writes[0]?.then(() => leaving.abort());
   expect(await outcomes(writes)).toEqual(["a", "nameTaken", "b", "nameTaken", "cancelled", "d"]);
   expect(await outcomes([write("e"), write("d", repeated), write("c")])).toEqual(["e", "d", "c"]);
-  // The entries hold a; b and d; e and c. The retry of d is not stored again.
+  // The three log entries contain a, then b and d, then e and c. The retry of d is not stored again.
   expect(perEntry("versionCommitted")).toEqual([1, 2, 2]);
 });
 
-test("a pack is rewritten once it is mostly dead, and a download from before finds the new place", async () => {
+test("a pack is rewritten once most of it is deleted, and a download that began earlier finds the new location", async () => {
   const { writeAll, purge, open, readAll, scope, world, perEntry, addGateway } = await start();
   addGateway();
   const files = await writeAll("abcde");
@@ -118,7 +118,7 @@ test.each([
   ["another file on each node costs nothing", [0, 1, 2], []],
 ])("when all replicas of a pack are damaged, %s", async (_name, damagedPositions, lostNames) => {
   const { writeAll, read, cluster, world, perEntry, status } = await start();
-  // The first file goes alone.
+  // The first file is written alone, so only the others share a pack.
   const files = await writeAll("abcdef");
   await world.runFor(1000);
   const path = pathOf({ chunkId: 2, generation: 1 });
@@ -133,7 +133,7 @@ test.each([
     }
     return names;
   };
-  // For a part of a file the nodes verify the whole block, so each of them finds its damage.
+  // To read part of a file, the nodes verify the whole block, so each node detects its damaged replica.
   const part = read(must(files[1], "it was written"), { offsetBytes: 0, lengthBytes: 1 });
   await expect(part).rejects.toMatchObject({ kind: "dataLoss" });
   await world.runFor(60_000);
@@ -142,13 +142,13 @@ test.each([
   expect((await status()).chunks?.missing).toBe(BigInt(lostNames.length));
 });
 
-test("a pack that is less than half dead is shown, and rewritten in the reserve once the disks are full", async () => {
+test("a pack with less than half deleted is reported, and rewritten in the reserved space once the disks are full", async () => {
   const { writeAll, purge, read, world, cluster, perEntry, fillDisks, status } = await start();
   const files = await writeAll("abcdef");
   await purge(files.slice(1, 2));
   await world.runFor(15_000);
   expect([(await status()).deadPackBytes, perEntry("extentsMoved")]).toEqual([BigInt(3 * sizeBytes), []]);
-  // Far below the reserves of nodes and masters.
+  // This leaves far less free space than the nodes and masters reserve.
   await fillDisks([...cluster.nodes, ...cluster.masters], 1_000_000);
   await world.runFor(10_000);
   const { deadPackBytes, nodes } = await status();
@@ -159,7 +159,7 @@ test("a pack that is less than half dead is shown, and rewritten in the reserve 
   for (const file of files.slice(2)) expect(await read(file)).toEqual(contentOf(file.name));
 });
 
-test("one full node of three gets its space back too", async () => {
+test("space is also freed if only one of three nodes is full", async () => {
   const { writeAll, purge, world, cluster, perEntry, fillDisks } = await start();
   const files = await writeAll("abcdef");
   await fillDisks(cluster.nodes.slice(0, 1), 1_000_000);
@@ -168,7 +168,7 @@ test("one full node of three gets its space back too", async () => {
   expect(perEntry("extentsMoved")).toEqual([1]);
 });
 
-test("an upload waits for the space of deleted small files, and is told when that can't be freed", async () => {
+test("an upload waits for the space of deleted small files, and gets an error if that space cannot be freed", async () => {
   const { writeAll, write, purge, settle, world, cluster, fillDisks, perEntry } = await start();
   const files = await writeAll("abcdefghijklmn");
   await fillDisks(cluster.nodes, 20_000);
@@ -178,7 +178,7 @@ test("an upload waits for the space of deleted small files, and is told when tha
     /cluster is full.* 180 kB of deleted small files can't be freed yet/,
   );
   expect(perEntry("extentsMoved")).toEqual([]);
-  // Just inside the reserve of 10 %.
+  // This leaves slightly less free space than the reserve of 10 %.
   await fillDisks(
     cluster.nodes,
     Math.floor(must(cluster.nodes[0], "there are nodes").machine.disk.capacityBytes / 10) - 20_000,

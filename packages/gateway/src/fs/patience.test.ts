@@ -17,7 +17,10 @@ beforeEach(async () => {
   ({ caller } = await simulated.signIn());
 });
 
-/** Runs work with a usual scope and with one that has long retries, while something is away for 20 s. Returns which succeeded. */
+/**
+ * Runs work with a normal scope and with a scope that has long retries, during an outage of 20 s. Returns which of them
+ * succeeded.
+ */
 async function during(
   setAway: (isAway: boolean) => void,
   work: (scope: ReturnType<typeof withLongRetries>) => Promise<unknown>,
@@ -48,7 +51,7 @@ test("a scope with long retries waits for the nodes, to write and to read", asyn
     const results = await Promise.allSettled([read(), write(scope.retryForMs === undefined ? 100_000 : 100_001)]);
     outcomes.push(results.map(({ status }) => status).join());
   });
-  // Every write waits as long as the leader has no nodes to grant.
+  // Every write waits while the leader has no nodes for which to grant chunks.
   expect(outcomes).toEqual(["rejected,fulfilled", "fulfilled,fulfilled"]);
 });
 
@@ -63,7 +66,7 @@ test("a request makes several changes, each exactly once", async () => {
   expect(await simulated.settle(both(files(scope)))).toEqual(made);
 });
 
-test("the copy of a large folder is awaited", async () => {
+test("copying a large folder can be awaited until it is complete", async () => {
   const { entryId: id } = await simulated.settle(files().mkdir({ parent: top, name: "large" }));
   const names = Array.from({ length: 110 }, (_, number) => String(number));
   await simulated.settle(Promise.all(names.map((name) => files().mkdir({ parent: { id }, name }))));

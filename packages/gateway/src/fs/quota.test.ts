@@ -4,7 +4,7 @@ import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulat
 import type { Caller } from "./caller.ts";
 import { apiOf, storeFile } from "../testing/calls.ts";
 
-/** Large enough for the check in advance. */
+/** Large enough to trigger the early quota check. */
 const largeBytes = 1024 * 1024;
 
 let simulated: SimulatedGateway;
@@ -17,7 +17,7 @@ beforeEach(async () => {
   await simulated.settle(apiOf(simulated.gateway, owner, simulated.scope()).changeUser(change));
 });
 
-/** A client that needs a second of simulated time for each MiB. */
+/** Yields zeros at one MiB per second of simulated time. */
 async function* zeros(lengthBytes: number): AsyncGenerator<Uint8Array> {
   isSent = false;
   for (let left = lengthBytes; left > 0; left -= largeBytes) {
@@ -32,14 +32,14 @@ function write(lengthBytes: number, { caller = owner, scope = simulated.scope(),
   return simulated.settle(storeFile(simulated.gateway.files(caller, scope), file));
 }
 
-test("the retry of a file that used up the quota gets the first answer", async () => {
+test("the retry of an upload that used up the quota gets the first result", async () => {
   const scope = simulated.scope();
   const first = await write(largeBytes, { scope });
   expect(await write(largeBytes, { scope })).toEqual(first);
   await expect(write(largeBytes, { name: "b" })).rejects.toMatchObject({ kind: "quotaExceeded" });
 });
 
-test("an older version gives way to an upload, but not to that of a restricted app password", async () => {
+test("an old version is deleted to make space for an upload, unless the upload uses a restricted app password", async () => {
   await write(largeBytes);
   await write(1);
   const caller = { ...owner, access: { ...owner.access, mayDeletePermanently: false } };
@@ -48,7 +48,7 @@ test("an older version gives way to an upload, but not to that of a restricted a
   expect(await write(largeBytes, { name: "b" })).toMatchObject({ sizeBytes: largeBytes });
 });
 
-test("a caller who is limited to a folder is refused before all is sent", async () => {
+test("a folder-limited caller's upload is refused before all of it has been sent", async () => {
   const caller = { ...owner, access: { ...owner.access, folderId: owner.rootEntryId } };
   await expect(write(4 * largeBytes, { caller })).rejects.toMatchObject({ kind: "quotaExceeded" });
   expect(isSent).toBe(false);

@@ -28,7 +28,7 @@ test.each([
   ["packed", 5000],
   ["chunked", 70_000],
   ["long", 2 * segmentBytes + 1],
-])("the id of a stored file (%s) is answered only for the same file", async (name, lengthBytes) => {
+])("the request id of a stored file (%s) counts as a retry only for the same file", async (name, lengthBytes) => {
   const { settle, scope, gateway } = simulated;
   const same = scope();
   const folder = await settle(gateway.files(caller, scope()).mkdir({ parent: { id: 0n }, name: `${name}s` }));
@@ -48,7 +48,7 @@ test.each([
   expect(await settle(put(retry, same))).toEqual(first);
 });
 
-test("of two files that arrive together with one id, one is refused and the rest of their group is stored", async () => {
+test("if two files arrive together with the same id, one is refused and the rest of their group is stored", async () => {
   const { settle, scope } = simulated;
   const same = scope();
   const answers = [
@@ -65,7 +65,7 @@ test("of two files that arrive together with one id, one is refused and the rest
   ]);
 });
 
-test("another gateway tells a retry from another request after the master has started again", async () => {
+test("another gateway can distinguish a retry from a new request after the master has restarted", async () => {
   const { settle, scope, gateway } = simulated;
   const same = scope();
   const first = await settle(gateway.files(caller, same).mkdir({ parent: { id: 0n }, name: "once" }));

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { apiOf } from "../testing/calls.ts";
 
-test("a request id brings back the outcome of one's own request, and of nobody else's", async () => {
+test("a repeated request id returns the outcome of the caller's own request, never another user's", async () => {
   const { gateway, settle, signIn, scope } = await startSimulatedGateway();
   const { caller: ada } = await signIn();
   const mallory = { email: "mallory@example.org", password: "battery staple" };

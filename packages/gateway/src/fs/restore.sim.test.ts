@@ -16,7 +16,7 @@ async function start() {
   const simulated = await startSimulatedGateway({}, { wallMs: Date.UTC(2027, 0) });
   const { gateway, settle, scope, cluster } = simulated;
   const { caller } = await simulated.signIn();
-  // A gateway is ready with two nodes. The backup is to know all three.
+  // A gateway is ready with two nodes, but the backup must include all three.
   while (cluster.nodes.some(({ running }) => !running?.node().nodeId)) await simulated.world.runFor(100);
   await simulated.world.runFor(1000);
   const eventKinds: string[] = [];
@@ -37,7 +37,7 @@ async function start() {
           files.map(({ entryId }) => gateway.files(caller, scope()).remove({ id: entryId }, { isPermanent: true })),
         ),
       ),
-    /** For each file its name if its content is right, or else the kind of the error. */
+    /** Returns each file's name if its content is correct, or else the kind of error. */
     async readEach(files: readonly StoredFile[]) {
       const outcomes: string[] = [];
       for (const { entryId, name } of files)
@@ -59,7 +59,7 @@ async function start() {
   };
 }
 
-test("a backup alone finds the files that were compacted twice since, and their copies", async () => {
+test("a restore from a backup alone finds files and their copies that have been compacted twice since", async () => {
   const simulated = await start();
   const { world, purge, count, gateway, caller, scope, masters } = simulated;
   const [, ...files] = await simulated.writeAll("_abcdefghi");
@@ -89,7 +89,7 @@ test("a backup alone finds the files that were compacted twice since, and their 
   expect(count("replicaSearchEnded")).toBe(1);
 });
 
-test("nodes bring back from their trash what a backup needs", async () => {
+test("nodes recover the chunks that a restored backup needs from their trash", async () => {
   const simulated = await start();
   const files = await simulated.writeAll("abc");
   const restore = await backUp(simulated);

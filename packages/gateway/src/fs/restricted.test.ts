@@ -35,7 +35,7 @@ test("a restricted app password can name a pinned version, but not rename it", a
   expect([await pin(app, "junk"), await pin(app, ""), await pin(app, "signed")]).toEqual(["denied", "denied", "done"]);
 });
 
-test("a restricted app password reaches only the unfinished uploads that it began", async () => {
+test("a restricted app password can access only the unfinished uploads that it started", async () => {
   const app = restricted(1);
   const [owners, others, own] = ["a".repeat(32), "b".repeat(32), "c".repeat(32)];
   for (const [caller, uploadId] of [

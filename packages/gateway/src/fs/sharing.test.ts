@@ -9,7 +9,7 @@ import { Requester } from "./requester.ts";
 
 const bobs = { email: "bob@example.org", password: "another long password" };
 let simulated: SimulatedGateway;
-/** The guest is at another gateway than the owner. */
+/** The guest's gateway, which is not the one that the owner uses. */
 let other: ConnectedGateway;
 let owner: Caller;
 let guest: Caller;
@@ -35,7 +35,7 @@ beforeEach(async () => {
   tripsId = await mkdir(secretId, "Trips");
 });
 
-/** Opens the guest's watch. The function returns what it was told since the last call, after 300 ms. */
+/** Opens the guest's watch. The returned function waits 300 ms and returns the changes since its last call. */
 function watch(fromIndex = 0n): () => Promise<string[]> {
   const told: string[] = [];
   const place = (id: bigint) => (id === BigInt(sharedWithMeId) ? "shared" : id === tripsId ? "Trips" : String(id));
@@ -58,7 +58,7 @@ function watch(fromIndex = 0n): () => Promise<string[]> {
   };
 }
 
-test("line 11: a guest is told what happens in a share within 300 ms, and nothing of what is around it", async () => {
+test("a guest is notified of changes in a shared folder within 300 ms, and of no changes outside it", async () => {
   const told = watch();
   await told();
   await share(tripsId);
@@ -77,7 +77,7 @@ test("line 11: a guest is told what happens in a share within 300 ms, and nothin
   expect(await told()).toEqual(["reset"]);
 });
 
-test("a watch that resumes is not told what happened before the share", async () => {
+test("a resumed watch does not report changes from before the item was shared", async () => {
   const { index } = await settle(files(guest).stat({ path: "/" }));
   await share(await mkdir(0n, "Other"));
   await settle(api().createUser({ ...bobs, email: "cy@example.org" }));
@@ -88,7 +88,7 @@ test("a watch that resumes is not told what happened before the share", async ()
   expect(new Set(await watch(index)())).toEqual(new Set(["reset"]));
 });
 
-/** Reads one piece, revokes, and a second later reads on. Returns the kind of the error. */
+/** Reads one piece, revokes the share, and continues reading a second later. Returns the kind of error. */
 async function readAcrossRevocation(content: AsyncIterable<Uint8Array>): Promise<unknown> {
   const pieces = content[Symbol.asyncIterator]();
   await settle(pieces.next());
@@ -97,7 +97,7 @@ async function readAcrossRevocation(content: AsyncIterable<Uint8Array>): Promise
   return settle(pieces.next()).catch((error: { kind: string }) => error.kind);
 }
 
-test("a download under way ends within a second of the revocation", async () => {
+test("a running download ends within a second of the revocation", async () => {
   await write("film", 300_000);
   await share(tripsId);
   const file = await settle(files(guest).open({ path: "/Shared with me/Trips/film" }));
@@ -105,7 +105,7 @@ test("a download under way ends within a second of the revocation", async () => 
   expect(await readAcrossRevocation(content)).toBe("notFound");
 });
 
-test("so does a small one that the nodes have kept waiting", async () => {
+test("a small download that the nodes have delayed also ends after the revocation", async () => {
   await write("note", 10_000);
   await share(tripsId);
   const file = await settle(files(guest).open({ path: "/Shared with me/Trips/note" }));
@@ -115,7 +115,7 @@ test("so does a small one that the nodes have kept waiting", async () => {
   await expect(settle(read)).rejects.toMatchObject({ kind: "notFound" });
 });
 
-test("so does a zip whose files were read ahead, and it can't be resumed", async () => {
+test("a zip whose files were read ahead also ends after the revocation, and cannot be resumed", async () => {
   for (const name of ["a", "b", "c"]) await write(name, 70_000);
   await share(tripsId);
   const { archives } = other.gateway;
@@ -154,7 +154,10 @@ test("an editor who becomes a viewer loses a replaced version, in a running down
   expect((await settle(whileCurrent.next())).done).toBe(false);
 });
 
-/** Reads one piece as the owner, does something, and a second later reads on. Returns "goes on" or the kind of the error. */
+/**
+ * Reads one piece as the owner, calls `change`, and continues reading a second later. Returns "goes on" or the kind of
+ * error.
+ */
 async function readOwnAcross(change: () => unknown): Promise<string> {
   await write("film", 300_000);
   const file = await settle(files().open({ path: "/Secret/Trips/film" }));
@@ -171,7 +174,7 @@ async function readOwnAcross(change: () => unknown): Promise<string> {
 test.each([
   ["no role", Role.UNSPECIFIED, "notFound"],
   ["a role", Role.VIEWER, "goes on"],
-])("the owner's download is judged anew after a transfer that leaves them %s", async (_what, keptRole, expected) => {
+])("the owner's download is checked again after a transfer that leaves them %s", async (_what, keptRole, expected) => {
   const transfer = async () => {
     const by = (caller: Caller) => new Requester(simulated.masters, caller, simulated.scope());
     await settle(by(owner).execute("offerTransfer", { entryId: tripsId, receiverName: bobs.email, keptRole }));
@@ -180,19 +183,19 @@ test.each([
   expect(await readOwnAcross(transfer)).toBe(expected);
 });
 
-test("the owner's download goes on while their file is in the trash", async () => {
+test("the owner's download continues while their file is in the trash", async () => {
   expect(await readOwnAcross(() => settle(files().remove({ id: tripsId })))).toBe("goes on");
 });
 
 test.each([
   ["are silent", () => new Promise<never>(() => undefined)],
   ["fail", () => Promise.reject(new HoldfastError("unavailable", "There is no leader."))],
-])("the owner's download goes on while the masters %s", async (_what, getEntry) => {
+])("the owner's download continues while the masters %s", async (_what, getEntry) => {
   const { masters } = simulated;
   expect(await readOwnAcross(() => (masters.queries = { ...masters.queries, getEntry }))).toBe("goes on");
 });
 
-test("line 11: a search finds what is shared, with paths that begin at the share", async () => {
+test("a search finds shared items, with paths that begin at the share", async () => {
   await write("plan inside", 1);
   await mkdir(secretId, "plan beside");
   const loneId = await mkdir(secretId, "plan alone");

@@ -7,7 +7,7 @@ import { apiOf, storeFile, type TestFile } from "../testing/calls.ts";
 import { create } from "@bufbuild/protobuf";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 
-// No quota counts the chunks of a refused or repeated write, so they must not wait for the end of their grant.
+// The chunks of a refused or repeated write count towards no quota, so they must be freed before their grant expires.
 
 const chunkSizeBytes = 8192;
 /** More chunks than one command releases. */
@@ -56,7 +56,7 @@ test.each([
   expect(await chunkCount()).toBe(before);
 });
 
-test("a part and a file that come twice are kept once", async () => {
+test("a part or a file that is sent twice is stored once", async () => {
   const before = await chunkCount();
   const scope = simulated.scope();
   for (let time = 0; time < 2; time++) {

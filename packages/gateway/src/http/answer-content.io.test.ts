@@ -15,7 +15,7 @@ const endless: Content = {
 };
 
 test.each(["unauthenticated", "invalidArgument", "passwordNeeded", "internal"] as const)(
-  "a running download outlasts masters that are away, but ends when the check of its caller fails as %s",
+  "a running download continues while the masters are offline, but ends if authentication fails with %s",
   async (kind) => {
     const refusal = new HoldfastError(kind, "It has ended.");
     const checkCallerAgain = vi.fn<Exchange["checkCallerAgain"]>();

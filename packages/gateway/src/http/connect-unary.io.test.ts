@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(async () => edge.stop());
 
-/** `fetch` needs it for a body that is a stream; its types do not know that yet. */
+/** `fetch` requires this option for a streamed body, but its types do not include it yet. */
 const halfDuplex = { duplex: "half" };
 
 function call(method: string, body: NonNullable<RequestInit["body"]>, headers = {}): Promise<Response> {
@@ -25,7 +25,7 @@ test.each([
   ["a refusal", '{"path": "/nothing"}', 404],
   ["malformed JSON", '{"path"', 400],
   ["a field of another type", '{"path": 1}', 400],
-])("%s is answered as the library answers it", async (_what, body, status) => {
+])("%s gets the same response as from the Connect library", async (_what, body, status) => {
   const outcomeOf = async (response: Response) => {
     const { entry, code, message, details } = (await response.json()) as Record<string, unknown[] | undefined>;
     const headers = ["content-type", "cache-control"].map((name) => response.headers.get(name));
@@ -42,7 +42,7 @@ test("a message without a stated length is refused when it gets too large", asyn
   expect(await response.json()).toMatchObject({ code: "resource_exhausted" });
 });
 
-test("a long answer is compressed for those who accept it", async () => {
+test("a long response is compressed if the client accepts gzip", async () => {
   await Promise.all(Array.from({ length: 12 }, (_, at) => edge.store(`${at}`.padEnd(200, "x"), Buffer.of())));
   for (const encoding of ["gzip", "identity"]) {
     const response = await call("ListFolder", "{}", { "Accept-Encoding": `zstd, ${encoding}` });
@@ -51,7 +51,7 @@ test("a long answer is compressed for those who accept it", async () => {
   }
 });
 
-test("a call is given up when its time is over", async () => {
+test("a call is cancelled when its timeout expires", async () => {
   const { queries } = edge.masters;
   const { listStarred } = queries;
   const hang: typeof listStarred = async (request, options) => {

@@ -9,13 +9,13 @@ beforeAll(async () => {
 afterAll(async () => edge.stop());
 
 describe("limits and errors", () => {
-  test("headers that are too large is refused", async () => {
+  test("headers that are too large are refused", async () => {
     expect(await sendRaw(edge.port, `GET / HTTP/1.1\r\nHost: x\r\nX-Large: ${"x".repeat(20_000)}\r\n\r\n`)).toMatch(
       /^HTTP\/1.1 431/,
     );
   });
 
-  test("what is not HTTP is refused", async () => {
+  test("a request that is not HTTP is refused", async () => {
     expect(await sendRaw(edge.port, "hello\r\n\r\n")).toMatch(/^HTTP\/1.1 400/);
   });
 
@@ -29,7 +29,7 @@ describe("limits and errors", () => {
     expect(await response.json()).toMatchObject({ code: "resource_exhausted" });
   });
 
-  test("unknown addresses and methods", async () => {
+  test("unknown URLs and methods are refused", async () => {
     expect((await fetch(`${edge.origin}/api/v1/nothing`)).status).toBe(404);
     expect((await fetch(`${edge.origin}/holdfast.drive.v1.DriveService/Nothing`, { method: "POST" })).status).toBe(404);
     const response = await fetch(`${edge.origin}/api/v1/files`, { method: "DELETE", headers: edge.bearer });
@@ -39,7 +39,7 @@ describe("limits and errors", () => {
     );
   });
 
-  test("health", async () => {
+  test("the health endpoints respond", async () => {
     expect(await (await fetch(`${edge.origin}/healthz`)).text()).toBe("ok\n");
     expect((await fetch(`${edge.origin}/readyz`)).status).toBe(200);
     await edge.store("measured.txt", Buffer.from("x"));

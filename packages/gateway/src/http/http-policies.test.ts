@@ -8,7 +8,7 @@ import { parseRange } from "./range.ts";
 import { mayChangeState } from "./same-origin.ts";
 
 describe("ranges", () => {
-  test("a part always lies within the file", () => {
+  test("a parsed range is always within the file", () => {
     fc.assert(
       fc.property(
         fc.nat(1000),
@@ -24,7 +24,7 @@ describe("ranges", () => {
       ),
     );
   });
-  test("an empty file has no part", () => {
+  test("an empty file has no satisfiable range", () => {
     expect(["bytes=0-", "bytes=-1", "bytes=0-0"].map((header) => parseRange(header, 0).kind)).toEqual([
       "unsatisfiable",
       "unsatisfiable",
@@ -53,7 +53,7 @@ test("any name is encoded in printable ASCII and can be decoded", () => {
   );
 });
 
-test("types depend only on the extension", () => {
+test("content types depend only on the file extension", () => {
   expect(
     ["a.PDF", "b.html", "noextension", ".html", "x.constructor", "photo.JPEG", "a.ts", "b.epub"].map(contentTypeOf),
   ).toEqual([
@@ -73,7 +73,7 @@ test("types depend only on the extension", () => {
   ).toBe(true);
 });
 
-test("conditions", () => {
+test("conditional headers are evaluated against the ETag", () => {
   const none = { ifMatch: undefined, ifNoneMatch: undefined, ifRange: undefined };
   expect(evaluateConditions(none, `"v1"`)).toBe("go");
   expect(evaluateConditions({ ...none, ifNoneMatch: "*" }, `"v1"`)).toBe("notModified");
@@ -95,14 +95,14 @@ test("the cookie is found among others, and only under its own name", () => {
   );
 });
 
-test("a neighbouring host can't plant a sign-in with a provider", () => {
+test("another host in the same domain cannot inject the single sign-on cookie", () => {
   const secure = sessionCookies({ basePath: "/", isAlwaysSecure: true });
   const given = secure.storeJourney({ token: "t", isSecure: true });
   expect(given).toBe("__Host-sign-in=t; Max-Age=600; Path=/; HttpOnly; SameSite=Lax; Secure");
   expect([given, "holdfast-sign-in=planted"].map((header) => secure.readJourney(header))).toEqual(["t", undefined]);
 });
 
-test("which requests may change data", () => {
+test("only same-origin requests and requests without cookies may change data", () => {
   const page = { method: "POST", origin: undefined, secFetchSite: undefined, isMarked: false, hasCookie: true };
   const verdict = (claims: Partial<Parameters<typeof mayChangeState>[0]>): boolean =>
     mayChangeState({ ...page, ...claims }, ["http://drive:8080"]);

@@ -7,7 +7,7 @@ import { defaultHttpConfig } from "./http-config.ts";
 import { startHttpServer, type HttpHandler } from "./http-server.ts";
 import { sendBody } from "./send-body.ts";
 
-/** Sends a request, and reads nothing of the answer that has begun to come. */
+/** Sends a request and waits for the response to begin, without reading it. */
 async function ask(handler: HttpHandler, connection: "close" | "keep-alive") {
   const config = { ...defaultHttpConfig, webDirectory: "/nonexistent", port: 0, stopGraceMs: 60_000 };
   const server = await startHttpServer(config, handler);
@@ -18,7 +18,7 @@ async function ask(handler: HttpHandler, connection: "close" | "keep-alive") {
   return { server, socket, readBody };
 }
 
-test("a malformed request gets no answer within the body of the one before it", async () => {
+test("the error for a malformed request is not written into the body of the previous response", async () => {
   const answerHalf: HttpHandler = (_, response) => void response.writeHead(200, { "Content-Length": 8 }).write("half");
   const { server, socket, readBody } = await ask(answerHalf, "keep-alive");
   socket.write("junk\r\n\r\n");
@@ -53,8 +53,8 @@ test.each([
   await server.stop();
 });
 
-test("a server that stops lets a client take the last piece of its download", async () => {
-  // More than the buffers of a connection hold.
+test("a stopping server lets a client receive the last piece of its download", async () => {
+  // This is more than the buffers of a connection can hold.
   const lengthBytes = 16_000_000;
   const onPause = vi.fn<() => void>();
   const body = {

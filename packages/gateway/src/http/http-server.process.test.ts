@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 const openFilesMax = 200;
 
-/** Prints its port, and opens a file for every request. */
+/** A server that prints its port and opens a file for every request. */
 const program = `
   import { readFile } from "node:fs";
   import { defaultHttpConfig } from "./http-config.ts";
@@ -14,14 +14,17 @@ const program = `
     readFile("http-server.ts", (error) => response.end(error?.code ?? "opened")));
   console.log(address.split(":")[1]);`;
 
-test.runIf(process.platform === "linux")("idle connections leave room for files and new clients", async () => {
-  using cleanup = new DisposableStack();
-  const command = `ulimit -n ${openFilesMax}; exec "$0" --input-type=module --eval "$1"`;
-  const server = cleanup.use(spawn("sh", ["-c", command, process.execPath, program], { cwd: import.meta.dirname }));
-  const port = Number(String(await once(server.stdout, "data")));
-  const open = () => cleanup.adopt(connect(port, "127.0.0.1"), (socket) => socket.destroy());
-  await Promise.all(Array.from({ length: openFilesMax }, () => once(open(), "connect")));
-  const last = open();
-  last.write("GET / HTTP/1.1\r\nHost: drive\r\n\r\n");
-  expect(String(await once(last, "data"))).toMatch(/opened$/);
-});
+test.runIf(process.platform === "linux")(
+  "idle connections leave enough file descriptors for files and new clients",
+  async () => {
+    using cleanup = new DisposableStack();
+    const command = `ulimit -n ${openFilesMax}; exec "$0" --input-type=module --eval "$1"`;
+    const server = cleanup.use(spawn("sh", ["-c", command, process.execPath, program], { cwd: import.meta.dirname }));
+    const port = Number(String(await once(server.stdout, "data")));
+    const open = () => cleanup.adopt(connect(port, "127.0.0.1"), (socket) => socket.destroy());
+    await Promise.all(Array.from({ length: openFilesMax }, () => once(open(), "connect")));
+    const last = open();
+    last.write("GET / HTTP/1.1\r\nHost: drive\r\n\r\n");
+    expect(String(await once(last, "data"))).toMatch(/opened$/);
+  },
+);

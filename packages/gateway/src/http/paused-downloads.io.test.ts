@@ -22,7 +22,7 @@ beforeAll(async () => {
     },
   });
   path = `/api/v1/files/${await edge.store("film.bin", Buffer.from("film"))}/content`;
-  // The content does not come from the nodes: on a busy machine they would take longer than the idle timeout.
+  // The content is faked, because on a busy machine the nodes would take longer than the idle timeout.
   const film: Pick<OpenFile, "sizeBytes" | "read" | "recycle"> = {
     sizeBytes: bytes.length,
     read: async function* ({ offsetBytes, lengthBytes }) {
@@ -30,7 +30,7 @@ beforeAll(async () => {
       for (let at = offsetBytes; at < end; at += 65_536)
         yield Buffer.from(bytes.subarray(at, Math.min(end, at + 65_536)));
     },
-    // As the next download would overwrite it.
+    // Overwrite recycled memory, as the next download would.
     recycle: (piece) => void (recycledBytes += piece.fill(0).length),
   };
   const { files } = edge.gateway;
@@ -65,7 +65,7 @@ async function untilIdleTimeout(): Promise<void> {
   await once(socket, "close");
 }
 
-test("a download that pauses longer than all timeouts is complete", async () => {
+test("a download completes even if it pauses for longer than all timeouts", async () => {
   const response = await openPaused();
   await untilPaused(1);
   await untilIdleTimeout();

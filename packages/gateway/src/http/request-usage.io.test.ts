@@ -25,7 +25,7 @@ async function startGateway(http: Partial<HttpConfig>) {
 
 const closed = (socket: Socket) => new Promise((resolve) => socket.resume().once("close", resolve));
 
-test("idle connections from the same address keep out neither an account's connection nor a new one", async () => {
+test("idle connections from the same IP address displace neither a signed-in connection nor a new one", async () => {
   const edge = await startGateway({ connectionsMax: 8 });
   const path = `/api/v1/files/${await edge.store("a", Buffer.from("a"))}/content`;
   const request = `HEAD ${path} HTTP/1.1\r\nHost: a\r\nAuthorization: ${edge.bearer.Authorization}\r\n\r\n`;
@@ -57,7 +57,7 @@ test.each([
   },
 );
 
-test("of the responses that nobody reads, the oldest one of the client with the most is closed", async () => {
+test("when unread responses fill the memory, the oldest response of the heaviest client is closed", async () => {
   // This is more than the buffers of a connection hold.
   const body = Buffer.alloc(16_000_000);
   const limits = { ...defaultHttpConfig.memory, bufferBytesMax: 3.5 * body.length };

@@ -32,7 +32,7 @@ afterAll(async () => {
 const get = async (path: string, headers: Record<string, string> = {}): Promise<Response> =>
   fetch(edge.origin + path, { headers });
 
-test("the page answers at every address of the application, under a strict policy", async () => {
+test("the web app is served at each of its URLs, with a strict content security policy", async () => {
   for (const path of ["/", "/f/12", "/signin", "/setup?token=x", "/trash/", "/admin/machines/attic.lan"]) {
     const response = await get(path, { Accept: "text/html" });
     expect([response.status, await response.text()]).toEqual([200, "<!doctype html>drive"]);
@@ -41,7 +41,7 @@ test("the page answers at every address of the application, under a strict polic
     expect(response.headers.get("content-security-policy")).toMatch(/script-src 'self';.*frame-ancestors 'none'/);
     expect(response.headers.get("referrer-policy")).toBe("no-referrer");
     expect(response.headers.get("x-content-type-options")).toBe("nosniff");
-    // Only browsers that would obey it get it.
+    // This header is sent only to browsers that would obey it.
     expect(response.headers.get("cross-origin-opener-policy")).toBeNull();
     const secure = await get(path, { Accept: "text/html", "Sec-Fetch-Site": "none" });
     expect(secure.headers.get("cross-origin-opener-policy")).toBe("same-origin");
@@ -58,7 +58,7 @@ test("the language of the request selects the HTML file, and languages share the
   expect(await (await get("/assets/de/app-1a2b.js")).text()).toBe("script()");
 });
 
-test("the frame for documents is a sandbox also when it is opened by itself, and may load nothing", async () => {
+test("the document frame is sandboxed even when it is opened directly, and may load nothing", async () => {
   const { headers } = await get("/assets/frame.html");
   const policy = headers.get("content-security-policy");
   expect(policy).toMatch(/^sandbox allow-scripts; default-src 'none';.*frame-ancestors 'self'$/);
@@ -66,7 +66,7 @@ test("the frame for documents is a sandbox also when it is opened by itself, and
   expect(headers.get("x-frame-options")).toBeNull();
 });
 
-test("an unknown address is 404: with the page for a browser, with an error for programs and under the API", async () => {
+test("an unknown URL returns 404, with the web app for browsers and with an error for other clients and below the API", async () => {
   const browser = { Accept: "text/html,*/*;q=0.8", "If-None-Match": "*" };
   for (const path of ["/nowhere", "/f", "/f/12/more", "/admin/nothing", "/report.pdf"]) {
     const response = await get(path, browser);
@@ -116,13 +116,13 @@ test.each([
   "/%00.txt",
   "/%ff.txt",
   "/assets/missing.js",
-])("%s leads nowhere", async (path) => {
+])("%s is not found", async (path) => {
   const answer = await sendRaw(edge.port, `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`);
   expect(answer).toMatch(/^HTTP\/1.1 40[04]/);
   expect(answer).not.toContain("secret\n");
 });
 
-test("a page that is not built gives an error, and is served once it is built", async () => {
+test("the web app returns an error until it is built, and is served afterwards", async () => {
   const target = join(directory, "later");
   const later = await startHttpGateway({ http: { webDirectory: target } });
   const before = await fetch(`${later.origin}/`);

@@ -37,13 +37,16 @@ describe("the client's address", () => {
     expect([isSecure("10.0.0.1"), isSecure("192.0.2.1")]).toEqual([true, false]);
   });
 
-  test.each(["loopback", "10.0.0.0/33", "10.0.0.0/8/8", "10.0.0.0/x", "10.0.0.0/", ""])("%j is no proxy", (text) => {
-    expect(() => new TrustedProxies([text])).toThrow("--trusted-proxies");
-  });
+  test.each(["loopback", "10.0.0.0/33", "10.0.0.0/8/8", "10.0.0.0/x", "10.0.0.0/", ""])(
+    "%j is refused as a proxy address",
+    (text) => {
+      expect(() => new TrustedProxies([text])).toThrow("--trusted-proxies");
+    },
+  );
 });
 
 describe("the public address", () => {
-  test("a path is kept, with or without its last slash", () => {
+  test("a path is kept, with or without its trailing slash", () => {
     for (const text of ["https://Example.org/drive", "https://example.org/drive/"]) {
       const address = parsePublicUrl(text);
       expect(address).toEqual({ origin: "https://example.org", basePath: "/drive/", isSecure: true });

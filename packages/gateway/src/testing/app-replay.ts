@@ -1,10 +1,13 @@
-/** What the apps of Nextcloud and ownCloud send, and how strictly they read. Written from their sources; none was run. */
+/**
+ * Imitates the requests and the strict parsers of the Nextcloud and ownCloud apps. It is based on their source code;
+ * the apps themselves were not run.
+ */
 import { assert, encodeUtf8, must } from "@holdfast/base";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
 import { childOf, childrenOf, textOf } from "../webdav/xml.ts";
 import type { SyncAccount } from "./sync-account.ts";
 
-/** What each app sends when it starts the login flow. */
+/** The user agent that each app sends when it starts the login flow. */
 export const userAgents = {
   android: "Mozilla/5.0 (Android) Nextcloud-android/3.34.1",
   ios: "Mozilla/5.0 (iOS) Nextcloud-iOS/7.2.0",
@@ -12,10 +15,10 @@ export const userAgents = {
   ownCloudAndroid: "Mozilla/5.0 (Android) ownCloud-android/4.8.3",
 } as const;
 
-/** For the root element of a request's body. */
+/** The namespace declarations for the root element of a request body. */
 export const namespaces = 'xmlns:d="DAV:" xmlns:oc="http://owncloud.org/ns" xmlns:nc="http://nextcloud.org/ns"';
 
-/** What both phone apps ask about a file, with some that Holdfast does not have. */
+/** The file properties that both phone apps request, including some that Holdfast does not support. */
 export const phoneProperties = `<d:prop>${(
   "d:displayname d:getcontenttype d:resourcetype d:getcontentlength d:getlastmodified d:creationdate d:getetag " +
   "d:quota-used-bytes d:quota-available-bytes oc:permissions oc:fileid oc:id oc:size oc:favorite oc:share-types oc:owner-id " +
@@ -24,13 +27,13 @@ export const phoneProperties = `<d:prop>${(
   "nc:trashbin-filename nc:trashbin-original-location nc:trashbin-deletion-time"
 ).replaceAll(/\S+/g, "<$&/>")}<share-permissions xmlns="http://open-collaboration-services.org/ns"/></d:prop>`;
 
-/** A `response` element: its address, and the text of its properties by the names that were written. */
+/** A `response` element, with its URL and the text of each property by its prefixed name. */
 export type Listed = { readonly href: string } & Readonly<Record<string, string | undefined>>;
 
-/** Android casts these to numbers, and then fails to load the whole folder. */
+/** The Android app parses these properties as numbers, and fails to load the whole folder if one is not a number. */
 const numbers = /^(d:getcontentlength|d:quota.*|oc:fileid|oc:size|oc:favorite|nc:.*_time|nc:trashbin-deletion-time)$/;
 
-/** Reads a multistatus answer, and throws at whatever one of the two phone apps stumbles over. */
+/** Parses a multistatus response, and throws if either of the two phone apps could not handle it. */
 export async function readAsPhone(response: Response): Promise<readonly Listed[]> {
   const text = await response.text();
   assert(response.status === 207, `a listing is 207, not ${response.status} ${text}`);
@@ -54,19 +57,21 @@ function propertyOf(element: XmlElement): readonly [string, string] {
   return [name, value];
 }
 
-/** Sends PROPFIND as a phone does. */
+/** Sends PROPFIND as the phone apps do. */
 export async function listAsPhone(account: SyncAccount, path: string, depth = 1): Promise<readonly Listed[]> {
   const body = `<?xml version="1.0" encoding="UTF-8"?><d:propfind ${namespaces}>${phoneProperties}</d:propfind>`;
   return readAsPhone(await account.send("PROPFIND", path, { body, headers: { Depth: String(depth) } }));
 }
 
-/** The `ocs` of an answer in JSON. */
+/** The `ocs` object of a JSON response. */
 export interface OcsAnswer<Data> {
   readonly meta: { readonly status: string; readonly statuscode: number; readonly message: string };
   readonly data: Data;
 }
 
-/** Calls an address below `/ocs/v2.php` as iOS does: JSON by `Accept`, and parameters as a form. */
+/**
+ * Calls a path below `/ocs/v2.php` as the iOS app does, requesting JSON with `Accept` and sending parameters as a form.
+ */
 export async function callOcs<Data = Record<string, unknown>>(
   account: SyncAccount,
   line: string,

@@ -27,7 +27,7 @@ const methods = servedMethods.filter(({ method }) =>
   [DriveService, ShareService, AdminService].some((one) => one === method.parent),
 );
 
-/** Calls the handlers for files and administration without HTTP, as a caller who has just given the password. */
+/** Calls the file and administration handlers without HTTP, as a caller who has just entered their password. */
 export function apiOf(gateway: Gateway, caller: Caller, scope: RequestScope): Api {
   const entries = methods.map(({ method, requires, handle }) => {
     const call = async (fields: Record<string, unknown>) => {
@@ -45,7 +45,7 @@ export function apiOf(gateway: Gateway, caller: Caller, scope: RequestScope): Ap
 
 /** The arguments of `FileSystem.write` as one object, which tests vary field by field. */
 export interface TestFile extends FileBody {
-  /** 0 = the caller's top folder. */
+  /** The id 0 stands for the caller's top folder. */
   readonly parentId: bigint;
   readonly name: string;
   readonly conflict: ConflictPolicy;

@@ -6,7 +6,7 @@ import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import type { HttpGateway } from "./http-gateway.ts";
 
-/** A client that sends a session's token or an app password; undefined = none. */
+/** Returns a client that sends a session token or an app password, or no credential if that is undefined. */
 export function clientOf<S extends DescService>(
   edge: HttpGateway,
   service: S,
@@ -27,7 +27,7 @@ export function clientOf<S extends DescService>(
 
 type AnyMethod = (request: object) => Promise<unknown> | AsyncIterable<unknown>;
 
-/** Calls a method of any service: "done", or the kind of the refusal. */
+/** Calls a method of any service. Returns "done" on success, or else the kind of error. */
 export async function outcomeOf(client: object, method: string, request: object = {}): Promise<string> {
   const answer = (client as Record<string, AnyMethod>)[method]?.(request);
   try {
@@ -40,7 +40,7 @@ export async function outcomeOf(client: object, method: string, request: object 
   }
 }
 
-/** Makes an app password of the gateway's test account. */
+/** Creates an app password for the gateway's test account. */
 export async function makeAppPassword(edge: HttpGateway, request: Partial<AppPasswordRequest>): Promise<string> {
   const full = { isReadOnly: false, folderId: 0n, lifetimeMs: 0n, name: `test ${Math.random()}`, ...request };
   return edge.gateway.appPasswords.create(edge.caller, full, edge.scope());

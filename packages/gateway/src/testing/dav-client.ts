@@ -16,23 +16,23 @@ export interface DavAnswer {
 
 type Headers = Readonly<Record<string, string>>;
 
-/** A `response` of a multistatus answer. Properties are by their names without a namespace. */
+/** A `response` element of a multistatus response. Properties are keyed by their names without a namespace. */
 export interface Listed {
   readonly href: string;
-  /** The content of those with status 200, as XML. */
+  /** The content of each property with status 200, as XML. */
   readonly values: Readonly<Record<string, string>>;
   readonly statuses: Readonly<Record<string, number>>;
 }
 
-/** Sends WebDAV requests with an app password. Paths go out as they are written here. */
+/** Sends WebDAV requests with an app password. Paths are sent exactly as given. */
 export class DavClient {
   readonly edge: HttpGateway;
   readonly caller: Caller;
   readonly password: string;
-  /** Of every request. */
+  /** The headers that are sent with every request. */
   readonly headers: Record<string, string>;
 
-  /** By default for a new account. */
+  /** Creates a client for `owner`, or for a new account by default. */
   static async create(edge: HttpGateway, owner?: Caller, limits: Partial<AppPasswordRequest> = {}): Promise<DavClient> {
     const caller = owner ?? (await newPerson(edge)).caller;
     const request = { name: newName(), isReadOnly: false, folderId: 0n, lifetimeMs: 0n, ...limits };
@@ -44,7 +44,7 @@ export class DavClient {
     this.headers = { Authorization: basic(caller.email, password) };
   }
 
-  /** The account's files, as its owner reaches them in the page. */
+  /** Returns the account's files, as their owner sees them in the web app. */
   files() {
     return this.edge.gateway.files(this.caller, this.edge.scope());
   }
@@ -75,13 +75,15 @@ export class DavClient {
     return status === 404 ? undefined : text;
   }
 
-  /** PROPFIND with Depth 1. `inner`: what is within `propfind`; default: no body. */
+  /**
+   * Sends PROPFIND with Depth 1. `inner` is the content of the `propfind` element. Without it, the request has no body.
+   */
   async list(path: string, inner?: string, headers: Headers = {}): Promise<Listed[]> {
     const body = inner && `<propfind xmlns="DAV:">${inner}</propfind>`;
     return listedIn(await this.send("PROPFIND", path, { Depth: "1", ...headers }, body));
   }
 
-  /** Takes an exclusive lock. `If` presents its token. */
+  /** Acquires an exclusive lock. The result's `If` header presents the lock token. */
   async lock(
     path: string,
     headers: Headers = {},
@@ -104,7 +106,7 @@ export async function answerTo(request: ClientRequest): Promise<DavAnswer> {
   return { status: response.statusCode ?? 0, headers: response.headers, text: await readText(response) };
 }
 
-/** Parses a short multistatus answer. Throws if it is another, or is not well-formed. */
+/** Parses a short multistatus response. Throws if the response has another status or is not well-formed. */
 export function listedIn({ status, text }: DavAnswer): Listed[] {
   if (status !== 207) throw new Error(`${status} instead of 207: ${text}`);
   return childrenOf(parseXml(Buffer.from(text))).map((response) => {

@@ -1,6 +1,6 @@
 import type { Thumbnails } from "@holdfast/previews";
 
-/** Gives every file a thumbnail, which is its name. It reads no bytes, as if all thumbnails were cached. */
+/** Returns each file's name as its thumbnail. It reads no content, as if all thumbnails were cached. */
 export const namesAsThumbnails: Thumbnails = {
   get: async ({ name }) => ({ kind: "made", bytes: Buffer.from(name) }),
   capabilities: async () => ({ text: true, ocr: false, contents: true, pages: true }),

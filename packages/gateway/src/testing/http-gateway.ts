@@ -27,19 +27,22 @@ export interface HttpGateway extends SimulatedGateway {
   readonly requests: ReadonlySet<IncomingMessage>;
   /** The signed-in account. */
   readonly caller: Caller;
-  /** The `Authorization` header of its session. */
+  /** The `Authorization` header for the signed-in account's session. */
   readonly bearer: { readonly Authorization: string };
   /** Sends `PUT /api/v1/files`. */
   put(name: string, bytes: Uint8Array, options?: PutOptions): Promise<Response>;
-  /** The same, but must succeed. Returns the entry's id. */
+  /** Like `put`, but throws if the upload fails. Returns the entry's id. */
   store(name: string, bytes: Uint8Array): Promise<string>;
   /** Sends `GET /api/v1/files/<id>/content`. */
   get(entryId: string, headers?: Record<string, string>, query?: string): Promise<Response>;
-  /** Damages all replicas of one chunk of a file; -1 = the last chunk. */
+  /** Damages all replicas of one chunk of a file. The position -1 stands for the last chunk. */
   damage(entryId: string, position: number): Promise<void>;
   /** Starts a second gateway of the same cluster, and returns its origin when it is ready. */
   serveSecond(): Promise<string>;
-  /** Serves S3 on a port of its own, and returns its origin. `isSecond`: by another gateway of the same cluster. */
+  /**
+   * Serves S3 on a separate port, and returns its origin. With `isSecond`, another gateway of the same cluster serves
+   * it.
+   */
   serveS3(options?: { readonly isSecond?: boolean }): Promise<string>;
   stop(): Promise<void>;
 }

@@ -3,7 +3,7 @@ import type { Link } from "@holdfast/proto/model/v1/link";
 
 let ipCount = 0;
 
-/** The visitor of a link, at an IP address of their own. A browser keeps its cookie. */
+/** Returns a link visitor with their own IP address. With `isBrowser`, the visitor stores cookies. */
 export function visitorOf({ address }: Link, { isBrowser = true, ip = `10.0.0.${++ipCount}` } = {}) {
   let cookie = "";
   const send = async (path: string, init: Omit<RequestInit, "headers"> & { headers?: Record<string, string> } = {}) => {

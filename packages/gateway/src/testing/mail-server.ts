@@ -1,14 +1,14 @@
 import type { AddressInfo } from "node:net";
 import { SMTPServer, type SMTPServerOptions } from "smtp-server";
 
-/** A mail as the server got it. */
+/** An e-mail as the server received it. */
 export interface ReceivedMail {
   readonly from: string;
   readonly to: readonly string[];
   /** Headers and body. */
   readonly text: string;
   readonly isEncrypted: boolean;
-  /** Empty without signing in. */
+  /** The SMTP user name, or empty if the client did not authenticate. */
   readonly user: string;
 }
 
@@ -21,7 +21,7 @@ export interface MailServer {
   stop(): Promise<void>;
 }
 
-/** Accepts everything, without TLS and signing in, unless the options say otherwise. */
+/** Starts a server that accepts every message without TLS or authentication, unless the options say otherwise. */
 export async function startMailServer(options: SMTPServerOptions = {}): Promise<MailServer> {
   const mails: ReceivedMail[] = [];
   const refusals: number[] = [];

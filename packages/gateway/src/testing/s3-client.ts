@@ -1,4 +1,4 @@
-/** A small S3 client for tests. It signs by its own code, and can make every mistake that a test asks for. */
+/** A small S3 client for tests. It implements signing itself, so that tests can make it send invalid requests. */
 import { createHmac, hash } from "node:crypto";
 import { request as httpRequest, type IncomingHttpHeaders } from "node:http";
 import { buffer } from "node:stream/consumers";
@@ -10,21 +10,21 @@ export interface S3Answer {
   readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
   readonly text: string;
-  /** The status, and the code of an error: "200", "404 NoSuchKey". */
+  /** The status, followed by any error code, such as "200" or "404 NoSuchKey". */
   readonly outcome: string;
-  /** The content of each element of a name, as it is written. */
+  /** Returns the raw content of each element with this name. */
   all(name: string): string[];
 }
 
 export interface S3Call {
-  /** By names in small letters. All are signed. */
+  /** The headers to sign and send, by their lower-case names. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Added or replaced after signing. */
+  /** Headers that are added or replaced after signing. */
   readonly unsignedHeaders?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
   /** Sends the body in signed chunks of this length, with the trailer "name:value" if there is one. */
   readonly chunks?: { readonly lengthBytes: number; readonly trailer?: string };
-  /** Changes the body on its way. */
+  /** Changes the body after it has been signed. */
   readonly tamper?: (sent: Buffer) => Buffer;
   readonly atMs?: number;
 }
@@ -38,7 +38,7 @@ const sha256 = (data: string | Uint8Array): string => hash("sha256", data);
 const encode = (text: string): string =>
   encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
 
-/** Targets are "/bucket/key?query", percent-encoded, and are sent as they are. */
+/** Sends S3 requests. A target has the form "/bucket/key?query", is already percent-encoded, and is sent unchanged. */
 export class S3Client {
   readonly origin: string;
   readonly key: S3Credentials;
@@ -79,7 +79,7 @@ export class S3Client {
     return `${unsigned}&X-Amz-Signature=${signer.next("", sha256(canonical))}`;
   }
 
-  /** Sends a request as it is. */
+  /** Sends a request without signing it. */
   sendUnsigned(method: string, target: string, call: Pick<S3Call, "headers" | "body"> = {}): Promise<S3Answer> {
     const body = Buffer.from(call.body ?? "");
     const isStreamed = call.headers?.["transfer-encoding"] !== undefined;
@@ -92,7 +92,10 @@ export class S3Client {
     });
   }
 
-  /** What signs at a moment: `sign` any text, and `next` the hash of a request, a chunk or a trailer. */
+  /**
+   * Returns the signing functions for a given time. `sign` signs any text, and `next` signs the hash of a request, a
+   * chunk or a trailer.
+   */
   signerAt(atMs = Date.now()) {
     const time = new Date(atMs).toISOString().replace(/[-:]|\.\d+/g, "");
     const scope = `${time.slice(0, 8)}/eu-west-9/s3/aws4_request`;
@@ -104,7 +107,7 @@ export class S3Client {
   }
 }
 
-/** Makes a key of the signed-in account, and a client with it. */
+/** Creates an S3 key for the signed-in account, and a client that uses it. */
 export async function connectS3(
   { gateway, caller, scope }: HttpGateway,
   origin: string,

@@ -1,4 +1,4 @@
-/** Every operation of S3, with the words that its query must have. Source: the S3 model of botocore 1.45.8. */
+/** Every S3 operation, with its required query parameters. Source: the S3 model of botocore 1.45.8. */
 export const s3Model = `AbortMultipartUpload DELETE /bucket/key?uploadId=1
 CompleteMultipartUpload POST /bucket/key?uploadId=1
 CopyObject PUT /bucket/key

@@ -18,36 +18,39 @@ const timers = createNodeTimers();
 
 type Question = MessageInitShape<typeof SearchRequestSchema>;
 
-/** A gateway with a real search index, whose workers take every file for UTF-8. */
+/** A gateway with a real search index, whose workers read every file as UTF-8 text. */
 export interface SearchingGateway extends HttpGateway {
   /** The cache folder. */
   readonly directory: string;
-  /** "text a.txt" for each job of the workers. */
+  /** A line such as "text a.txt" for each job of the workers. */
   readonly jobs: string[];
-  /** The workers begin no file whose name is here, until it is taken out. */
+  /** The workers do not start a file while its name is in this set. */
   readonly heldNames: Set<string>;
-  /** A worker begins these, and does not finish until they are taken out. */
+  /** The workers start a file whose name is in this set, but do not finish it until the name is removed. */
   readonly slowNames: Set<string>;
   api(caller?: Caller): ReturnType<typeof apiOf>;
-  /** Makes an account, and signs in. */
+  /** Creates an account and signs it in. */
   addPerson(email: string): Promise<Caller>;
   mkdir(name: string, caller?: Caller): Promise<bigint>;
   /** Stores a file or its next version. */
   write(name: string, text: string, parentId?: bigint, caller?: Caller): Promise<bigint>;
-  /** Asks until the index has this state; by default until it is complete. */
+  /** Repeats a search until the index has the given state, which by default is complete. */
   search(question: Question, caller?: Caller, state?: IndexState): Promise<SearchResponse>;
   /** The names that `search` finds. */
   names(text: string, caller?: Caller): Promise<string[]>;
-  /** All files of the index by their path, in Latin-1. */
+  /** Returns the content of all index files by path, decoded as Latin-1. */
   indexFiles(): Promise<Map<string, string>>;
-  /** Stops the indexer. The returned function starts a second gateway on the same folder, which `api` then asks. */
+  /**
+   * Stops the indexer. The returned function starts a second gateway on the same folder, and `api` then uses that
+   * gateway.
+   */
   switchOff(): Promise<() => Promise<void>>;
 }
 
-/** In a PDF, what follows this stands for a scanned page. */
+/** In a PDF, the text after this marker stands for a scanned page. */
 export const scanMark = "SCAN:";
 
-/** What gives the first two gateways of a test a search index in one new folder. Delete `directory` at the end. */
+/** Prepares a search index in a new folder, for the first two gateways of a test. Delete `directory` afterwards. */
 export async function prepareSearch(bytesMax = 1e9) {
   const directory = await mkdtemp(path.join(tmpdir(), "holdfast-search-"));
   const options = { directory, bytesMax, timers, logger: silentLogger, metrics: createMetrics() };
@@ -56,7 +59,7 @@ export async function prepareSearch(bytesMax = 1e9) {
   return { directory, workers, deps: { thumbnails: bytesAsText(workers), searchIndexOf: () => indexes.shift() } };
 }
 
-/** Starts it. `stop` deletes the index. */
+/** Starts a gateway with a search index. `stop` deletes the index. */
 export async function startSearchingGateway(bytesMax?: number): Promise<SearchingGateway> {
   const { directory, workers, deps } = await prepareSearch(bytesMax);
   const edge = await startHttpGateway(deps);
@@ -88,7 +91,7 @@ export async function startSearchingGateway(bytesMax?: number): Promise<Searchin
       const { entryId, index } = await files.write({ parent: { id }, name }, body, {
         onConflict: ConflictPolicy.REPLACE,
       });
-      // The change feed is a moment behind the answer.
+      // The change feed lags slightly behind the response.
       for await (const message of files.watch(index - 1n)) if (message.index >= index) break;
       return entryId;
     },
@@ -138,7 +141,7 @@ async function readFiles(directory: string): Promise<Map<string, string>> {
   const files = new Map<string, string>();
   for (const item of await readdir(directory, { recursive: true, withFileTypes: true })) {
     const file = path.join(item.parentPath, item.name);
-    // A journal may be gone by now.
+    // A journal file may have been deleted since the folder was listed.
     if (item.isFile()) files.set(file, await readFile(file, "latin1").catch(() => ""));
   }
   return files;

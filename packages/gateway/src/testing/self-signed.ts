@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 
-/** Makes a certificate that vouches for itself, with openssl. */
+/** Creates a self-signed certificate with openssl. */
 export async function certificateFor(host: string): Promise<{ key: string; cert: string }> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-mail-"));
   const [keyFile, certificateFile] = [path.join(folder, "key.pem"), path.join(folder, "cert.pem")];

@@ -25,23 +25,23 @@ export interface SimulatedGatewayDeps {
   readonly nodeCount?: number;
   /** Default 64 KiB. */
   readonly chunkSizeBytes?: number;
-  /** Time between two scrubs, each of which reads all that the test has stored. Default one minute. */
+  /** The time between two scrubs, each of which reads everything that the test has stored. Defaults to one minute. */
   readonly scrubIntervalMs?: number;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
   readonly passwordHasher?: GatewayDeps["passwordHasher"];
   readonly thumbnails?: Thumbnails;
-  /** Gives the search index of a gateway by its name. It needs real time. */
+  /** Returns the search index for a gateway's name. A search index requires real time. */
   readonly searchIndexOf?: (name: string) => GatewayDeps["searchIndex"];
   readonly signInProvider?: SignInProvider;
   readonly messageTransports?: NonNullable<GatewayDeps["messageTransports"]>;
   readonly createMailTransport?: GatewayDeps["createMailTransport"];
   readonly outboxFile?: OutboxFile;
-  /** Default: the cluster was not started by `npm start`. */
+  /** Without this, the gateway behaves as if the cluster was not started by `npm start`. */
   readonly createLocalNodes?: (world: SimWorld, cluster: SimulatedCluster) => LocalNodes;
-  /** Default: no node is on the gateway's machine. */
+  /** Without this, no node is on the gateway's machine. */
   readonly machine?: OwnMachine;
-  /** Initial time of all machines, in ms since 1970. Default: that of a simulated world. */
+  /** The initial time of all machines, in milliseconds since 1970. Defaults to the simulator's start time. */
   readonly wallMs?: number;
 }
 
@@ -65,17 +65,17 @@ export interface SimulatedGateway extends ConnectedGateway {
   readonly world: SimWorld;
   /** Contains the master `master-1` and the nodes `node-1` to `node-3`. */
   readonly cluster: SimulatedCluster;
-  /** All issued set-up tokens, the newest last. Empty after they were withdrawn. */
+  /** All issued set-up tokens, with the newest last. The list is emptied when the set-up link is withdrawn. */
   readonly setupTokens: string[];
   /** Kills the master, or restarts it. */
   setMastersDown(areDown: boolean): void;
   /** Starts a second gateway of the same cluster. It may not be ready yet. */
   addGateway(): ConnectedGateway;
-  /** A scope with a new request id, which the signal aborts. */
+  /** Returns a scope with a new request id and the given signal. */
   scope(signal?: AbortSignal): RequestScope;
-  /** From now on simulated time follows real time. */
+  /** Makes simulated time follow real time from now on. */
   followRealTime(): RealTime;
-  /** Sets the date of all machines ahead. Running for a simulated hour instead takes seconds. */
+  /** Sets the date of all machines ahead. This is much faster than simulating the time in between. */
   advanceDate(byMs: number): Promise<void>;
   /** Waits for a promise while simulated time advances. */
   settle<T>(promise: Promise<T>): Promise<T>;
@@ -87,7 +87,7 @@ export interface SimulatedGateway extends ConnectedGateway {
   signIn(account?: typeof ada): Promise<StartedSession>;
 }
 
-/** A master believes a new date after its next comparison of clocks, which comes within this time. */
+/** A master accepts a new date after its next clock comparison, which happens within this time. */
 const clockComparisonMs = 1200;
 
 const shape = {
@@ -120,7 +120,10 @@ export async function startSimulatedGateway(
   return simulated;
 }
 
-/** Starts one node after the other, so that `node-N` has the id N, and waits until the leader can place chunks on all. */
+/**
+ * Starts the nodes in order, so that `node-N` gets the id N, and waits until the leader can place chunks on all of
+ * them.
+ */
 async function startNodes(
   { world, cluster, masters }: Pick<SimulatedGateway, "world" | "cluster" | "masters">,
   { settle, scope }: Pick<SimulatedGateway, "settle" | "scope">,
@@ -136,7 +139,7 @@ async function startNodes(
   while (!(await areLive())) await world.runFor(20);
 }
 
-/** The same, without letting time pass and without starting the nodes. */
+/** Like `startSimulatedGateway`, but neither advances time nor starts the nodes. */
 export function createSimulatedGateway(
   config: Partial<GatewayConfig> = {},
   deps: SimulatedGatewayDeps = {},

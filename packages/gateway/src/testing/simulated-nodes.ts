@@ -10,7 +10,7 @@ import { requireAdmin } from "../admin/require-admin.ts";
 /** Starts and stops chunkservers of a cluster in memory, as the supervisor of `npm start` does with processes. */
 export function createSimulatedNodes(world: SimWorld, cluster: SimulatedCluster): LocalNodes {
   const hosts = new Map(cluster.nodes.map((host) => [host.name, host]));
-  /** Who each was when it last ran. */
+  /** The id that each node had when it last ran, by name. */
   const nodeIds = new Map<string, number>();
   const addHost = (joinSecret: string): SimulatedHost<Chunkserver> => {
     const id = hosts.size + 1;

@@ -11,14 +11,14 @@ import { ada, type HttpGateway } from "./http-gateway.ts";
 interface SentOptions {
   readonly headers?: Record<string, string>;
   readonly body?: string | Uint8Array<ArrayBuffer>;
-  /** Default: that of the first gateway. */
+  /** Defaults to the origin of the first gateway. */
   readonly origin?: string;
 }
 
-/** An account with an app password, as a sync app has it. */
+/** An account with an app password, as a sync app uses it. */
 export class SyncAccount {
   readonly #edge: HttpGateway;
-  /** Its session. */
+  /** The caller for the account's session. */
   readonly caller: Caller;
   readonly password: string;
 
@@ -28,7 +28,7 @@ export class SyncAccount {
     this.password = password;
   }
 
-  /** Makes an empty account. */
+  /** Creates an empty account. */
   static async create(edge: HttpGateway): Promise<SyncAccount> {
     const account = { email: `a+${randomBytes(6).toString("hex")}@example.org`, password: ada.password };
     await apiOf(edge.gateway, edge.caller, edge.scope()).createUser({ ...account, isForced: true });
@@ -36,7 +36,7 @@ export class SyncAccount {
     return new SyncAccount(edge, caller, "").withPassword({});
   }
 
-  /** The same account with another app password. */
+  /** Returns the same account with another app password. */
   async withPassword(limits: Partial<AppPasswordRequest>): Promise<SyncAccount> {
     const request = {
       isReadOnly: false,
@@ -53,7 +53,7 @@ export class SyncAccount {
     return appUserIdOf(this.caller);
   }
 
-  /** The path of its files, without a slash at the end. */
+  /** The URL path of the account's files, without a trailing slash. */
   get root(): string {
     return `/remote.php/dav/files/${this.id}`;
   }
@@ -66,7 +66,7 @@ export class SyncAccount {
     return this.#edge.gateway.files(this.caller, this.#edge.scope());
   }
 
-  /** Sends a request with its id and app password. */
+  /** Sends a request with the account's user id and app password. */
   send(
     method: string,
     path: string,
@@ -81,27 +81,27 @@ export class SyncAccount {
     });
   }
 
-  /** The same, for its status alone. */
+  /** Like `send`, but returns only the status. */
   async status(method: string, path: string, options: SentOptions = {}): Promise<number> {
     const response = await this.send(method, path, options);
     await response.arrayBuffer();
     return response.status;
   }
 
-  /** Stores a file, and makes the folders above it. `path` is below `root`, as are those of the next methods. */
+  /** Stores a file and creates its parent folders. Here and in the following methods, `path` is relative to `root`. */
   async store(path: string, body: string | Uint8Array<ArrayBuffer>): Promise<void> {
     const status = await this.status("PUT", this.root + path, { body, headers: { "X-NC-WebDAV-Auto-Mkcol": "1" } });
     assert(status < 300, "a test's file is stored");
   }
 
-  /** The content of a file; undefined if there is none. */
+  /** Returns the content of a file, or undefined if it does not exist. */
   async read(path: string): Promise<string | undefined> {
     const response = await this.send("GET", this.root + path);
     const text = await response.text();
     return response.status === 404 ? undefined : text;
   }
 
-  /** The XML in one property, such as "oc:size", of a folder and all below it, by decoded path. */
+  /** Returns the XML of one property, such as "oc:size", for a folder and everything below it, by decoded path. */
   async property(
     name: string,
     path = "",

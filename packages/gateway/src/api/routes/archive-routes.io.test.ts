@@ -92,7 +92,8 @@ describe("a folder as one zip", () => {
     ["java", (target) => [path.join(source, "Unpack.java"), target], true],
     ["go", (target) => ["run", path.join(source, "unpack.go"), file(), target], false],
   ];
-  // Java and Go compile their reader first. Like bsdtar, Java reads a stream; like the others, Go reads the directory.
+  // The Java and Go readers must be compiled first, so they run only in a soak. Java and bsdtar read the zip as a
+  // stream, and the others read its central directory.
   for (const [program, words, isPiped] of inject("isSoak") ? readers : readers.slice(0, -2)) {
     const isThere = spawnSync(program, [program === "go" ? "version" : "--help"]).error === undefined;
     test.skipIf(!isThere)(
@@ -121,7 +122,7 @@ describe("a folder as one zip", () => {
     expect(head.headers.get("etag")).not.toBe(again.headers.get("etag"));
   });
 
-  test("is continued at a gateway that started later, with the bytes that it had", async () => {
+  test("can be resumed with identical bytes at a gateway that started later", async () => {
     const headers = { ...edge.bearer, Range: "bytes=100-" };
     const rest = await fetch((await edge.serveSecond()) + made.address, { headers });
     expect(rest.status).toBe(206);
@@ -144,7 +145,7 @@ test.each([
   ["a number", { entryIds: [1] }, 400],
   ["no JSON", undefined, 400],
   ["what is not there", { entryIds: ["999999"] }, 404],
-])("%s is refused in words", async (_what, body, status) => {
+])("%s is refused with an explanation", async (_what, body, status) => {
   const response = await post(body);
   expect([response.status, ((await response.json()) as { message: string }).message.length > 20]).toEqual([
     status,
@@ -152,7 +153,7 @@ test.each([
   ]);
 });
 
-test("a zip of another user, or an unknown one, is not found", async () => {
+test("another user's zip or an unknown zip is not found", async () => {
   const response = await fetch(`${edge.origin}/api/v1/archives/${"0".repeat(32)}/a.zip`, { headers: edge.bearer });
   expect(response.status).toBe(404);
   expect((await fetch(`${edge.origin}/api/v1/archives/${"0".repeat(32)}/a.zip`)).status).toBe(401);

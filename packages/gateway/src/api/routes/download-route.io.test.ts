@@ -36,7 +36,7 @@ describe("reading", () => {
     expect(Buffer.from(await response.arrayBuffer()).equals(bytes.subarray(from, to))).toBe(true);
   });
 
-  test.each(["bytes=150000-", "bytes=150000-150001", "bytes=-0"])("%s lies outside", async (range) => {
+  test.each(["bytes=150000-", "bytes=150000-150001", "bytes=-0"])("%s is outside the file", async (range) => {
     const response = await edge.get(id, { Range: range });
     expect({
       status: response.status,
@@ -49,7 +49,7 @@ describe("reading", () => {
     });
   });
 
-  test("tags, conditions and heads", async () => {
+  test("ETags, conditional requests and HEAD requests are supported", async () => {
     const head = await fetch(`${edge.origin}/api/v1/files/${id}/content`, { method: "HEAD", headers: edge.bearer });
     const tag = head.headers.get("etag") ?? "";
     expect({
@@ -84,7 +84,7 @@ describe("reading", () => {
     );
   });
 
-  test("a path is downloaded with one check of the session and one query", async () => {
+  test("a download by path needs one session check and one query", async () => {
     const small = randomBytes(16_384);
     await edge.store("a&b +ä.bin", small);
     const get = (path: string) =>
@@ -102,7 +102,7 @@ describe("reading", () => {
     expect(statuses).toEqual([404, 404, 400]);
   });
 
-  test("unknown entries, folders and malformed ids", async () => {
+  test("unknown entries, folders and malformed ids are refused", async () => {
     expect((await edge.get("999999")).status).toBe(404);
     expect((await edge.get("abc")).status).toBe(400);
     expect((await edge.get(String(edge.caller.rootEntryId))).status).toBe(404);
@@ -118,7 +118,7 @@ describe("reading", () => {
     });
   });
 
-  test("a visitor of a link gets that error too, and not that there is no such file", async () => {
+  test("a link visitor is told that a file's content is lost, not that the file does not exist", async () => {
     const lost = await edge.store("linked.bin", randomBytes(20_000));
     const links = clientOf(edge, LinkService, edge.bearer.Authorization.slice("Bearer ".length));
     const { link } = await links.createLink({ entryId: BigInt(lost) });
@@ -128,7 +128,7 @@ describe("reading", () => {
     expect([status, headers.get("etag"), headers.get("content-range")]).toEqual([500, null, null]);
   });
 
-  test("a read error in the middle ends the connection, and counts as a failure", async () => {
+  test("a read error during a download closes the connection and counts as a failure", async () => {
     const failureCount = async () =>
       Number(/GetContent",status="5xx"\} (\d+)/.exec(await (await fetch(`${edge.origin}/metrics`)).text())?.[1] ?? 0);
     const countBefore = await failureCount();

@@ -12,7 +12,7 @@ import { createOpenidProvider } from "../../auth/single-sign-on/openid-provider.
 import type { Caller } from "../../fs/caller.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 
-/** The provider's people, by the name with which they sign in there. */
+/** The provider's users, by their user names at the provider. */
 const people: Record<string, Readonly<Record<string, unknown>>> = {
   ada: { email: ada.email, email_verified: true, groups: ["/admins"] },
   bob: { email: "bob@example.org", email_verified: true, groups: ["/staff"] },
@@ -29,7 +29,7 @@ let edge: HttpGateway;
 let server: Server;
 let issuer = "";
 let providerKey: CryptoKey;
-/** Who sits at the browser. */
+/** The name of the user who is using the browser. */
 let person = "";
 
 beforeAll(async () => {
@@ -64,7 +64,7 @@ afterAll(async () => {
   server.close();
 });
 
-/** A real provider, at which `person` is signed in without a page. */
+/** Starts a real provider that signs `person` in without showing a form. */
 function startProvider(redirectUri: string, key: JWK): ReturnType<Provider["callback"]> {
   const provider = new Provider(issuer, {
     clients: [{ client_id: clientId, client_secret: clientSecret, redirect_uris: [redirectUri] }],
@@ -88,7 +88,7 @@ function startProvider(redirectUri: string, key: JWK): ReturnType<Provider["call
   };
 }
 
-/** A browser without pages: it keeps cookies and follows redirects. */
+/** A minimal browser that stores cookies and follows redirects. */
 class Browser {
   readonly #cookies = new Map<string, string>();
 
@@ -99,7 +99,7 @@ class Browser {
     return location === null ? response : this.open(new URL(location, address).href);
   }
 
-  /** Keeps the cookies of an answer. */
+  /** Stores the cookies of a response. */
   keep(response: Response): Response {
     for (const set of response.headers.getSetCookie()) {
       const [, name = "", value = ""] = /^([^=]+)=([^;]*)/.exec(set) ?? [];
@@ -109,19 +109,19 @@ class Browser {
     return response;
   }
 
-  /** Signs in, and returns the page that is opened then. */
+  /** Signs in, and returns the path of the page that opens afterwards. */
   async signIn(as: string, next = "/"): Promise<string> {
     person = as;
     return pageOf(await this.open(`${edge.origin}/api/v1/sign-in?next=${encodeURIComponent(next)}`));
   }
 
-  /** The signed-in account; the status if there is none. */
+  /** Returns the signed-in account, or the HTTP status if nobody is signed in. */
   async whoAmI(): Promise<unknown> {
     const answer = await this.call("WhoAmI");
     return typeof answer === "number" ? answer : (answer as { readonly account: unknown }).account;
   }
 
-  /** The answer of a method about sessions, or the status of a refusal. */
+  /** Calls a method, and returns its response, or the HTTP status if it is refused. */
   async call(method: string, service = "SessionService"): Promise<unknown> {
     const cookie = `holdfast-sid=${this.#cookies.get("holdfast-sid")}`;
     const headers = { cookie, "Content-Type": "application/json", "Sec-Fetch-Site": "same-origin" };
@@ -137,7 +137,7 @@ async function pageOf(response: Response): Promise<string> {
 }
 
 describe("signing in with a provider", () => {
-  test("makes an account, connects one by its verified address, and gives roles by groups", async () => {
+  test("creates an account or connects one by its verified e-mail address, and assigns roles by group", async () => {
     const [bob, adasBrowser] = [new Browser(), new Browser()];
     expect(await bob.signIn("bob", "/f/7")).toBe("/f/7");
     expect(await bob.whoAmI()).toMatchObject({ email: "bob@example.org" });
@@ -146,20 +146,20 @@ describe("signing in with a provider", () => {
     expect(await adasBrowser.whoAmI()).toMatchObject({ email: ada.email, isAdmin: true });
   });
 
-  test("does not open an account whose address somebody only claims to have", async () => {
+  test("does not give access to an account by an unverified e-mail address", async () => {
     const browser = new Browser();
     expect(await browser.signIn("impostor")).toBe("/signin?refused=unverified-email");
     expect(await browser.whoAmI()).toBe(401);
   });
 
-  test("does not take the role from the last administrator, and says why it ends there", async () => {
+  test("does not remove the last administrator's role, and explains why the sign-in is refused", async () => {
     const browser = new Browser();
     expect(await browser.signIn("fay")).toBe("/signin?refused=last-administrator");
     expect(await browser.whoAmI()).toBe(401);
     expect((await edge.signIn()).caller.isAdmin).toBe(true);
   });
 
-  test("is added to an account by its owner, unless the session has ended before the provider's answer", async () => {
+  test("can be connected to an account by its owner, unless the session ends before the provider responds", async () => {
     const connect = async (as: string, meanwhile: (caller: Caller) => Promise<void>): Promise<string> => {
       const { token, caller } = await edge.signIn();
       const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
@@ -183,7 +183,7 @@ describe("signing in with a provider", () => {
     expect(await accountOf("eve")).toMatchObject({ email: "eve@example.org" });
   });
 
-  test("refuses an answer that comes twice, or to another browser", async () => {
+  test("refuses a provider response that is replayed or arrives in another browser", async () => {
     person = "bob";
     const browser = new Browser();
     const answers: string[] = [];
@@ -198,7 +198,7 @@ describe("signing in with a provider", () => {
       expect(await pageOf(await other.open(answers[0] ?? ""))).toBe("/signin?refused=provider");
   });
 
-  test("ends here, and says where to end it at the provider", async () => {
+  test("signs out of Holdfast and returns the provider's sign-out URL", async () => {
     const browser = new Browser();
     await browser.signIn("bob");
     expect(await browser.call("SignOut")).toMatchObject({ providerAddress: expect.stringContaining(issuer) });
@@ -209,7 +209,7 @@ describe("signing in with a provider", () => {
     expect(await (await fetch(url, { method: "POST", headers, body: "{}" })).json()).toEqual({});
   });
 
-  test("ends in all other browsers when the owner disconnects the provider", async () => {
+  test("signs out all other browsers when the owner disconnects the provider", async () => {
     const [owner, other] = [new Browser(), new Browser()];
     for (const browser of [owner, other]) await browser.signIn("bob");
     expect(await owner.call("DisconnectProvider", "SecurityService")).toEqual({});
@@ -217,7 +217,7 @@ describe("signing in with a provider", () => {
     expect(await owner.whoAmI()).toMatchObject({ email: "bob@example.org" });
   });
 
-  test("ends when the provider says so, and nobody else can", async () => {
+  test("signs out after a logout token from the provider, but not after a forged token", async () => {
     const browser = new Browser();
     await browser.signIn("bob");
     const end = async (key: CryptoKey): Promise<number> => {
@@ -238,7 +238,7 @@ describe("signing in with a provider", () => {
   });
 });
 
-test("the chosen groups of the provider are filled at each sign-in, and a missing claim changes nothing", async () => {
+test("memberships in the selected provider groups are updated at each sign-in, unless the claim is missing", async () => {
   const groupsAfter = async (groups: readonly string[] | undefined) => {
     people["gus"] = { email: "gus@example.org", email_verified: true, groups };
     await new Browser().signIn("gus");

@@ -10,7 +10,7 @@ beforeAll(async () => {
 afterAll(() => edge.stop());
 
 let putCount = 0;
-/** Equal content would make no version, so each call sends other bytes unless it names them. */
+/** Identical content would not create a version, so each call sends different bytes unless `byte` is given. */
 const put = (query: string, headers: Record<string, string> = {}, sizeBytes = 1, byte = ++putCount) =>
   fetch(`${edge.origin}/api/v1/files?conflict=replace&${query}`, {
     method: "PUT",
@@ -19,20 +19,23 @@ const put = (query: string, headers: Record<string, string> = {}, sizeBytes = 1,
   });
 const at = async (path: string) => (await edge.gateway.files(edge.caller, edge.scope()).stat({ path })).entry;
 
-test.each([1, 5000, 3 * segmentBytes])("of writers of %i bytes with the same condition one wins", async (sizeBytes) => {
-  const race = async (headers: Record<string, string>) => {
-    const answers = await Promise.all([1, 2, 3].map(() => put(`name=${sizeBytes}`, headers, sizeBytes)));
-    expect(answers.map(({ status }) => status).toSorted((a, b) => a - b)).toEqual([201, 412, 412]);
-    return answers.find(({ ok }) => ok)?.headers.get("etag") ?? "";
-  };
-  expect((await put(`name=${sizeBytes}`, { "If-Match": "*" })).status).toBe(412);
-  const tag = await race({ "If-Match": await race({ "If-None-Match": "*" }), "X-Checksums": "SHA1:ab MD5:cd" });
-  expect(await at(`/${sizeBytes}`)).toMatchObject({ tag: tag.slice(1, -1), clientChecksums: "SHA1:ab MD5:cd" });
-  expect((await put(`name=${sizeBytes}`, { "If-Match": "*" })).status).toBe(201);
-  expect((await at(`/${sizeBytes}`)).clientChecksums).toBeUndefined();
-});
+test.each([1, 5000, 3 * segmentBytes])(
+  "only one of several uploads of %i bytes with the same condition succeeds",
+  async (sizeBytes) => {
+    const race = async (headers: Record<string, string>) => {
+      const answers = await Promise.all([1, 2, 3].map(() => put(`name=${sizeBytes}`, headers, sizeBytes)));
+      expect(answers.map(({ status }) => status).toSorted((a, b) => a - b)).toEqual([201, 412, 412]);
+      return answers.find(({ ok }) => ok)?.headers.get("etag") ?? "";
+    };
+    expect((await put(`name=${sizeBytes}`, { "If-Match": "*" })).status).toBe(412);
+    const tag = await race({ "If-Match": await race({ "If-None-Match": "*" }), "X-Checksums": "SHA1:ab MD5:cd" });
+    expect(await at(`/${sizeBytes}`)).toMatchObject({ tag: tag.slice(1, -1), clientChecksums: "SHA1:ab MD5:cd" });
+    expect((await put(`name=${sizeBytes}`, { "If-Match": "*" })).status).toBe(201);
+    expect((await at(`/${sizeBytes}`)).clientChecksums).toBeUndefined();
+  },
+);
 
-test("a long file that was stored does not stand in the way of its own retry", async () => {
+test("the retry of a stored long file does not conflict with that file", async () => {
   const send = (digit: string) =>
     put("name=retried", { "If-None-Match": "*", "Idempotency-Key": digit.repeat(32) }, 3 * segmentBytes, 0);
   const first: unknown = await (await send("a")).json();
@@ -40,7 +43,7 @@ test("a long file that was stored does not stand in the way of its own retry", a
   expect((await send("b")).status).toBe(412);
 });
 
-test("a folder's tag changes with everything below it, and a file's only with its content", async () => {
+test("a folder's ETag changes with anything below it, and a file's ETag only with its content", async () => {
   const { gateway, caller, scope } = edge;
   const folder = async (parentId: bigint, name: string) =>
     (await gateway.files(caller, scope()).mkdir({ parent: { id: parentId }, name })).entryId;

@@ -27,7 +27,7 @@ afterAll(async () => edge.stop());
 const ask = (entryId: string, query = "", headers: Record<string, string> = edge.bearer): Promise<Response> =>
   fetch(`${edge.origin}/api/v1/files/${entryId}/thumbnail${query}`, { headers });
 
-test("a URL with a version is cached forever, one without is revalidated", async () => {
+test("a URL with a version is cached forever, and a URL without one is revalidated", async () => {
   const stored = (await (await edge.put("a.jpg", Buffer.from("one"))).json()) as Record<string, string>;
   const [id, version] = [stored["entryId"] ?? "", stored["versionId"] ?? ""];
   const first = await ask(id, `?version=${version}&size=large`);
@@ -44,7 +44,7 @@ test("a URL with a version is cached forever, one without is revalidated", async
   expect((await ask(id, "", { ...edge.bearer, "If-None-Match": tag })).status).toBe(304);
 });
 
-test("a document's text and a zip's contents are JSON, its pages a PDF, and the gateway says which it can give", async () => {
+test("document text and zip contents are served as JSON and pages as PDF, and the gateway lists its capabilities", async () => {
   const id = await edge.store("document.jpg", Buffer.from("one"));
   const get = (path: string) => fetch(`${edge.origin}/api/v1/${path}`, { headers: edge.bearer });
   const types = { text: "application/json", contents: "application/json", pages: "application/pdf" };
@@ -55,7 +55,7 @@ test("a document's text and a zip's contents are JSON, its pages a PDF, and the 
   expect(await (await get("capabilities")).json()).toEqual({ text: false, ocr: false, contents: false, pages: false });
 });
 
-test("a link's visitor gets the same for its file, and nothing for another", async () => {
+test("a link visitor gets previews of the shared file, but of no other file", async () => {
   const [id, otherId] = [
     await edge.store("in.jpg", Buffer.from("in")),
     await edge.store("out.jpg", Buffer.from("out")),
@@ -69,7 +69,7 @@ test("a link's visitor gets the same for its file, and nothing for another", asy
   expect(await visitor.status("/api/v1/capabilities")).toBe(200);
 });
 
-test("files without a thumbnail, failures, and missing permission", async () => {
+test("missing thumbnails, failures and missing permissions are reported", async () => {
   const text = await edge.store("a.txt", Buffer.from("x"));
   const damaged = await edge.store("damaged.jpg", Buffer.from("x"));
   expect((await ask(text)).status).toBe(404);

@@ -123,7 +123,7 @@ describe("whole files", () => {
     }
   });
 
-  test("a malformed checksum, conflict word, parent, request id or encoding is refused", async () => {
+  test("a malformed checksum, conflict policy, parent, request id or encoding is refused", async () => {
     const bytes = randomBytes(5000);
     expect((await edge.put("bad.bin", bytes, { headers: { "X-Content-SHA256": "abc" } })).status).toBe(400);
     expect((await edge.put("bad.bin", bytes, { conflict: "maybe" })).status).toBe(400);
@@ -135,7 +135,7 @@ describe("whole files", () => {
     expect((await edge.put("bad.bin", randomBytes(2_000_000), { parent: "987654" })).status).toBe(404);
   });
 
-  test("a taken name is refused, replaced or stored with a new name", async () => {
+  test("if the name is in use, the upload is refused, replaces the file or gets a new name", async () => {
     await edge.store("taken.txt", Buffer.from("one"));
     expect((await edge.put("taken.txt", Buffer.from("two"))).status).toBe(409);
     expect(await (await edge.put("taken.txt", Buffer.from("two"), { conflict: "keepBoth" })).json()).toMatchObject({
@@ -145,7 +145,7 @@ describe("whole files", () => {
     expect(await (await edge.get(id)).text()).toBe("three");
   });
 
-  test("the same request id stores once", async () => {
+  test("a repeated request id stores the file only once", async () => {
     const headers = { "Idempotency-Key": randomBytes(16).toString("hex") };
     const first = (await (await edge.put("once.txt", Buffer.from("x"), { headers })).json()) as object;
     const second = await edge.put("once.txt", Buffer.from("x"), { headers });
@@ -265,7 +265,7 @@ describe("parts", () => {
       headers: { ...edge.bearer, ...headers },
     });
 
-  test("parts in any order, one of them twice, become the file", async () => {
+  test("parts can arrive in any order and more than once", async () => {
     const bytes = randomBytes(600_000);
     const id = await start("parts.bin", bytes.length);
     for (const part of [2, 0, 1, 0]) {
@@ -285,7 +285,7 @@ describe("parts", () => {
     expect(sha256(new Uint8Array(await (await edge.get(entry.entryId)).arrayBuffer()))).toBe(sha256(bytes));
   });
 
-  test("a wrong part is refused with a reason and not stored", async () => {
+  test("an invalid part is refused with a reason and not stored", async () => {
     const id = await start("bad-parts.bin", 1000);
     expect((await putPart(uploadId(), 0, randomBytes(10))).status).toBe(404);
     expect((await putPart("nonsense", 0, randomBytes(10))).status).toBe(400);

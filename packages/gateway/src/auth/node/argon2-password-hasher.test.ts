@@ -54,7 +54,7 @@ test.each([
   "$2b$10$abc",
   "$argon2id$v=19$m=99999999,t=2,p=1$c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc",
   "$argon2id$v=19$m=19456,t=0,p=1$c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc",
-])("%j is no hash that is computed", async (text) => {
+])("%j is refused as a hash", async (text) => {
   expect(parseArgon2idHash(text)).toBeUndefined();
   expect(await hasher.verify("password", text, systemClient)).toBe(false);
 });
@@ -83,7 +83,7 @@ test("running and waiting hashes are limited", async () => {
   expect(await Promise.all(work)).toHaveLength(5);
 });
 
-test("a client that fills the queue keeps nobody else out, and clients take turns", async () => {
+test("a client that fills the queue does not block other clients, and clients take turns", async () => {
   const order: string[] = [];
   const hash = async (password: string) => String(order.push(password));
   const bounded = boundedPasswordHasher({ ...hasher, hash }, { runningMax: 1, waitingMax: 3 });

@@ -19,8 +19,8 @@ const defaults = {
 };
 
 /**
- * A real provider with a new key, at which Bob is signed in. It is as strict as the strictest that people use: like Authelia
- * it takes the secret only in the header, and like Keycloak it refuses the scope "groups".
+ * Creates a real provider with a new key, at which Bob is signed in. It is as strict as the strictest common providers.
+ * Like Authelia, it accepts the client secret only in the header. Like Keycloak, it refuses the scope "groups".
  */
 async function createProvider(issuer: string, expiredSeconds: number | undefined) {
   const { privateKey } = await generateKeyPair("RS256", { extractable: true });
@@ -83,7 +83,7 @@ function connect(issuer: string, settings: Partial<ProviderConfig> = {}) {
     }
     return provider.finish(address, roundTrip);
   };
-  /** What administrators find in the log after a sign-in that fails. */
+  /** Expects a sign-in to fail, and returns the log that an administrator would read. */
   const failure = async (): Promise<string> => {
     await expect(signIn()).rejects.toMatchObject({ kind: "precondition" });
     return JSON.stringify(logger.records);
@@ -91,7 +91,7 @@ function connect(issuer: string, settings: Partial<ProviderConfig> = {}) {
   return { provider, signIn, failure };
 }
 
-test("the default settings suit a strict provider that tells the address only by userinfo", async () => {
+test("the default settings work with a strict provider that returns the e-mail address only from UserInfo", async () => {
   const { issuer, idTokens } = await startProvider();
   expect(await connect(issuer).signIn()).toMatchObject({ subject: "bob", email: "bob@example.org" });
   expect(idTokens.map(({ email }) => email)).toEqual([undefined]);
@@ -105,7 +105,7 @@ test.each([
   expect(await connect((await startProvider()).issuer, settings).failure()).toContain(advice);
 });
 
-test("people can sign in at once after the provider has changed its key", async () => {
+test("users can sign in immediately after the provider has changed its key", async () => {
   const { issuer, changeKey } = await startProvider();
   const { signIn } = connect(issuer);
   await signIn();
@@ -113,7 +113,7 @@ test("people can sign in at once after the provider has changed its key", async 
   expect(await signIn()).toMatchObject({ subject: "bob" });
 });
 
-test("a slash too many after the issuer's host harms neither signing in nor being signed out", async () => {
+test("an extra slash after the issuer's host breaks neither sign-in nor back-channel logout", async () => {
   const { issuer, sign } = await startProvider();
   const { provider, signIn } = connect(`${issuer}/`);
   const identity = await signIn();
@@ -141,12 +141,12 @@ test("a logout token is not reported as forged if the provider's keys cannot be 
   await expect(provider.readLogoutToken(token)).rejects.toMatchObject({ kind: "denied" });
 });
 
-test("a slash too many after the issuer's path is explained", async () => {
+test("an extra slash after the issuer's path is explained in the log", async () => {
   const { issuer } = await startProvider({ path: "/realms/home" });
   expect(await connect(`${issuer}/`).failure()).toContain("slash at the end");
 });
 
-test("clocks may differ by some seconds; more is explained", async () => {
+test("a clock difference of a few seconds is tolerated, and a larger one is explained in the log", async () => {
   expect(await connect((await startProvider({ expiredSeconds: 10 })).issuer).signIn()).toMatchObject({
     subject: "bob",
   });

@@ -9,7 +9,7 @@ const identity = identityOf(
   { issuer: "https://id.example.org", groupsClaim: "groups" },
 );
 
-describe("somebody whom the provider has signed in", () => {
+describe("a person whom the provider has authenticated", () => {
   test.each([
     [
       "is let in when connected, whatever the e-mail address",
@@ -32,7 +32,7 @@ describe("somebody whom the provider has signed in", () => {
     expect(admission.kind === "refuse" ? admission.reason : admission.kind).toBe(expected);
   });
 
-  test("has the role that the provider's groups give, where they do", () => {
+  test("gets their role from the provider's groups if an administrator group is configured", () => {
     const isAdmin = (adminGroup: string, account: typeof ann | undefined): unknown => {
       const admission = admit(
         { makesAccounts: true, adminGroup },

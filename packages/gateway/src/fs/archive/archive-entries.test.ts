@@ -8,7 +8,7 @@ function item(depth: number, name: string, isFolder = false): TreeEntry {
   return create(TreeEntrySchema, { depth, name, kind: isFolder ? EntryKind.FOLDER : EntryKind.FILE, crc32: 1 });
 }
 
-it("creates unique paths that every program can unpack", () => {
+it("creates unique paths that every tool can unpack", () => {
   const tree = [
     item(0, "a.txt"),
     item(0, "a.txt"),
@@ -77,7 +77,7 @@ it.each([
   expect(archiveEntries(names.map((name) => item(0, name))).map(({ path }) => path)).toEqual(paths);
 });
 
-it("keeps a folder and a file apart whose names differ in case", () => {
+it("keeps a folder and a file apart if their names differ only in case", () => {
   const tree = [item(0, "Docs", true), item(1, "a"), item(0, "docs", true), item(1, "a"), item(0, "DOCS")];
   expect(archiveEntries(tree).map(({ path }) => path)).toEqual([
     "Docs/",

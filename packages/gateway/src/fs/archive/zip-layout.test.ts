@@ -29,7 +29,7 @@ describe("ZipLayout", () => {
 
   it("knows its length without reading a file", () => {
     expect(whole.length).toBe(layout.sizeBytes);
-    // The size as the sum of its parts: headers twice with names and times, contents, end.
+    // The expected size is the sum of both headers of each entry (with name and time), the contents and the end record.
     const headers = entries.reduce((sum, { path, modifiedAtS }) => {
       const timeBytes = modifiedAtS > 0x7fffffff ? 0 : 9;
       return sum + 30 + 46 + 2 * (Buffer.byteLength(path) + timeBytes);
@@ -37,7 +37,7 @@ describe("ZipLayout", () => {
     expect(layout.sizeBytes).toBe(headers + 305 + 22);
   });
 
-  it("returns any range as it is in the whole zip", () => {
+  it("returns the same bytes for any range as the whole zip has", () => {
     const position = fc.nat(layout.sizeBytes);
     fc.assert(
       fc.property(position, position, (one, other) => {
@@ -52,8 +52,8 @@ describe("ZipLayout", () => {
     const large = { path: "large", sizeBytes: 5 * 2 ** 30, crc32: 7, modifiedAtS: 0 };
     const behind = { path: "behind", sizeBytes: 1, crc32: 8, modifiedAtS: 0 };
     const zip = new ZipLayout([large, behind]);
-    // Local header: 20 more bytes for the size. Central header: 20 for the size and 12 for an offset above 4 GiB. Then
-    // the Zip64 end.
+    // Zip64 adds 20 bytes to the local header for the size. It adds 20 bytes to a central header for the size, or 12
+    // for an offset above 4 GiB. It also adds the Zip64 end records.
     const plain = 2 * (30 + 46) + 2 * ("large".length + "behind".length) + 4 * 9 + 22;
     expect(zip.sizeBytes).toBe(5 * 2 ** 30 + 1 + plain + 20 + 20 + 12 + 76);
     const [first] = zip.pieces({ offsetBytes: 0, lengthBytes: 30 });

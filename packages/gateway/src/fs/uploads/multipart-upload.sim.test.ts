@@ -63,7 +63,7 @@ async function read(key: string): Promise<Uint8Array> {
   return simulated.readAll(must(file, "a file").read({ offsetBytes: 0, lengthBytes: sizeBytes }, simulated.scope()));
 }
 
-/** After garbage has had time to go. */
+/** Waits for garbage collection, and returns the number of chunks. */
 async function chunkCount(): Promise<number> {
   const { world, settle, masters, scope } = simulated;
   await simulated.advanceDate(36 * 3_600_000);
@@ -78,7 +78,7 @@ beforeEach(async () => {
   await inBucket((bucket) => bucket.create());
 });
 
-test("parts come in any order and again; only verified and chosen ones count, and a repeat gets the first answer", async () => {
+test("parts can be sent in any order and repeatedly, only verified and selected parts are used, and a retry gets the first result", async () => {
   const upload = await begin("a/b");
   const [long, last] = [bytesOf(5 * chunkSizeBytes + 1), bytesOf(3, 7)];
   await upload.store(9, last);
@@ -111,7 +111,7 @@ test("one very small part needs no chunk, and can't be joined with others", asyn
   expect([await read("k"), await chunkCount()]).toEqual([bytesOf(675), 0]);
 });
 
-test("shared chunks outlive their source, and go with their last holder", async () => {
+test("shared chunks outlive their source file, and are deleted when nothing refers to them", async () => {
   const bytes = bytesOf(3 * chunkSizeBytes + 5);
   await inBucket((bucket) => bucket.put("source", bodyOf(bytes)));
   const [aborted, first, second] = [await begin("x"), await begin("first"), await begin("second")];
@@ -174,7 +174,7 @@ test("a large PUT that can't succeed is refused before its body is read", async 
   ]);
 });
 
-// The first test shows the same with three parts.
+// Outside a soak run, the first test covers the same behaviour with three parts.
 if (inject("isSoak"))
   test("an object has 10,000 parts with the longest checksums", async () => {
     simulated = await startSimulatedGateway({}, { chunkSizeBytes: 2 ** 22 });
@@ -185,7 +185,7 @@ if (inject("isSoak"))
     const describe = () => ({ etag: "e".repeat(32), checksum });
     const store = (one: MultipartUpload, number: number, lengthBytes = 0) =>
       one.storePart(number, { source: once(new Uint8Array(lengthBytes)), lengthBytes, describe });
-    // One large part makes up for the empty ones, which cost the nodes nothing.
+    // One large part provides the size, so that the other parts can be empty and cheap to store.
     await upload.run((one) => store(one, 10_000, 41_000_000));
     for (let first = 1; first < 10_000; first += 99)
       await upload.run((one) => Promise.all(Array.from({ length: 99 }, (_, offset) => store(one, first + offset))));

@@ -23,7 +23,7 @@ const sha1 = (bytes: Uint8Array) => hash("sha1", bytes);
 const files = () => simulated.gateway.files(caller, simulated.scope());
 const api = () => apiOf(simulated.gateway, caller, simulated.scope());
 
-/** Each call is a request of its own. */
+/** Returns a named upload on which each call is a separate request. */
 function uploadNamed(name: string) {
   const { settle } = simulated;
   const upload = () => files().namedUpload(name);
@@ -69,7 +69,7 @@ test("pieces of any number and size, in any order, are joined by number", async 
   await expect(upload.commit()).rejects.toMatchObject({ kind: "notFound" });
 });
 
-test("a piece that breaks off is not listed, and leaves the earlier one of its number", async () => {
+test("an interrupted piece is not listed, and does not replace an earlier piece with the same number", async () => {
   const upload = uploadNamed("broken");
   await upload.start();
   await upload.store(1, filled(5, 1));
@@ -77,7 +77,7 @@ test("a piece that breaks off is not listed, and leaves the earlier one of its n
     await expect(upload.store(number, breakingAfter(filled(2.5 * segmentBytes, 9)))).rejects.toThrow();
   expect(await upload.list()).toEqual(["n1:5"]);
   const { uploads } = await simulated.settle(api().listUploads({}));
-  // Two segments for each number: the second attempt has freed those of the first.
+  // Each number has two segments, because the second attempt has freed the segments of the first.
   expect(uploads).toMatchObject([{ name: "broken", folderPath: "", storedBytes: BigInt(5 + 4 * segmentBytes) }]);
   await upload.store(3, filled(7, 3));
   await upload.store(3, filled(6, 4));
@@ -101,7 +101,7 @@ test("a refused commit stores no file and keeps the pieces", async () => {
   expect(await upload.contentSha1()).toBe(sha1(filled(10, 1)));
 });
 
-test("a name is taken while its upload is open, and free at once afterwards", async () => {
+test("an upload's name is reserved while the upload is open, and can be reused immediately afterwards", async () => {
   const upload = uploadNamed("again");
   for (const value of [1, 2]) {
     await upload.start();
@@ -116,7 +116,7 @@ test("a name is taken while its upload is open, and free at once afterwards", as
   }
 });
 
-test("the calls for uploads in parts can only cancel it", async () => {
+test("the API for uploads in parts can cancel a named upload, but not otherwise use it", async () => {
   const upload = uploadNamed("other calls");
   await upload.start();
   const { uploadId = "" } = await simulated.settle(files().namedUpload("other calls").get());
@@ -127,7 +127,7 @@ test("the calls for uploads in parts can only cancel it", async () => {
   await expect(upload.list()).rejects.toMatchObject({ kind: "notFound" });
 });
 
-test("it can be continued for a week", async () => {
+test("a named upload can be resumed for a week", async () => {
   const upload = uploadNamed("late");
   await upload.start();
   await upload.store(0, filled(3, 1));

@@ -11,7 +11,7 @@ async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
 
-/** Whole chunks. */
+/** A multiple of the chunk size. */
 const partSizeBytes = 2 * 65_536;
 const sizeBytes = partSizeBytes + 50_000;
 
@@ -147,7 +147,7 @@ test("nothing is committed for a client that has disconnected", async () => {
   });
 });
 
-test("a repeated start answers with the part size of the first one", async () => {
+test("a repeated start returns the part size of the first attempt", async () => {
   const { settle } = simulated;
   const upload = uploadOf("d".repeat(32));
   await settle(start(upload));
@@ -179,7 +179,7 @@ test("checksums that are stated at the commit are compared with the stored parts
   await expect(commit(whole, swapped)).rejects.toMatchObject({ kind: "invalidArgument" });
 });
 
-test("a commit that can't read the parts is unavailable, not unknown, and succeeds when the nodes are back", async () => {
+test("a commit that cannot read the parts fails as unavailable, and succeeds when the nodes are online again", async () => {
   const { gateway, cluster, scope, settle, signIn } = await startSimulatedGateway({ partSizeBytes });
   const { caller: owner } = await signIn();
   const uploads = () => gateway.files(owner, scope()).uploads;

@@ -47,7 +47,7 @@ class Watching {
     };
   }
 
-  /** The next message that tells of a change. */
+  /** Returns the names in the next message that reports a change. */
   async nextNames(): Promise<unknown[]> {
     for (;;) {
       const message = await this.next();
@@ -58,7 +58,7 @@ class Watching {
 }
 
 describe("watching", () => {
-  test("from an index that the log has not reached, it begins with a reset and then reports changes", async () => {
+  test("from an index that the log has not reached begins with a reset and then reports changes", async () => {
     const { open, addFolder } = await start();
     const index = await addFolder("before");
     const watching = open(index + 1000n);
@@ -116,7 +116,7 @@ describe("watching", () => {
     expect(await late.next()).toEqual({ index: indexes[5], isReset: true, names: [] });
   });
 
-  test("from an old index, an app password gets no name from before it was made or could reach a folder", async () => {
+  test("an app password that watches from an old index sees no names from before it was created or had access", async () => {
     const simulated = await startSimulatedGateway();
     const { gateway, settle, scope, world } = simulated;
     const { caller } = await simulated.signIn();
@@ -138,7 +138,7 @@ describe("watching", () => {
     expect([await watching.nextNames(), await watching.nextNames()]).toEqual([["outside"], ["after the move"]]);
   });
 
-  test("a slow watcher gets a reset and does not delay others; too many are refused", async () => {
+  test("a slow watcher gets a reset and does not delay others, and excess watchers are refused", async () => {
     const { open, addFolder } = await start();
     const [slow, quick] = [open(), open()];
     await slow.next();

@@ -45,7 +45,7 @@ async function putInParts(name: string, bytes: Uint8Array, partBytes: number) {
   return gateway.files(caller, scope()).uploads.commit({ uploadId, sizeBytes, sha256: new Uint8Array(0) });
 }
 
-/** The chunks that the nodes keep, once those that nobody needs are gone. */
+/** Waits for garbage collection, and returns the number of chunks on the nodes. */
 async function chunkCount(): Promise<number> {
   await simulated.world.runFor(10_000);
   const { nodes } = await simulated.settle(
@@ -55,7 +55,7 @@ async function chunkCount(): Promise<number> {
 }
 
 test.each([100, 10_000, 150_000])(
-  "%i equal bytes make no version and fit a full quota, however they come",
+  "%i identical bytes create no version and fit into a full quota, however they are uploaded",
   async (size) => {
     const { settle, scope, gateway } = simulated;
     const bytes = contentOf(size);
@@ -86,9 +86,9 @@ test.each([100, 10_000, 150_000])(
   },
 );
 
-test("other bytes with the same size and CRC-32 are a new version, also in other parts", async () => {
+test("different content with the same size and CRC-32 creates a new version, even if it is split into other parts", async () => {
   const { settle, scope, gateway } = simulated;
-  // Whatever ends with its own CRC-32 has the same CRC-32.
+  // All data that ends with its own CRC-32 has the same CRC-32.
   const [one, other] = [1, 2].map((seed) => {
     const bytes = contentOf(100_000, seed);
     new DataView(bytes.buffer).setUint32(bytes.length - 4, crc32(bytes.subarray(0, -4)), true);
@@ -107,7 +107,7 @@ test("other bytes with the same size and CRC-32 are a new version, also in other
   ).toHaveLength(3);
 });
 
-test("content that could not be compared, because the version can't be read, is stored", async () => {
+test("new content is stored if the current version cannot be read for comparison", async () => {
   const { settle } = simulated;
   const bytes = contentOf(100_000);
   const first = await settle(put("a", bytes));

@@ -10,7 +10,7 @@ import type { RequestScope } from "../ports.ts";
 import type { StoredFile } from "./file-commit.ts";
 import { SegmentedSource } from "./segmented-source.ts";
 
-/** Whole chunks. */
+/** A multiple of the chunk size. */
 const segmentBytes = 3 * 65_536;
 const content = Uint8Array.from({ length: 900_000 }, (_, at) => (at * 7919) >> 5);
 
@@ -35,11 +35,11 @@ describe("a file that is longer than a segment", () => {
     try {
       return await simulated.settle(storeFile(simulated.gateway.files(caller, scope), file));
     } finally {
-      // The upload behind it is removed in the background.
+      // The internal upload in parts is deleted in the background.
       await simulated.world.runFor(10);
     }
   };
-  /** The commands about files and uploads that `work` leads to. */
+  /** Returns the file and upload commands that `work` causes. */
   const toldDuring = async (work: () => Promise<unknown>): Promise<readonly string[]> => {
     const before = simulated.commands.length;
     await work();
@@ -47,7 +47,7 @@ describe("a file that is longer than a segment", () => {
   };
 
   test.each([4097, segmentBytes - 1, segmentBytes, segmentBytes + 1, 2 * segmentBytes, 777_777])(
-    "%i bytes are stored as they came",
+    "%i bytes are stored unchanged",
     async (lengthBytes) => {
       const { gateway, settle, readAll, scope } = simulated;
       const bytes = content.subarray(0, lengthBytes);
@@ -91,7 +91,7 @@ describe("a file that is longer than a segment", () => {
     expect(told.filter((name) => name === "abortUpload")).toHaveLength(2);
   });
 
-  test("the next segment is read while the last chunks of the previous one are written; a failure ends the reading", async () => {
+  test("the next segment is read while the previous one is still being written, and a failure stops the reading", async () => {
     const { bytes, world, settle } = simulated;
     let letGo = (): void => undefined;
     const held = new Promise<void>((resolve) => (letGo = resolve));
@@ -126,7 +126,7 @@ describe("a file that is longer than a segment", () => {
   });
 });
 
-test("the segments together are the stream", async () => {
+test("the segments add up to the original stream", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 20 }),

@@ -36,7 +36,7 @@ async function writePair({ certificate, key } = issue()) {
   return files;
 }
 
-/** A server that looks at its certificate every 50 ms. `time.aheadMs` sets its clock. */
+/** Starts a server that checks its certificate every 50 ms. `time.aheadMs` sets its clock ahead. */
 async function serve(wanted: Partial<TlsSettings>, time = { aheadMs: 0 }) {
   const publicUrl = "https://localhost";
   const unset = { https: "off", tlsCertificate: "", tlsKey: "", port: 0, httpPort: 0, passkeyDomain: "" } as const;
@@ -81,7 +81,7 @@ async function serve(wanted: Partial<TlsSettings>, time = { aheadMs: 0 }) {
 }
 
 describe("certificates in files", () => {
-  test("are used once both files have changed, and open connections go on", async () => {
+  test("are used once both files have changed, and open connections continue", async () => {
     const [first, second] = [issue(), issue()];
     const site = await serve(await writePair(first));
     const [before, socket] = [await site.served(), await site.open()];
@@ -94,13 +94,13 @@ describe("certificates in files", () => {
     expect((await socket.toArray()).join("")).toContain("hello");
   });
 
-  test("that can't be used stop the start", async () => {
+  test("prevent startup if they are invalid", async () => {
     await expect(serve(await writePair({ ...issue(), key: "" }))).rejects.toThrow("must be in PEM");
     await expect(serve({ tlsCertificate: "/none", tlsKey: "/none" })).rejects.toThrow("/none cannot be read");
   });
 });
 
-test("a connection without a handshake does not hold up the stop", async () => {
+test("a connection without a handshake does not delay shutdown", async () => {
   const site = await serve(await writePair());
   const closed = once(createConnection(site.port, "127.0.0.1").resume(), "close");
   await site.served();
@@ -108,7 +108,7 @@ test("a connection without a handshake does not hold up the stop", async () => {
   expect(await closed).toEqual([false]);
 });
 
-test("plain HTTP leads browsers to HTTPS, and refuses programs that bring a secret", async () => {
+test("plain HTTP redirects browsers to HTTPS, and refuses clients that send a credential", async () => {
   const httpPort = await freePort();
   await serve({ ...(await writePair()), httpPort });
   const ask = (options = {}) => fetch(`http://127.0.0.1:${httpPort}/f/7?preview=9`, { redirect: "manual", ...options });
@@ -117,7 +117,7 @@ test("plain HTTP leads browsers to HTTPS, and refuses programs that bring a secr
   expect((await ask({ headers: { authorization: "Bearer token" } })).status).toBe(400);
 });
 
-test("a private authority is kept over a restart, renews, and follows a clock that is set back", async () => {
+test("a private authority survives a restart, renews its certificate, and copes with a clock that is set back", async () => {
   const httpPort = await freePort();
   const earlier = await serve({ https: "private", httpPort });
   expect(await earlier.served()).toMatchObject({ isTrusted: false });
@@ -132,14 +132,14 @@ test("a private authority is kept over a restart, renews, and follows a clock th
   expect(await site.served()).toMatchObject({ isTrusted: true });
 });
 
-test("an ACME authority that is away is named within the time of a test, not after 75 s", async () => {
+test("an unreachable ACME authority is reported promptly, not after 75 s", async () => {
   const acmeUrl = `https://localhost:${await freePort()}/dir`;
   await expect(serve({ https: "acme", acmeUrl, httpPort: await freePort() })).rejects.toThrow(
     /cannot be reached: .*ECONNREFUSED/,
   );
 });
 
-/** Starts Let's Encrypt's test server. It validates at `httpPort` of this machine. */
+/** Starts Pebble, the test server of Let's Encrypt. It validates challenges at `httpPort` on this machine. */
 async function startPebble() {
   const [port, managementPort, httpPort] = [await freePort(), await freePort(), await freePort()];
   const { tlsCertificate: certificate, tlsKey: privateKey } = await writePair();
@@ -164,7 +164,7 @@ const pebble = "/usr/bin/pebble";
 if (!existsSync(pebble)) process.stdout.write("skipped: certificates by ACME need pebble\n");
 
 describe.skipIf(!existsSync(pebble))("certificates by ACME", { timeout: 90_000 }, () => {
-  test("are ordered, renewed after two thirds of their time, and served while the authority is away", async () => {
+  test("are ordered, renewed after two thirds of their lifetime, and served while the authority is offline", async () => {
     const { settings, child } = await startPebble();
     const site = await serve(settings);
     const first = await site.served();
@@ -179,17 +179,17 @@ describe.skipIf(!existsSync(pebble))("certificates by ACME", { timeout: 90_000 }
     expect(await (await serve(settings, late)).served()).toEqual({ ...renewed, isTrusted: true });
   });
 
-  test("a renewed one is served although it can't be stored", async () => {
+  test("are served after a renewal even if they cannot be stored", async () => {
     const site = await serve((await startPebble()).settings);
     const first = await site.served();
-    // A folder in the place of the temporary file makes the write fail, as a full disk does.
+    // A folder at the path of the temporary file makes the write fail, as a full disk would.
     await mkdir(join(folder, "localhost/localhost/certificate.pem.tmp"));
     site.time.aheadMs = 0.7 * (first.endMs - Date.now());
     await site.replaced(first);
     await site.logged("gateway.certificate_not_stored");
   });
 
-  test("a port 80 that leads elsewhere is explained in the authority's words", async () => {
+  test("report the authority's own message if port 80 reaches another server", async () => {
     const { settings } = await startPebble();
     await expect(serve({ ...settings, httpPort: await freePort() })).rejects.toThrow(/connection refused.*--http-port/);
   });

@@ -2,18 +2,18 @@ import { once } from "node:events";
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import type { DescMethod, JsonObject } from "@bufbuild/protobuf";
 
-/** What a gateway answered, as a thief would look through it. */
+/** A gateway's response, in a form that tests can search for leaked data. */
 export interface RawAnswer {
   /** Whether the request was accepted. */
   readonly isServed: boolean;
   readonly body: string;
-  /** Headers and body; what is in base64 there follows once more in clear. */
+  /** The headers and the body, followed by a decoded copy of any base64 in them. */
   readonly text: string;
 }
 
 export interface RawRequest {
   readonly origin: string;
-  /** For `Authorization: Bearer`. */
+  /** The value for `Authorization: Bearer`. */
   readonly credential: string | undefined;
   /** The client's address, as a trusted proxy reports it. */
   readonly ip: string;
@@ -36,7 +36,7 @@ export async function callMethod(to: RawRequest, method: DescMethod, request: Js
     },
     body: isStream ? Buffer.concat([head, body]) : body,
   });
-  // A stream's refusal is in its last frame, and nothing comes before it.
+  // A refused stream consists only of its end frame, which contains the error.
   return isStream ? { ...answer, isServed: answer.isServed && !answer.body.startsWith("\u0002") } : answer;
 }
 
@@ -47,7 +47,7 @@ interface RequestParts {
   readonly body?: string | Uint8Array;
 }
 
-/** Sends any request. Not with `fetch`, which would cost more than the gateway's answer. */
+/** Sends any request. It avoids `fetch`, which would take longer than the gateway's response. */
 export async function sendRequest(
   { origin, credential, ip }: RawRequest,
   path: string,

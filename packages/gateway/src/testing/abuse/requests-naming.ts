@@ -6,8 +6,9 @@ export type FieldValues = readonly (readonly [names: RegExp, values: readonly st
 const depthMax = 4;
 
 /**
- * Requests that name somebody's things, made from the description of a message, so that new methods and fields are
- * included: each of `theirs` in its field alone, with `own` in the others, and all together.
+ * Generates requests that refer to another user's data. They are derived from the message's schema, so new methods and
+ * fields are covered automatically. Each value of `theirs` is tried alone, with values of `own` in the other fields,
+ * and then all of them are tried together.
  */
 export function requestsNaming(input: DescMessage, theirs: FieldValues, own: FieldValues): readonly JsonObject[] {
   const fields = fieldsWithin(input);
@@ -22,7 +23,7 @@ export function requestsNaming(input: DescMessage, theirs: FieldValues, own: Fie
       const values = valuesOf(theirs, name);
       return values[position % values.length] ?? valuesOf(own, name)[0];
     });
-  // Flags both off and on, and every case of a choice between messages.
+  // The variants cover each flag both off and on, and every case of each `oneof`.
   const variantCount = Math.max(2, ...fields.map(({ oneof }) => oneof?.fields.length ?? 0));
   const requests = new Map<string, JsonObject>();
   for (const choose of choices)

@@ -1,4 +1,4 @@
-/** Requests for every route of the sync API that name what is the victim's. */
+/** Requests that refer to the victim's data, for every route of the sync API. */
 import { assert, must } from "@holdfast/base";
 import { syncRoutes } from "../../sync/routes.ts";
 import { sendRequest, type RawRequest } from "./raw-call.ts";
@@ -15,7 +15,7 @@ function searchOf(user: string, where: string): string {
   return `<searchrequest xmlns="DAV:"><basicsearch>${parts}</basicsearch></searchrequest>`;
 }
 
-/** Those with an account's id in the address. */
+/** Returns the requests that have an account's id in their URL. */
 function linesOfUser(user: string, { entryIds }: Victim): readonly Line[] {
   const [files, uploads, trash, versions] = ["files", "uploads", "trashbin", "versions"].map(
     (kind) => `/remote.php/dav/${kind}/${user}`,
@@ -55,7 +55,7 @@ function linesOf(victim: Victim): readonly Line[] {
   ];
 }
 
-/** One for each route that needs somebody, apart from that by which an app password ends itself. */
+/** Returns a target for each authenticated route, except the route with which an app password revokes itself. */
 export function syncTargets(victim: Victim) {
   const requests = linesOf(victim).flatMap(([methods, address, { to = "", body } = {}]) =>
     methods.split(" ").map((method) => {
@@ -71,7 +71,7 @@ export function syncTargets(victim: Victim) {
     .map((route) => {
       const own = requests.filter((one) => one.route === route).map(({ send }) => send);
       assert(own.length > 0, "every route of the sync API is attacked");
-      // As for WebDAV, only an app password gets further than a stranger.
+      // As with WebDAV, every credential except an app password is refused outright.
       return { name: `Sync ${route.name}`, permission: "read", isAboutThings: false, requests: own } as const;
     });
 }

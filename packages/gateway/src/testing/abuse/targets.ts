@@ -9,16 +9,16 @@ import { canName, requestsNaming, type FieldValues } from "./requests-naming.ts"
 import { syncTargets } from "./sync-targets.ts";
 import { victimFileName, victimFolderName, type Victim } from "./victim.ts";
 
-/** A method or route, with requests that name what is the victim's. */
+/** A method or route, with requests that refer to the victim's data. */
 export interface Target {
   readonly name: string;
   readonly permission: Permission;
-  /** Whether it is about something that has an id or a path. */
+  /** Whether its requests refer to something by id or by path. */
   readonly isAboutThings: boolean;
   readonly requests: readonly ((to: RawRequest) => Promise<RawAnswer>)[];
 }
 
-/** Everything that the gateway serves, so that a new method or route can't be forgotten. */
+/** Returns a target for every method and route that the gateway serves, so that new ones are covered automatically. */
 export function everyTarget(victim: Victim): readonly Target[] {
   return [
     ...apiRoutes.map((route) => routeTarget(route, victim)),
@@ -28,9 +28,9 @@ export function everyTarget(victim: Victim): readonly Target[] {
   ];
 }
 
-/** What intruders put into fields that can't name anything of the victim's. */
+/** The values that attackers use for fields that cannot refer to the victim's data. */
 const ownValues: FieldValues = [
-  // The gateway then draws one. A malformed or a used one would be refused before anybody asks about access.
+  // The gateway generates an id if it is empty. A malformed or reused id would be refused before access is checked.
   [/^request_id$/, [""]],
   [/^upload_id$/, ["ef".repeat(16)]],
   [/^email$/, ["mallory@example.org"]],
@@ -55,7 +55,7 @@ function methodTarget(method: DescMethod, { ids, others }: Victim): Target {
   };
 }
 
-/** Puts the victim's ids wherever an address has one. */
+/** Builds requests for a route, with the victim's ids wherever its URL takes an id. */
 function routeTarget({ name, requires, methods, pattern }: (typeof apiRoutes)[number], victim: Victim): Target {
   const addressOf = (id: string): string =>
     pattern.source
@@ -88,7 +88,9 @@ const davBodies: Readonly<Record<string, string>> = {
   LOCK: '<lockinfo xmlns="DAV:"><lockscope><shared/></lockscope><locktype><write/></locktype></lockinfo>',
 };
 
-/** Names the victim's file as the source and as the destination, directly and from above the root. */
+/**
+ * Builds WebDAV requests with the victim's file as the source and as the destination, both directly and through "..".
+ */
 function davTarget(method: string): Target {
   const file = `${encodeURIComponent(victimFolderName)}/${victimFileName}`;
   const body = davBodies[method];
@@ -100,7 +102,7 @@ function davTarget(method: string): Target {
   return {
     name: `WebDAV ${method}`,
     permission: "read",
-    // Only an app password gets further than a stranger. The access table shows that it does.
+    // Every credential except an app password is refused outright. The access table tests that app passwords work.
     isAboutThings: false,
     requests: pairs.map(
       ([path, Destination]) =>

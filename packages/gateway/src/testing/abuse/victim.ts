@@ -7,7 +7,7 @@ import { ada, type HttpGateway } from "../http-gateway.ts";
 import type { FieldValues } from "./requests-naming.ts";
 import { apiOf } from "../calls.ts";
 
-/** An account with something of everything, which nobody else may see or change. */
+/** An account with data of every kind, which nobody else may see or change. */
 export interface Victim {
   readonly userId: bigint;
   readonly entryIds: readonly bigint[];
@@ -20,22 +20,24 @@ export interface Victim {
   readonly tokenHashes: Set<string>;
   /** An empty folder, which is not among `entryIds`. */
   readonly limitFolderId: bigint;
-  /** What identifies its things, by the names of fields in requests. */
+  /** The ids of the victim's data, by the names of the request fields that take them. */
   readonly ids: FieldValues;
-  /** What else may lead to it: the address, ids of its requests, secrets that don't work any more. */
+  /**
+   * Other values that could lead to the victim: the e-mail address, request ids, and secrets that are no longer valid.
+   */
   readonly others: FieldValues;
-  /** Texts that only answers for the victim may contain. */
+  /** Texts that may appear only in responses to the victim. */
   readonly secrets: readonly string[];
 }
 
-/** Part of the victim's names and contents. */
+/** A marker in the names and contents of the victim's files. */
 const canary = "canary";
 /** Name of a folder in the victim's root folder. */
 export const victimFolderName = `${canary} plans`;
 /** Name of a file in the victim's folder. */
 export const victimFileName = `${canary}.txt`;
 
-/** Fills the account of `ada`. `usedSecrets`: tokens, tickets and links that don't work any more. */
+/** Fills the account of `ada` with data. `usedSecrets` are tokens, tickets and links that are no longer valid. */
 export async function createVictim(edge: HttpGateway, usedSecrets: readonly string[]): Promise<Victim> {
   const { gateway, scope } = edge;
   const { caller, token } = await edge.signIn();

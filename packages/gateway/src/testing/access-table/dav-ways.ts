@@ -1,4 +1,7 @@
-/** The actions of the access table by WebDAV and the sync API. Whoever has a session makes an app password for it. */
+/**
+ * Performs the actions of the access table through WebDAV and the sync API. A caller with a session gets an app
+ * password for this.
+ */
 import { isNominalToken } from "../../fs/locks.ts";
 import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
 import { newName } from "./scene.ts";
@@ -8,14 +11,14 @@ const appPasswords = new WeakMap<Asker, string | undefined>();
 const addresses = new WeakMap<Asker, Map<bigint, string>>();
 const userIds = new WeakMap<Asker, string>();
 
-/** Comes before the ways, because making an app password is an event. */
+/** Creates the caller's app password. Call it before trying any action, because it causes an event. */
 export async function prepareForDav(asker: Asker): Promise<void> {
   const { body } = await asker.post("/holdfast.drive.v1.SecurityService/CreateAppPassword", { name: newName() });
   appPasswords.set(asker, (JSON.parse(body) as { password?: string }).password ?? asker.entrance.credential);
   addresses.set(asker, new Map());
 }
 
-/** Whoever does not see an entry guesses that it is shared with them. */
+/** Returns an entry's URL. A caller who cannot see the entry guesses that it is in "Shared with me". */
 async function addressOf({ asker, entryId, name }: Attempt): Promise<string> {
   const known = addresses.get(asker)?.get(entryId);
   if (known !== undefined) return known;
@@ -45,7 +48,7 @@ const at =
     return send(attempt, address + below, { method, ...rest });
   };
 
-/** Who may only read gets a lock that is not stored. */
+/** Locks and unlocks an entry. A read-only caller gets a lock that is not stored. */
 async function lockAndUnlock(attempt: Attempt): Promise<RawAnswer> {
   const body = '<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope><locktype><write/></locktype></lockinfo>';
   const answer = await at("LOCK", () => ({ body }))(attempt);
@@ -66,7 +69,7 @@ const way = (letter: string, name: string, kinds: Way["kinds"], ask: Way["ask"])
   needsAccount: true,
 });
 
-/** None of them destroys anything. */
+/** The actions through WebDAV. None of them deletes anything permanently. */
 export const davWays: readonly Way[] = [
   way("r", "PROPFIND", alive, at("PROPFIND")),
   way("r", "GET", files, at("GET")),
@@ -102,7 +105,7 @@ export const davWays: readonly Way[] = [
 
 const syncRoot = "/remote.php/dav";
 
-/** The address of one of the asker's collections, such as "uploads". */
+/** Returns the URL of one of the caller's collections, such as "uploads". */
 async function collectionOf(attempt: Attempt, kind: string): Promise<string> {
   const { asker } = attempt;
   if (!userIds.has(asker)) {
@@ -126,7 +129,10 @@ async function listVersions(attempt: Attempt): Promise<RawAnswer> {
   return send(attempt, address, { method: "PROPFIND" });
 }
 
-/** The asker deletes it again, because guests see in the trash only what they have put there. */
+/**
+ * Restores an entry, and then deletes it again as the same caller, because guests see only their own deletions in the
+ * trash.
+ */
 async function restore(attempt: Attempt): Promise<RawAnswer> {
   const [trash, { name, entryId }] = [await collectionOf(attempt, "trashbin"), attempt];
   const headers = { Destination: `${trash}/restore/file` };
@@ -142,7 +148,7 @@ async function makeLink(attempt: Attempt): Promise<RawAnswer> {
 
 const preview: Way["ask"] = (attempt) => send(attempt, `/index.php/core/preview?fileId=${attempt.entryId}`, {});
 
-/** What the sync API has besides the methods of WebDAV. */
+/** The actions that the sync API offers in addition to WebDAV. */
 export const syncWays: readonly Way[] = (
   [
     ["r", "preview", [...files, "trashed"], preview],

@@ -1,4 +1,4 @@
-/** Entries of every kind around one shared folder, and the people who come to them. */
+/** Sets up entries of every kind in and around one shared folder, and the users who access them. */
 import { must } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { Role } from "@holdfast/proto/model/v1/model";
@@ -20,7 +20,7 @@ export interface Place {
   readonly kind: "folder" | "file" | "trashed";
   readonly entryId: bigint;
   readonly parentId: bigint;
-  /** Also the beginning of a file's content. No other text contains it. */
+  /** The entry's name, which is also the beginning of a file's content. No other text contains it. */
   readonly name: string;
   readonly olderVersionId: bigint;
 }
@@ -31,37 +31,37 @@ export interface Person {
   readonly token: string;
 }
 
-/** How somebody's requests are sent. */
+/** The origin and credentials with which a caller sends requests. */
 export interface Entrance {
-  /** The gateway's, or the address of a link. */
+  /** The gateway's origin, or the URL of a link. */
   readonly origin: string;
   readonly credential: string | undefined;
-  /** What it calls "/". */
+  /** The id of the folder that the caller sees as "/". */
   readonly topId: bigint;
-  /** A visitor's. */
+  /** The cookie of a link visitor. */
   readonly cookie?: string;
 }
 
 let nameCount = 0;
 
-/** A name that was not given before. */
+/** Returns a name that has not been used before. */
 export function newName(): string {
   return `name${++nameCount}`;
 }
 
-/** Makes an account and signs it in. */
+/** Creates an account and signs it in. */
 export async function newPerson(edge: HttpGateway): Promise<Person> {
   const account = { email: `${newName()}@example.org`, password: "a long password" };
   await apiOf(edge.gateway, edge.caller, edge.scope()).createUser(account);
   return edge.signIn(account);
 }
 
-/** The entries of one row of the access table. At first they are shared only with a bystander. */
+/** The entries for one row of the access table. Initially they are shared only with an unrelated user. */
 export class Scene {
   readonly edge: HttpGateway;
-  /** Owns the entries, or manages their team folder. */
+  /** The user who owns the entries, or manages their team folder. */
   readonly owner: Person;
-  /** Was an editor for a moment, and deleted a file then. */
+  /** A user who was briefly an editor, and deleted a file during that time. */
   readonly guest: Person;
   readonly bystander: Person;
   /** The owner's root folder, or the team folder. */
@@ -76,7 +76,7 @@ export class Scene {
     this.rootId = rootId;
   }
 
-  /** Makes new accounts and entries. */
+  /** Creates new accounts and entries. */
   static async create(edge: HttpGateway, { isTeam = false } = {}): Promise<Scene> {
     const people = [await newPerson(edge), await newPerson(edge), await newPerson(edge)] as const;
     const { email, rootEntryId } = people[0].caller;
@@ -95,7 +95,7 @@ export class Scene {
     await this.#add("beside", "file", aboveId);
     await this.api().trashEntry({ entryId: await this.#add("trashed", "trashed", folderId) });
     const deletedId = await this.#add("deleted", "trashed", folderId);
-    // Whoever was an editor may have left traces in their own lists.
+    // A former editor may still have these entries in their own lists, which must not reveal them.
     await this.share(guest.caller.userId, Role.EDITOR);
     for (const { entryId } of [this.place("file"), this.place("alone"), this.place("deleted")]) {
       await this.api(guest).setStar({ entryId, isStarred: true });
@@ -130,7 +130,7 @@ export class Scene {
     return this.edge.gateway.files(person.caller, this.edge.scope());
   }
 
-  /** The owner stores a new version, of at least this size. */
+  /** Stores a new version of at least this size, as the owner. */
   save({ parentId, name }: Pick<Place, "parentId" | "name">, sizeBytes = 0) {
     const source = once(Buffer.from(`${name} ${newName()}`.padEnd(sizeBytes)));
     return this.files().write({ parent: { id: parentId }, name }, { source }, { onConflict: ConflictPolicy.REPLACE });
@@ -147,7 +147,7 @@ export class Scene {
       await this.api().removeShare({ entryId, granteeId });
   }
 
-  /** Makes a group with the guest as its member. */
+  /** Creates a group with the guest as its member. */
   async group(): Promise<bigint> {
     const { groupId } = await teamAdminOf(this.edge).createGroup({ name: newName() });
     await teamAdminOf(this.edge).changeGroupMembers({ groupId, addedIds: [this.guest.caller.userId] });
@@ -162,14 +162,14 @@ export class Scene {
     return { origin: this.edge.origin, credential: token, topId: caller.rootEntryId };
   }
 
-  /** By default one that is restricted: it may not delete permanently. */
+  /** Creates an app password. By default, it may not delete permanently. */
   async appPassword({ caller }: Person, limits: Partial<AppPasswordRequest>): Promise<Entrance> {
     const request = { name: newName(), isReadOnly: false, folderId: 0n, lifetimeMs: 0n, ...limits };
     const credential = await this.edge.gateway.appPasswords.create(caller, request, this.edge.scope());
     return { origin: this.edge.origin, credential, topId: request.folderId || caller.rootEntryId };
   }
 
-  /** Makes a link, and begins a visit. */
+  /** Creates a link and begins a visit. */
   async link(name: PlaceName, isUploadOnly = false): Promise<Entrance & { readonly linkId: bigint }> {
     const { entryId } = this.place(name);
     const { link } = await clientOf(this.edge, LinkService, this.owner.token).createLink({ entryId, isUploadOnly });
@@ -179,7 +179,7 @@ export class Scene {
     return { origin: address, credential: undefined, topId: entryId, cookie, linkId };
   }
 
-  /** Opens a watch from a log index on. It gives each message as JSON. */
+  /** Opens a watch from a log index, and yields each message as JSON. */
   async *watch({ credential }: Entrance, fromIndex: bigint): AsyncGenerator<string, void> {
     const stop = new AbortController();
     try {

@@ -1,4 +1,4 @@
-/** The ways in which each action of the access table can be asked for over HTTP. */
+/** The HTTP requests with which each action of the access table can be performed. */
 import { randomBytes } from "node:crypto";
 import { ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import { pageMark } from "../../http/same-origin.ts";
@@ -14,7 +14,7 @@ const services = {
   teamAdmin: "holdfast.sharing.v1.TeamAdminService",
 };
 
-/** Sends somebody's requests, and keeps all that they were told. */
+/** Sends one caller's requests, and records all responses. */
 export class Asker {
   readonly entrance: Entrance;
   readonly told: string[] = [];
@@ -41,14 +41,14 @@ export class Asker {
     return this.post(`/${services[service]}/${method}`, fields);
   }
 
-  /** Returns the answer, and the address of the zip if it was made. */
+  /** Returns the response, and the URL of the zip if one was created. */
   async makeZip(entryId: bigint): Promise<RawAnswer & { readonly address?: string }> {
     const made = await this.post("/api/v1/archives", { entryIds: [entryId] });
     const address = /\/api\/v1\/archives\/[^"]+/.exec(made.body)?.[0];
     return address === undefined ? made : { ...made, address };
   }
 
-  /** Starts an upload and sends its only part. `commit` ends it. */
+  /** Starts an upload and sends its only part. Call `commit` to complete it. */
   async beginUpload(target: { readonly parentId: bigint; readonly name: string; readonly conflict?: string }) {
     const [uploadId, content] = [randomBytes(16).toString("hex"), newName()];
     const started = await this.call("StartUpload", { uploadId, ...target });
@@ -59,7 +59,7 @@ export class Asker {
   }
 }
 
-/** Somebody who tries something with an entry. */
+/** A caller's attempt to do something with an entry. */
 export interface Attempt extends Place {
   readonly asker: Asker;
   readonly scene: Scene;
@@ -69,11 +69,11 @@ export interface Way {
   /** The action's letter in the table. */
   readonly letter: string;
   readonly name: string;
-  /** The kinds of entries for which it makes sense. */
+  /** The kinds of entries to which the action applies. */
   readonly kinds: readonly Place["kind"][];
-  /** The visitors of links don't have it. */
+  /** Set if link visitors cannot use this request. */
   readonly needsAccount?: boolean;
-  /** `isServed`: it had its effect. */
+  /** Sends the request. `isServed` in the result means that it took effect. */
   readonly ask: (attempt: Attempt) => Promise<RawAnswer>;
 }
 
@@ -86,7 +86,7 @@ const [alive, allFiles, all] = [
 
 const way = (letter: string, name: string, kinds: Way["kinds"], ask: Way["ask"]): Way => ({ letter, name, kinds, ask });
 
-/** A method that takes the entry's id, and perhaps more. */
+/** Returns a request for a method that takes the entry's id and, optionally, other fields. */
 const about =
   (method: string, more: (attempt: Attempt) => object = () => ({}), service?: keyof typeof services): Way["ask"] =>
   (attempt) =>
@@ -101,7 +101,7 @@ const olderVersion = ({ olderVersionId }: Attempt) => ({ versionId: olderVersion
 const intoTop = ({ asker }: Attempt) => ({ targetParentId: asker.entrance.topId, targetName: newName() });
 const bystander = ({ scene }: Attempt) => ({ granteeIds: [scene.bystander.caller.userId], role: "ROLE_EDITOR" });
 
-/** In the order in which they are tried: what destroys comes last. */
+/** The requests in the order in which they are tried, with the destructive ones last. */
 export const ways: readonly Way[] = [
   way("r", "details", all, about("GetEntry")),
   way("r", "listing", folders, ({ asker, entryId }) => asker.call("ListFolder", { folderId: entryId })),
@@ -204,7 +204,7 @@ export const ways: readonly Way[] = [
 
 async function search({ asker, entryId, name }: Attempt): Promise<RawAnswer> {
   const answer = await asker.call("Search", { text: name, order: { by: 1 } });
-  // An app password's folder is its "/", which no search finds.
+  // An app password sees its folder as "/", which search never returns.
   const isTop = entryId === asker.entrance.topId && (await asker.call("GetEntry", { entryId })).isServed;
   const isFound = isTop || answer.body.includes(`"entryId":"${entryId}"`);
   return { ...answer, isServed: answer.isServed && isFound };
@@ -232,7 +232,10 @@ async function upload(asker: Asker, target: Parameters<Asker["beginUpload"]>[0])
   return begun.commit();
 }
 
-/** A file that is shared by itself is replaced in "Shared with me". Whoever does not see a file knows its folder's id. */
+/**
+ * Returns the folder and name under which the caller would replace a file. For a file that is shared on its own, that
+ * is "Shared with me". A caller who cannot see the file uses the id of its real folder.
+ */
 async function addressOf({ asker, entryId, parentId, name }: Attempt): Promise<Pick<Place, "parentId" | "name">> {
   const isReceived = (await asker.call("GetEntry", { entryId })).body.includes(
     `"parentId":"${sharedWithMeId}","name":"${name}"`,
@@ -240,14 +243,17 @@ async function addressOf({ asker, entryId, parentId, name }: Attempt): Promise<P
   return { parentId: isReceived ? BigInt(sharedWithMeId) : parentId, name };
 }
 
-/** Undoes what was done. It counts as done only if the owner's entry has left its place: a received share is merely hidden. */
+/**
+ * Wraps a request so that its effect is undone afterwards. The request counts as successful only if the owner's entry
+ * has moved, because deleting a received share merely hides it.
+ */
 export function thenPutBack(ask: Way["ask"]): Way["ask"] {
   return async (attempt) => {
     const { scene, asker, entryId, parentId, name } = attempt;
     const answer = await ask(attempt);
     if (!answer.isServed) return answer;
     const { entry } = (await scene.files().stat({ id: entryId }).catch(ignoringKinds("notFound"))) ?? {};
-    // The manager of a team folder has moved it into their own files, so only they can move it back.
+    // The manager of a team folder has moved the entry into their own files, so only they can move it back.
     if (entry === undefined) return asker.call("MoveEntry", { entryId, targetParentId: parentId, targetName: name });
     const hasLeft = entry.parentId !== parentId || entry.name !== name;
     if (entry.trashedAtMs > 0n) await scene.api().restoreEntry({ entryId });
