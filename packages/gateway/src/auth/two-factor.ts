@@ -166,10 +166,9 @@ export async function continueSignIn(
 
 function wrongCode(factor: string, triesLeft: number): HoldfastError {
   if (triesLeft > 0) {
-    const message =
-      triesLeft === 1
-        ? phrase("This code is incorrect. You have one more try.")
-        : phrase("This code is incorrect. You have {count} more tries.", { count: triesLeft });
+    const message = phrase("This code is incorrect. You have {count, plural, one {# more try} other {# more tries}}.", {
+      count: triesLeft,
+    });
     return new HoldfastError("unauthenticated", message);
   }
   return factor === "authenticator" || factor === "recovery"

@@ -1,4 +1,4 @@
-import { ByteReader, checkName, checkPath, HoldfastError, normaliseName } from "@holdfast/base";
+import { ByteReader, checkName, checkPath, HoldfastError, nameBytesMax, normaliseName, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Caller } from "./caller.ts";
 
@@ -126,9 +126,9 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
  */
 export function validName(typed: string): string {
   const name = normaliseName(typed);
-  const reason = checkName(name);
-  if (reason === undefined) return name;
-  throw new HoldfastError("invalidArgument", `The name can't be used: ${reason}. Nothing was changed.`);
+  if (checkName(name) === undefined) return name;
+  const message = phrase('This name is not allowed. A name must be 1 to {limit} bytes of valid Unicode (NFC), cannot be "." or "..", and cannot contain "/" or control characters.', { limit: nameBytesMax });
+  throw new HoldfastError("invalidArgument", message);
 }
 
 /** Returns the path if it is valid. Errors: invalidArgument. */

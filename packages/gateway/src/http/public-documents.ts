@@ -1,22 +1,26 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Language } from "@holdfast/i18n";
+import { languageOf } from "./language.ts";
 import type { PublicAddress } from "./public-address.ts";
 import { setPageHeaders } from "./security-headers.ts";
 
 /** A short public document that is derived from the settings. */
 export interface PublicDocument {
   readonly type: string;
-  readonly text: string;
+  /** The content, or a function that renders it in the reader's language. */
+  readonly text: string | ((language: Language) => string);
 }
 
 /** Answers a GET or HEAD. */
 export function sendDocument(request: IncomingMessage, response: ServerResponse, { type, text }: PublicDocument): void {
+  const body = typeof text === "string" ? text : text(languageOf(request));
   setPageHeaders(request, response);
   response.writeHead(200, {
     "Content-Type": type,
-    "Content-Length": Buffer.byteLength(text),
+    "Content-Length": Buffer.byteLength(body),
     "Cache-Control": "no-store",
   });
-  response.end(text);
+  response.end(body);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The routes that exist only for public links. See docs/reference/http-api.md. */
 import { create, fromJsonString, toJson } from "@bufbuild/protobuf";
-import { formatBytes, HoldfastError, isHoldfastError, must, phrase } from "@holdfast/base";
+import { formatBytes, HoldfastError, isHoldfastError, must, phrase, type Phrase } from "@holdfast/base";
+import { translatePhrase, type Language } from "@holdfast/i18n";
 import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@holdfast/proto/sharing/v1/links";
@@ -11,6 +12,7 @@ import { credentialOf } from "../../http/authorization.ts";
 import { contentTypeOf } from "../../http/content-type.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { header, readBodyText, type Exchange } from "../../http/exchange.ts";
+import { languageOf } from "../../http/language.ts";
 import type { StaticRoute } from "../../http/static-route.ts";
 import { sendArchive } from "./archive-routes.ts";
 import { getContent } from "./download-route.ts";
@@ -147,7 +149,11 @@ async function previewTagsOf(gateway: Gateway, exchange: Exchange, token: string
   const visit = await gateway.linkVisits.open({ ...visitorRequestOf(exchange, token), password: "" }, exchange.scope);
   if (!isPublic(visit.link)) return "";
   const hasPicture = (await findPicture(gateway, exchange, visit)) !== undefined;
-  return openGraphOf(visit.link, { address: `${exchange.info.address}s/${token}`, hasPicture });
+  return openGraphOf(visit.link, {
+    address: `${exchange.info.address}s/${token}`,
+    hasPicture,
+    language: languageOf(exchange.request),
+  });
 }
 
 /** Whether anybody with the URL may see the link's content, so that a preview reveals nothing. */
@@ -172,21 +178,26 @@ async function findPicture(gateway: Gateway, { scope }: Exchange, visit: Visit):
 /** Renders the Open Graph tags of a link. Source: https://ogp.me. */
 function openGraphOf(
   link: ResolveLinkResponse,
-  page: { readonly address: string; readonly hasPicture: boolean },
+  page: { readonly address: string; readonly hasPicture: boolean; readonly language: Language },
 ): string {
-  const { name, kind, sizeBytes, treeBytes, treeFileCount } = entryOf(link);
-  const files = `${treeFileCount} ${treeFileCount === 1n ? "file" : "files"}, ${formatBytes(Number(treeBytes))}`;
-  const content = kind === EntryKind.FILE ? formatBytes(Number(sizeBytes)) : files;
   const properties = {
     type: "website",
     site_name: "Holdfast",
     url: page.address,
-    title: name,
-    description: link.isUploadOnly ? "Upload files to this folder" : content,
+    title: entryOf(link).name,
+    description: translatePhrase(descriptionOf(link), page.language),
     ...(page.hasPicture && { image: `${page.address}/preview` }),
   };
   const escaped = (text: string) => text.replaceAll(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
   return Object.entries(properties)
     .map(([property, text]) => `<meta property="og:${property}" content="${escaped(text)}" />`)
     .join("");
+}
+
+function descriptionOf(link: ResolveLinkResponse): Phrase | string {
+  if (link.isUploadOnly) return phrase("Upload files to this folder");
+  const { kind, sizeBytes, treeBytes, treeFileCount } = entryOf(link);
+  if (kind === EntryKind.FILE) return formatBytes(Number(sizeBytes));
+  const totals = { count: Number(treeFileCount), size: formatBytes(Number(treeBytes)) };
+  return phrase("{count, plural, one {# file} other {# files}}, {size}", totals);
 }

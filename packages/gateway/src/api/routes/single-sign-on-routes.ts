@@ -1,6 +1,8 @@
-import { isHoldfastError } from "@holdfast/base";
+import { isHoldfastError, phrase } from "@holdfast/base";
+import { translatePhrase } from "@holdfast/i18n";
 import type { Gateway } from "../../gateway.ts";
 import { readBodyText, type Exchange } from "../../http/exchange.ts";
+import { languageOf } from "../../http/language.ts";
 import { languageCookiesAtSignIn } from "../account-language.ts";
 import { callbackAddress, singleSignOnOf } from "../sign-in-provider.ts";
 
@@ -56,9 +58,11 @@ function safeAppPath(next: string | null): string {
  * Redirects with an HTML page instead of a status code. Browsers omit `SameSite=Strict` cookies from a chain of
  * redirects that began at the provider, so the user would appear to be signed out.
  */
-function openPage({ response, info }: Exchange, page: string): void {
+function openPage({ request, response, info }: Exchange, page: string): void {
   const target = `${info.address.slice(0, -1)}${page}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
-  const body = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Holdfast</title><meta http-equiv="refresh" content="0; url=${target}"><p><a href="${target}">Holdfast</a></p></html>\n`;
+  const language = languageOf(request);
+  const label = translatePhrase(phrase("Continue to your files"), language);
+  const body = `<!doctype html><html lang="${language}"><meta charset="utf-8"><title>Holdfast</title><meta http-equiv="refresh" content="0; url=${target}"><p><a href="${target}">${label}</a></p></html>\n`;
   response.writeHead(200, {
     "Content-Type": "text/html; charset=utf-8",
     "Cache-Control": "no-store",

@@ -1,10 +1,12 @@
-import { englishOf, HoldfastError, phrase, type Phrase } from "@holdfast/base";
+import { HoldfastError, phrase, type Phrase } from "@holdfast/base";
+import { translatePhrase } from "@holdfast/i18n";
 import type { FailureReason, Wanted } from "@holdfast/previews";
 import { currentVersionId } from "../../fs/refs.ts";
 import type { Gateway } from "../../gateway.ts";
 import { answerThumbnail } from "../../http/answer-thumbnail.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { idOf, queryText, type Exchange } from "../../http/exchange.ts";
+import { languageOf } from "../../http/language.ts";
 import { requestedVersionId } from "./download-route.ts";
 
 const hourS = 3600;
@@ -49,7 +51,7 @@ async function answer(
   exchange: Exchange,
   { entryId, wanted }: { readonly entryId: string; readonly wanted: Wanted },
 ): Promise<void> {
-  const { response, url, scope, info, caller } = exchange;
+  const { request, response, url, scope, info, caller } = exchange;
   const versionId = requestedVersionId(url);
   const isVersionNamed = versionId !== currentVersionId;
   const file = await gateway.files(await caller(), scope).open({ id: idOf(entryId) }, versionId);
@@ -58,16 +60,11 @@ async function answer(
   const caching = isImmutable ? `private, max-age=${yearS}, immutable` : "private, no-cache";
   const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching });
   if (missing === undefined) return;
-  const { requestId } = info;
-  const isNone = missing.kind === "none";
-  const body = isNone
-    ? { kind: "notFound", message: englishOf(phrase("No preview is available for this file type.")), requestId }
-    : {
-        kind: "invalidArgument",
-        reason: missing.reason,
-        message: englishOf(messageByReason[missing.reason]),
-        requestId,
-      };
+  const [status, { message, ...error }] =
+    missing.kind === "none"
+      ? [404, { kind: "notFound", message: phrase("No preview is available for this file type.") }]
+      : [422, { kind: "invalidArgument", reason: missing.reason, message: messageByReason[missing.reason] }];
+  const body = { ...error, message: translatePhrase(message, languageOf(request)), requestId: info.requestId };
   // Browsers may cache a failure for only an hour, because a new release may be able to preview the file.
-  sendJson(response, isNone ? 404 : 422, body, isVersionNamed ? `private, max-age=${hourS}` : "no-store");
+  sendJson(response, status, body, isVersionNamed ? `private, max-age=${hourS}` : "no-store");
 }

@@ -137,7 +137,8 @@ export function createOpenidProvider(config: ProviderConfig, logger: Logger): Op
 /** Fetches the provider's metadata, which lists its endpoints. */
 function discover({ issuer, clientId, clientSecret, clientAuthentication }: ProviderConfig): Promise<Configuration> {
   const url = new URL(issuer);
-  const authentication = clientAuthentication === "post" ? ClientSecretPost(clientSecret) : ClientSecretBasic(clientSecret);
+  const authentication =
+    clientAuthentication === "post" ? ClientSecretPost(clientSecret) : ClientSecretBasic(clientSecret);
   return discovery(url, clientId, undefined, authentication, {
     timeout: timeoutSeconds,
     execute: url.protocol === "http:" ? [allowInsecureRequests] : [],

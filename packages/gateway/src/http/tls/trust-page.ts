@@ -1,26 +1,35 @@
+import { phrase, type Phrase } from "@holdfast/base";
+import { translatePhrase, type Language } from "@holdfast/i18n";
 import { linkTo, type PublicAddress } from "../public-address.ts";
 import type { PublicDocument } from "../public-documents.ts";
 
-const stepsByDevice = {
+const stepsByDevice: Readonly<Record<string, readonly Phrase[]>> = {
   Windows: [
-    "Open the file, and choose <b>Install Certificate</b>.",
-    "Place the certificate in the <b>Trusted Root Certification Authorities</b> store.",
+    phrase("Open the file, and choose “Install Certificate”."),
+    phrase("Place the certificate in the store “Trusted Root Certification Authorities”."),
   ],
   Mac: [
-    "Open the file to add it to <b>Keychain Access</b>.",
-    "Open the certificate in Keychain Access, and choose <b>Always Trust</b> under <b>Trust</b>.",
+    phrase("Open the file to add it to Keychain Access."),
+    phrase("Open the certificate in Keychain Access, and choose “Always Trust” under “Trust”."),
   ],
-  "iPhone and iPad": [
-    "Download the file with Safari. In <b>Settings</b>, choose <b>Profile Downloaded</b>, then <b>Install</b>.",
-    "Turn on the certificate under <b>General › About › Certificate Trust Settings</b>.",
+  "iPhone, iPad": [
+    phrase("Download the file with Safari. In Settings, choose “Profile Downloaded”, then “Install”."),
+    phrase("Turn on the certificate under General › About › Certificate Trust Settings."),
   ],
-  Android: ["In <b>Settings</b>, search for <b>CA certificate</b>.", "Confirm, and choose the file."],
+  Android: [phrase("In Settings, search for “CA certificate”."), phrase("Confirm the warning, and choose the file.")],
   Linux: [
-    "Chrome: add the file to the trusted certificates at <code>chrome://certificate-manager</code>.",
-    "Firefox: search the settings for <b>Certificates</b>, and import the file under <b>Authorities</b>.",
-    "Other apps on Debian and Ubuntu: copy the file to <code>/usr/local/share/ca-certificates/</code>, and run <code>sudo update-ca-certificates</code>.",
+    phrase("Chrome: add the file to the trusted certificates at {url}.", { url: code("chrome://certificate-manager") }),
+    phrase("Firefox: search the settings for “Certificates”, and import the file under “Authorities”."),
+    phrase("Other apps on Debian and Ubuntu: copy the file to {folder}, and run {command}.", {
+      folder: code("/usr/local/share/ca-certificates/"),
+      command: code("sudo update-ca-certificates"),
+    }),
   ],
-} as const;
+};
+
+function code(text: string): string {
+  return `<code>${text}</code>`;
+}
 
 const style = `
   :root { color-scheme: light dark; font: 16px/1.5 system-ui, sans-serif; }
@@ -42,8 +51,8 @@ export function trustDocuments(
   address: PublicAddress | undefined,
 ): ReadonlyMap<string, PublicDocument> {
   if (authority === undefined || address === undefined) return new Map();
-  return new Map([
-    ["/trust", { type: "text/html; charset=utf-8", text: page(address) }],
+  return new Map<string, PublicDocument>([
+    ["/trust", { type: "text/html; charset=utf-8", text: (language) => page(address, language) }],
     ["/holdfast.crt", { type: "application/x-x509-ca-cert", text: authority }],
   ]);
 }
@@ -52,32 +61,38 @@ export function trustDocuments(
  * Renders the page. It omits the fingerprint, because an attacker who can replace the certificate could replace that
  * too.
  */
-function page(address: PublicAddress): string {
+function page(address: PublicAddress, language: Language): string {
   const { hostname } = new URL(address.origin);
+  const text = (message: Phrase) => translatePhrase(message, language);
+  const title = text(phrase("Trust {hostname} on this device", { hostname }));
+  const purpose = phrase(
+    "Install this certificate once on each device. Your browser then stops showing security warnings, and you can use passkeys. The certificate is valid only for the address of this server.",
+  );
+  const verification = phrase(
+    "Ask your administrator for the fingerprint that Holdfast prints when it starts. Open the file, and check that the SHA-256 fingerprint in its details is the same. You can also show the fingerprint in a terminal:",
+  );
   const devices = Object.entries(stepsByDevice).map(
     ([device, steps]) =>
-      `<details name="device"><summary>${device}</summary><ol><li>${steps.join("<li>")}</ol></details>`,
+      `<details name="device"><summary>${device}</summary><ol><li>${steps.map(text).join("<li>")}</ol></details>`,
   );
   return `<!doctype html>
-<html lang="en">
+<html lang="${language}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Trust ${hostname} · Holdfast</title>
+<title>${title} · Holdfast</title>
 <style>${style}</style>
 <main>
-  <b>Holdfast</b>
-  <h1>Trust ${hostname} on this device</h1>
-  <p>Install this certificate once on each device. Your browser then stops showing security warnings, and you can use
-  passkeys. The certificate is valid only for this server's address.</p>
-  <h2>1. Download the certificate</h2>
-  <p><a href="holdfast.crt">Download holdfast.crt</a></p>
-  <h2>2. Verify the certificate</h2>
-  <p>Ask your administrator for the fingerprint that Holdfast prints when it starts. Open the file, and check that the
-  SHA-256 fingerprint in its details is the same. You can also show the fingerprint in a terminal:</p>
-  <p><code>openssl x509 -in holdfast.crt -noout -fingerprint -sha256</code></p>
-  <h2>3. Install the certificate</h2>
-  ${devices.join("")}
-  <h2>4. Restart your browser</h2>
-  <p><a href="${linkTo(address)}/">Open Holdfast</a></p>
+<b>Holdfast</b>
+<h1>${title}</h1>
+<p>${text(purpose)}</p>
+<h2>1. ${text(phrase("Download the certificate"))}</h2>
+<p><a href="holdfast.crt">${text(phrase("Download holdfast.crt"))}</a></p>
+<h2>2. ${text(phrase("Verify the certificate"))}</h2>
+<p>${text(verification)}</p>
+<p>${code("openssl x509 -in holdfast.crt -noout -fingerprint -sha256")}</p>
+<h2>3. ${text(phrase("Install the certificate"))}</h2>
+${devices.join("")}
+<h2>4. ${text(phrase("Restart your browser"))}</h2>
+<p><a href="${linkTo(address)}/">${text(phrase("Open Holdfast"))}</a></p>
 </main>
 </html>`;
 }
