@@ -96,7 +96,7 @@ function credentialOf(token: string): Credential {
       ),
     };
   }
-  const invalidMessage = phrase("Your session has ended. Sign in again.");
+  const invalidMessage = phrase("You have been signed out. Sign in again.");
   if (!isTokenShaped(token)) throw new HoldfastError("unauthenticated", invalidMessage);
   return { secret: token, findCaller: findSessionCaller, invalidMessage };
 }

@@ -50,27 +50,24 @@ test("a key resolves to its secret and a limited caller, does not work as an app
   expect(await listed()).toMatchObject({ lastAddress: "192.0.2.1" });
 });
 
-test.each(["ended", "disabled", "expired"])(
-  "a cached key stops working immediately: %s",
-  async (how) => {
-    const { advanceDate, caller, elsewhere, find, gateway, key, masters, settle } = await withKey();
-    const { userId } = caller;
-    expect(await find()).toBeDefined();
-    if (how === "expired") await advanceDate(hourMs);
-    else if (how === "ended") {
-      const tokenSha256 = s3KeySha256(key.accessKeyId);
-      await elsewhere({ case: "endAppPassword", value: create(EndAppPasswordSchema, { tokenSha256, userId }) });
-    } else {
-      const other = { email: "root@example.org", passwordHash: "$argon2id$other", isAdmin: true };
-      await elsewhere({ case: "createUser", value: create(CreateUserSchema, other) });
-      await elsewhere({ case: "disableUser", value: create(DisableUserSchema, { userId }) });
-    }
-    expect(gateway.s3Keys.cached(key.accessKeyId)).toBeUndefined();
-    expect(await find()).toBeUndefined();
-    const { keys } = await settle(masters.queries.listAllS3Keys(create(ListAllS3KeysRequestSchema)));
-    expect(keys).toHaveLength(how === "ended" ? 0 : 1);
-  },
-);
+test.each(["ended", "disabled", "expired"])("a cached key stops working immediately: %s", async (how) => {
+  const { advanceDate, caller, elsewhere, find, gateway, key, masters, settle } = await withKey();
+  const { userId } = caller;
+  expect(await find()).toBeDefined();
+  if (how === "expired") await advanceDate(hourMs);
+  else if (how === "ended") {
+    const tokenSha256 = s3KeySha256(key.accessKeyId);
+    await elsewhere({ case: "endAppPassword", value: create(EndAppPasswordSchema, { tokenSha256, userId }) });
+  } else {
+    const other = { email: "root@example.org", passwordHash: "$argon2id$other", isAdmin: true };
+    await elsewhere({ case: "createUser", value: create(CreateUserSchema, other) });
+    await elsewhere({ case: "disableUser", value: create(DisableUserSchema, { userId }) });
+  }
+  expect(gateway.s3Keys.cached(key.accessKeyId)).toBeUndefined();
+  expect(await find()).toBeUndefined();
+  const { keys } = await settle(masters.queries.listAllS3Keys(create(ListAllS3KeysRequestSchema)));
+  expect(keys).toHaveLength(how === "ended" ? 0 : 1);
+});
 
 test("unknown key ids are looked up two at a time, and do not block a valid key from the same IP address", async () => {
   const { find, gateway, key, masters, scope, settle } = await withKey();

@@ -117,19 +117,16 @@ test("a move onto a file creates a version of it, only with a matching ETag, and
   });
 });
 
-test.each(["move", "copy"] as const)(
-  "a %s replaces a file only if it has the stated version",
-  async (call) => {
-    const { versionId } = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
-    await run((files) => files.write({ parent: top, name: "tmp" }, body(2)));
-    const transfer = (name: string, ifVersionId: bigint) =>
-      run<unknown>((files) => files[call]({ path: "/tmp" }, { name }, { ifVersionId }));
-    await expect(transfer("file", versionId + 7n)).rejects.toMatchObject({ kind: "versionConflict" });
-    await expect(transfer("absent", 0n)).rejects.toMatchObject({ kind: "versionConflict" });
-    await transfer("file", versionId);
-    expect((await run((files) => files.stat({ path: "/file" }))).entry).toMatchObject({ sizeBytes: 2n });
-  },
-);
+test.each(["move", "copy"] as const)("a %s replaces a file only if it has the stated version", async (call) => {
+  const { versionId } = await run((files) => files.write({ parent: top, name: "file" }, body(1)));
+  await run((files) => files.write({ parent: top, name: "tmp" }, body(2)));
+  const transfer = (name: string, ifVersionId: bigint) =>
+    run<unknown>((files) => files[call]({ path: "/tmp" }, { name }, { ifVersionId }));
+  await expect(transfer("file", versionId + 7n)).rejects.toMatchObject({ kind: "versionConflict" });
+  await expect(transfer("absent", 0n)).rejects.toMatchObject({ kind: "versionConflict" });
+  await transfer("file", versionId);
+  expect((await run((files) => files.stat({ path: "/file" }))).entry).toMatchObject({ sizeBytes: 2n });
+});
 
 test.each([false, true])(
   "an entry is deleted only if it has the stated ETag (permanently: %s)",

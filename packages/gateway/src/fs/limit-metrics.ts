@@ -29,7 +29,7 @@ export function limitCounters(metrics: Metrics, resource: LimitedResource): Limi
     }),
     reclaimed: metrics.counter({
       name: "holdfast_gateway_limit_reclaims_total",
-      help: "Transfers and connections that were closed or queued again to make room for others.",
+      help: "Transfers and connections that were closed or queued again to free resources for others.",
       labels,
     }),
   };

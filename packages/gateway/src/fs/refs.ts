@@ -127,7 +127,10 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
 export function validName(typed: string): string {
   const name = normaliseName(typed);
   if (checkName(name) === undefined) return name;
-  const message = phrase('This name is not allowed. A name must be 1 to {limit} bytes of valid Unicode (NFC), cannot be "." or "..", and cannot contain "/" or control characters.', { limit: nameBytesMax });
+  const message = phrase(
+    'This name is not allowed. A name must be 1 to {limit} bytes of valid Unicode (NFC), cannot be "." or "..", and cannot contain "/" or control characters.',
+    { limit: nameBytesMax },
+  );
   throw new HoldfastError("invalidArgument", message);
 }
 

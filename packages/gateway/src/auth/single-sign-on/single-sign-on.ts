@@ -204,7 +204,7 @@ async function connectingUser(
   if (found !== undefined) return must(found.user, "a session has an account").userId;
   throw new HoldfastError(
     "unauthenticated",
-    phrase("Your session has ended, so the account was not connected. Sign in again."),
+    phrase("You have been signed out, so the account was not connected. Sign in again."),
   );
 }
 
