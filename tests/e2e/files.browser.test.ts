@@ -48,7 +48,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type("Design");
     await page.keyboard.press("Enter");
-    await page.getByRole("alert").getByText("already something named").waitFor();
+    await page.getByRole("alert").getByText("already contains an item named").waitFor();
     await page.keyboard.press("Escape");
     expect((await childNames()).filter((name) => name === "Design")).toHaveLength(1);
   });
@@ -76,7 +76,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await page.keyboard.press("Control+a");
     await page.keyboard.type("notes.md");
     await page.keyboard.press("Enter");
-    await page.getByRole("alert").getByText("already something named").waitFor();
+    await page.getByRole("alert").getByText("already contains an item named").waitFor();
     await rowOf(page, "server.ts").waitFor();
     expect((await childNames()).filter((name) => name === "notes.md")).toHaveLength(1);
 

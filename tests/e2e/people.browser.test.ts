@@ -96,7 +96,10 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await page.getByRole("button", { name: "New", exact: true }).click();
     await page.getByRole("menuitem", { name: "Upload files" }).click();
     await (await choosing).setFiles([offered]);
-    await page.getByRole("alert").getByText("This needs 3.0 MB, and that is more than this account's 2.0 MB").waitFor();
+    await page
+      .getByRole("alert")
+      .getByText("This needs 3.0 MB, which is more than the storage quota of 2.0 MB")
+      .waitFor();
     await expect.poll(() => page.getByText(/needs? \d/).count()).toBe(1);
     const token = (await invited.context.cookies()).find(({ name }) => name === "holdfast-sid")?.value ?? "";
     const headers = { Authorization: `Bearer ${token}` };

@@ -70,7 +70,9 @@ test("every method that creates an entry is refused at the limit until the trash
   const top = await folder("top");
   await folder("inner", top.entryId);
   await put("empty", top.entryId);
-  await expect(copy(top.entryId)).rejects.toMatchObject(refusal("It has 3, and this needs 3 more"));
+  await expect(copy(top.entryId)).rejects.toMatchObject(
+    refusal("would add 3 files and folders, but the account already has 3"),
+  );
   await start("1");
   const file = await put("file");
   await folder("last");
@@ -78,7 +80,7 @@ test("every method that creates an entry is refused at the limit until the trash
   const commit = () =>
     settle(gateway.files(caller, scope()).uploads.commit({ uploadId: "1".repeat(32), sizeBytes: 0n, sha256: noBytes }));
   for (const add of [() => folder("new"), () => put("new"), () => copy(file.entryId), () => start("2"), commit])
-    await expect(add()).rejects.toMatchObject(refusal("may have 5 files and folders"));
+    await expect(add()).rejects.toMatchObject(refusal("limit of 5 files and folders"));
   await put("file");
   await folder("last");
   await settle(apiOf(gateway, caller, scope()).emptyTrash({}));

@@ -199,7 +199,7 @@ describe("sharing", () => {
     const announced = { password: { enforced: true }, expire_date: { enforced: true, days: 7 } };
     const { data } = await callOcs(ann, "GET cloud/capabilities");
     expect(data).toMatchObject({ capabilities: { files_sharing: { public: announced } } });
-    expect((await share({ path: "/a", shareType: "3" })).meta.message).toMatch(/demands a password/);
+    expect((await share({ path: "/a", shareType: "3" })).meta.message).toMatch(/requires a password/);
   });
 
   test("people are found by their whole address only, and get no more than was asked", async () => {

@@ -13,7 +13,7 @@ import { decideContinuePurge } from "./files/changes/purge.ts";
 import { usedBytes } from "./files/changes/quota.ts";
 import { decideContinueCopy } from "./files/copy/decide.ts";
 import { entryTable, versionTable } from "./files/tree/entries.ts";
-import { decideExpireUploads } from "./files/uploads/decide.ts";
+import { decideExpireUploads } from "./files/uploads/discard.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "./kernel/commands.ts";
 import type { EventBatch } from "./kernel/events.ts";
 import { usageTable } from "./kernel/state.ts";

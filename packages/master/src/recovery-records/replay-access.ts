@@ -59,7 +59,7 @@ export async function* replaySharing(store: KeyValueStore, recorded: RecordedSta
   for (const [[entryId, granteeId], share, row] of recorded.rowsOf(shareTable)) {
     if (isStored(store, row) || lineageOf(tables, entryId).length === 0 || !profileOf(tables, granteeId)) continue;
     yield [
-      { ...share, kind: "shareSet", entryId, granteeId, formerRole: share.role },
+      { ...share, kind: "shareSet", entryId, granteeId, userId: share.grantedById, formerRole: share.role },
       { kind: "rowsRestored", rows: [row] },
     ];
   }

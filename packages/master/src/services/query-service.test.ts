@@ -383,7 +383,7 @@ describe("events", () => {
       "ClusterInitialised",
     ]);
     const text = JSON.stringify(all.events.map((event) => event.summary));
-    expect(text).toContain('Folder \\"a\\" made');
+    expect(text).toContain('Folder \\"a\\" created');
     expect(text).not.toMatch(/argon2|topsecret|5a5a/i);
     const paged = [];
     for (let beforeIndex = 0n; ;) {

@@ -1,4 +1,5 @@
 import { expect } from "vitest";
+import { trashedByGuestSet } from "../domain/files/tree/entries.ts";
 import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
 import { familyOf } from "../domain/files/tree/share-names.ts";
 import {
@@ -8,7 +9,6 @@ import {
   shareCounter,
   sharedBySet,
   shareTable,
-  trashedByGuestSet,
 } from "../domain/files/tree/shares.ts";
 import { idsIn } from "../domain/kernel/groups.ts";
 import { readCounter } from "../domain/kernel/state.ts";

@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { UnreadableCursor } from "@holdfast/proto/fsck/v1/fsck";
 import { expect, it } from "vitest";
 import { decideFreeOrphans } from "../../domain/cluster/chunks/orphans.ts";
-import { decideContent } from "../../domain/files/changes/commit.ts";
+import { decideFileOfFolderCopy } from "../../domain/files/changes/commit.ts";
 import { contentOf } from "../../domain/files/changes/version-content.ts";
 import { entryTable } from "../../domain/files/tree/entries.ts";
 import { locateFolder } from "../../domain/files/tree/locate.ts";
@@ -59,11 +59,7 @@ it("lists every unreadable version once, in short pages, also for a chunk with m
       conflict: ConflictPolicy.FAIL,
       modifiedAtMs: 0,
     };
-    const copied = decideContent(
-      world.tables,
-      { ...file, ...content },
-      { ...world.context, writer: asAccount(userId) },
-    );
+    const copied = decideFileOfFolderCopy(world.tables, { ...file, ...content }, asAccount(userId));
     if (copied.ok) world.apply(copied.value);
   }
   lose([...large.chunkIds.slice(1), ...older.chunkIds, ...shared.chunkIds]);

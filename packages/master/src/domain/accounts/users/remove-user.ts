@@ -5,7 +5,7 @@ import { chooseName } from "../../files/changes/new-entries.ts";
 import { trashCount } from "../../files/changes/purge.ts";
 import { forgetVacatedNames } from "../../files/changes/vacated-names.ts";
 import { representativesOf } from "../../files/notifications/recipients.ts";
-import { forgetRecent } from "../../files/recent/feature.ts";
+import { forgetRecent } from "../../files/recent/list.ts";
 import { forgetStars } from "../../files/stars/feature.ts";
 import { handedOverNotice } from "../../files/transfers/activity.ts";
 import { attach } from "../../files/tree/children.ts";

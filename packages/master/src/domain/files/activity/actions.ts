@@ -1,10 +1,10 @@
-/** What features use to declare the `activity` of their events. */
+/** Building blocks with which features declare the `activity` of their events. */
 import { phrase, type Phrase } from "@holdfast/base";
 import { type Action, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
-import { wayBack } from "../tree/lookup.ts";
+import { originalLocation } from "../tree/lookup.ts";
 
 /** An entry was created, or appeared in a folder in another way. */
 export const added: ActivityKind = {
@@ -21,7 +21,7 @@ export const added: ActivityKind = {
   },
 };
 
-/** An entry was moved to another folder. If that has another owner, `granteeId` is the owner at the other end. */
+/** An entry was moved to another folder. In a move between owners, `granteeId` is the other owner. */
 export const moved: ActivityKind = {
   name: "moved",
   grouping: "summary",
@@ -52,7 +52,7 @@ export function renameIn({
   return { oldName: `“${single.formerName}”`, newName: `“${single.name}”` };
 }
 
-/** A deleted entry was brought back. */
+/** An entry was restored. */
 export const restored: ActivityKind = {
   name: "restored",
   grouping: "summary",
@@ -62,15 +62,20 @@ export const restored: ActivityKind = {
       : phrase("restored {items} to {folder}", { items, folder }),
 };
 
-/** An action on an entry where it is now, unless `details` say otherwise. Undefined if the entry is deleted or hidden. */
+/**
+ * Describes an action on an entry at its current location, which `details` can override. Returns undefined if the entry
+ * is deleted or hidden.
+ */
 export function actionOn(tables: TableReader, entryId: number, details: Partial<Action> = {}): Action | undefined {
   const found = locate(tables, entryId);
   return found && { ...actionOnLocated(tables, found), ...details };
 }
 
-/** An action on an entry that was located already. An entry in the trash counts for the folder that it came from. */
+/**
+ * Describes an action on a located entry. An action on a trashed entry is attributed to the folder that it came from.
+ */
 export function actionOnLocated(tables: TableReader, { entryId, entry, ownerId }: LocatedEntry): Action {
-  const folderId = entry.trashedAtMs > 0 ? wayBack(tables, entry).folderId : entry.parentId;
+  const folderId = entry.trashedAtMs > 0 ? originalLocation(tables, entry).folderId : entry.parentId;
   return {
     ownerId,
     entryId,
@@ -81,7 +86,7 @@ export function actionOnLocated(tables: TableReader, { entryId, entry, ownerId }
   };
 }
 
-/** Drops an action on a transient entry or inside one. Apps create those while they save, and users never see them. */
+/** Drops an action on or inside a transient entry. Apps create such entries while saving, and users never see them. */
 export function unlessTransient(tables: TableReader, action: Action | undefined): Action | undefined {
   if (action === undefined || action.folder?.entry.isTransient === true) return undefined;
   return tables.get(entryTable, [action.entryId])?.isTransient === true ? undefined : action;

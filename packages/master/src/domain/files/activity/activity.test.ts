@@ -30,7 +30,7 @@ function setUp() {
   };
 }
 
-it("tells who did what, to a file and in the folders above it", () => {
+it("lists who did what to a file, both for the file and for the folders above it", () => {
   const { world, ann, bob, secret, plans, other, as, share, move, lines } = setUp();
   share(plans);
   const entryId = as(bob).file(bob, plans, "a");
@@ -56,7 +56,7 @@ it("tells who did what, to a file and in the folders above it", () => {
   ]);
 });
 
-it("line 11: a guest learns nothing about other folders, or from before the share", () => {
+it("ADR 46 rule 11: a guest learns nothing about other folders, or from before the share", () => {
   const { world, ann, bob, secret, plans, other, share, move, lines } = setUp();
   const granteeIds = [world.user("eve@example.org").userId];
   world.must({ kind: "setShares", userId: ann, entryId: plans, granteeIds, granteeNames: [], role: roles.viewer });
@@ -80,7 +80,7 @@ it("line 11: a guest learns nothing about other folders, or from before the shar
   expect(() => lines(ann, secret, plans)).toThrow("does not exist");
 });
 
-it("line 18: the owner is told who sent files, a viewer learns nothing about links, a visitor nothing at all", () => {
+it("ADR 46 rule 18: the owner sees who sent files, a viewer sees no links, and a visitor sees no activity", () => {
   const { world, ann, bob, plans, share, lines } = setUp();
   share(plans, roles.viewer);
   const [linkId, token] = [77, world.token()];
@@ -103,10 +103,10 @@ it("line 18: the owner is told who sent files, a viewer learns nothing about lin
   expect(world.ask(asAccount(ann), "listNotifications", {}).notifications).toMatchObject([
     { who: "Eva (visitor)", text: "sent 2 files to “Plans” through a link" },
   ]);
-  expect(() => world.ask(visitor, "listActivity", { entryId: BigInt(plans) })).toThrow("through this link");
+  expect(() => world.ask(visitor, "listActivity", { entryId: BigInt(plans) })).toThrow("link does not allow");
 });
 
-it("a thousand files in many folders are one line and one row, and each file knows who added it", () => {
+it("a thousand files in many folders take one line and one row, and each file still shows who added it", () => {
   const { world, ann, plans, lines } = setUp();
   const rowCount = () => [...activityRowsOf(world.tables, ann)].length;
   const before = rowCount();
@@ -121,7 +121,7 @@ it("a thousand files in many folders are one line and one row, and each file kno
   expect(lines(ann, fileIds[995] ?? 0)).toEqual(["You added “f3”"]);
 });
 
-it("a busy guest pushes out only their own activity", () => {
+it("a busy guest displaces only their own activity", () => {
   const { world, ann, bob, plans, as, share, lines } = setUp();
   share(plans);
   const entryId = as(bob).file(bob, plans, "0");
@@ -138,7 +138,7 @@ it("a busy guest pushes out only their own activity", () => {
   ]);
 });
 
-it("the name of a deleted file is gone after a day, and all activity after half a year", () => {
+it("the name of a deleted file is erased after a day, and all activity is deleted after half a year", () => {
   const { world, ann, plans, lines } = setUp();
   const tidyAfter = (waitMs: number) => {
     checkDeadline("activity-tidying", world.tables);

@@ -1,15 +1,21 @@
-/** Activity and notifications name who did something by an actor id, which is a user id or one of two special values. */
+/**
+ * Activity and notifications identify who did something by an actor id, which is a user id or one of two special
+ * values.
+ */
 import { encodePhrase, englishOf, phrase, type Phrase } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 
-/** Stands for all visitors of links. */
+/** The actor id of all link visitors. */
 export const visitorActorId = 0;
-/** Stands for what the cluster does automatically. No account reaches this id. */
+/** The actor id of the cluster's automatic work. User ids never get this high. */
 export const clusterActorId = 2 ** 52;
 
-/** The user id in the actor of a batch, such as 7 in "user:7". Undefined if the actor is not an account. */
+/**
+ * Extracts the user id from the actor of a batch, such as 7 from "user:7". Returns undefined if the actor is not an
+ * account.
+ */
 export function userIdOf(actor: string): number | undefined {
   return Number(/^user:(\d{1,15})$/.exec(actor)?.[1]) || undefined;
 }

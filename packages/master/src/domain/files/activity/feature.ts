@@ -9,13 +9,13 @@ import { listActivity } from "./list.ts";
 import { tidyingSet } from "./state.ts";
 import { decideTidyActivity, evolveActivityTidied } from "./tidy.ts";
 
-/** Lists and expires the record of who did what (ADR 49). `kinds` are those that the other features' events declare. */
+/** Lists and expires the activity log (ADR 49). `kinds` are the kinds of activity that the other features declare. */
 export const activityFeature = (kinds: ActivityKinds) => [
   defineEvent("activityTidied", {
     ...unannounced,
     since: "first",
     evolve: evolveActivityTidied,
-    describe: ({ ownerId }, tables) => `The activity of ${profileName(tables, ownerId)} was tidied`,
+    describe: ({ ownerId }, tables) => `Old activity of ${profileName(tables, ownerId)} was cleaned up`,
   }),
 
   defineQuery("listActivity", {

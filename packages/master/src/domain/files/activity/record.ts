@@ -1,5 +1,5 @@
 /** Stores the activity that events declare. A batch changes two rows, however many files it has. */
-import { must } from "@holdfast/base";
+import { hourMs, minuteMs, must } from "@holdfast/base";
 import type { Action, ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -21,15 +21,18 @@ import {
 
 /** If an owner has more items than this, the actor who has the most loses their oldest row. */
 export const ownerItemsMax = 3000;
-/** A row with this many items only counts further actions. */
+/** Once a row has this many items, additional actions are only counted. */
 const rowItemsMax = 100;
 /** A row accepts more actions until there is a pause this long, or until it is `rowSpanMs` old. */
-const pauseMs = 5 * 60_000;
-const rowSpanMs = 3_600_000;
-/** Sync apps mix several kinds of action, so this many of an actor's latest rows accept more. */
+const pauseMs = 5 * minuteMs;
+const rowSpanMs = hourMs;
+/** Sync apps mix several kinds of action, so this many of an actor's latest rows stay open for additional actions. */
 const openRowsMax = 5;
 
-/** What all features have declared. The dispatcher passes it in, so that this folder imports none of them. */
+/**
+ * The declarations of all features. The dispatcher passes them in, so that this folder does not have to import the
+ * features.
+ */
 interface Declared extends ReadsDeclarations {
   readonly activityKinds: ActivityKinds;
   readonly controllerRules: ReadonlyMap<string, ControllerRules>;
@@ -40,7 +43,7 @@ type AttributedAction = Action & { readonly kind: ActivityKind; readonly actorId
 
 /** Records the activity that an event declares. Call it before the event is applied. */
 export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext, declared: Declared): void {
-  // Drafts have no actor.
+  // A draft only tries events out, so it has no actor and records no activity.
   if (context.actor === "") return;
   for (const rule of declared.rulesOfEvent(event).activity) {
     const action = rule.action(event, tables);
@@ -51,7 +54,10 @@ export function recordActivity(tables: Tables, event: DomainEvent, context: Evol
   }
 }
 
-/** Who did it, or undefined if that is unknown. All commands of a batch have the same actor (see `requestsOfGroup`). */
+/**
+ * Returns the actor of an action, or undefined if unknown. All commands of a batch have the same actor (see
+ * `requestsOfGroup`).
+ */
 function actorIdOf(
   tables: TableReader,
   { actor, event, action }: { readonly actor: string; readonly event: DomainEvent; readonly action: Action },
@@ -72,12 +78,12 @@ function store(tables: Tables, action: AttributedAction, context: EvolveContext,
   const item = itemOf(action, context, sequence);
   const open = findOpenRow(tables, own, action, { atMs, kinds });
   const items = open && withItem(open.row.items, item, action);
-  const isNew = open === undefined || items === undefined;
-  const firstAtMs = isNew ? atMs : open.row.firstAtMs;
+  const isNewRow = open === undefined || items === undefined;
+  const firstAtMs = isNewRow ? atMs : open.row.firstAtMs;
   const row = { kind: kind.name, firstAtMs, lastAtMs: atMs, sender, items: items ?? [item] };
-  tables.set(activityTable, [ownerId, actorId, isNew ? own.next : open.number], row);
-  const addedCount = isNew ? 1 : items.length - open.row.items.length;
-  const grown = { ...own, next: own.next + (isNew ? 1 : 0), itemCount: own.itemCount + addedCount };
+  tables.set(activityTable, [ownerId, actorId, isNewRow ? own.next : open.number], row);
+  const addedCount = isNewRow ? 1 : items.length - open.row.items.length;
+  const grown = { ...own, next: own.next + (isNewRow ? 1 : 0), itemCount: own.itemCount + addedCount };
   const others = owner.actors.filter((one) => one !== own);
   const actors = addedCount === 0 ? owner.actors : withinLimit(tables, ownerId, [...others, grown]);
   tables.set(ownerActivityTable, [ownerId], { ...owner, sequence, actors });
@@ -113,7 +119,7 @@ function itemOf(action: AttributedAction, context: EvolveContext, sequence: numb
   };
 }
 
-/** The actor's latest row of the same kind, if it still accepts actions. */
+/** Returns the actor's latest row of the same kind, if that row still accepts actions. */
 function findOpenRow(
   tables: TableReader,
   { actorId, first, next }: ActorRows,
@@ -130,7 +136,7 @@ function findOpenRow(
   return undefined;
 }
 
-/** The items of a row after one more action, or undefined if the action needs a new row. */
+/** Returns the items of a row after adding an action, or undefined if the action needs a new row. */
 function withItem(
   items: readonly ActivityItem[],
   item: ActivityItem,
@@ -143,15 +149,16 @@ function withItem(
   const same = items.findLastIndex((other) => isSameSubject(other) && isSamePlace(other, item));
   if (same >= 0) return mergedAt(items, same, item);
   if (items.length < rowItemsMax) return [...items, item];
-  // A move between owners keeps its item, because the query follows it to the entry's earlier activity.
+  // A move between owners always gets its own item, because the query uses it to find the entry's earlier activity.
   const mustKeepItem = grouping === "separate" || grouping === "byEntry" || item.granteeId !== 0;
   if (mustKeepItem || folder === undefined) return undefined;
   return withCounted(items, item, [folder.entryId, ...folder.ancestorIds]);
 }
 
 /**
- * Counts an action in a full row, under the nearest of its folders that the row already mentions. That reveals nothing,
- * because whoever could read that folder could also read the folders below it. Undefined if there is no such folder.
+ * Counts an action in a full row, under the nearest ancestor folder that the row already mentions. This reveals
+ * nothing, because anybody who could read that folder could also read its subfolders. Returns undefined if the row
+ * mentions none.
  */
 function withCounted(
   items: readonly ActivityItem[],
@@ -172,7 +179,10 @@ function withCounted(
   return undefined;
 }
 
-/** Whether two items have the same folders and the same shares above them, so that the same people may see both. */
+/**
+ * Returns whether two items have the same folders and the same shares above them, and so are visible to the same
+ * people.
+ */
 function isSamePlace(one: ActivityItem, other: ActivityItem): boolean {
   return (
     one.folderId === other.folderId &&
@@ -205,7 +215,7 @@ function withinLimit(tables: Tables, ownerId: number, actors: readonly ActorRows
   return withoutOldestRow(tables, ownerId, actors, busiest.actorId);
 }
 
-/** Deletes an actor's oldest row, and returns the owner's list of actors as it is afterwards. */
+/** Deletes an actor's oldest row, and returns the owner's updated list of actors. */
 export function withoutOldestRow(
   tables: Tables,
   ownerId: number,

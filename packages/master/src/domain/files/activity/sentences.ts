@@ -1,4 +1,4 @@
-/** Turns activity into lines of text. `list.ts` has already removed what the reader may not know. */
+/** Turns activity into lines of text. `visibility.ts` has already removed what the reader may not know. */
 import { must, phrase, type Phrase } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
@@ -22,7 +22,7 @@ export interface SeenItem extends ActivityItem {
   readonly isManaged: boolean;
 }
 
-/** The items that share a line. There is at least one. */
+/** The items that are shown together in one line. The list is never empty. */
 export interface ItemGroup {
   readonly kind: ActivityKind;
   readonly actorId: number;
@@ -39,7 +39,7 @@ interface Reader {
 /** A longer list of people ends with "and 2 others". */
 const namedGranteesMax = 3;
 
-/** The line that a reader sees for a group of items. */
+/** Returns the line that a reader sees for a group of items. */
 export function lineOf(tables: TableReader, group: ItemGroup, reader: Reader): PlainOf<ActivityLine> {
   const { kind, actorId, sender, items } = group;
   const first = must(items[0], "a line has an item");
@@ -91,7 +91,7 @@ function partsOf(
   };
 }
 
-/** Deleted entries and root folders have no name. The root of a team folder is called by the team's name. */
+/** Names the entry of an item. Deleted entries and root folders have no name, so a team folder uses its team's name. */
 function nameOf(tables: TableReader, { entryId, name, folderCount, folderId }: SeenItem): Phrase | string {
   if (name !== "") return `“${name}”`;
   const root = folderId === 0 ? tables.get(entryTable, [entryId]) : undefined;

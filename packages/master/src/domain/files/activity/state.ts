@@ -1,35 +1,42 @@
 /** The tables of activity. It is stored by owner and actor, so an upload changes the same two rows at any depth. */
+import { dayMs } from "@holdfast/base";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
-/** The actions on one entry, the files that were added to one folder, or a counter for actions in a full row. */
+/**
+ * One item of a row. It describes the actions on one entry or the files added to one folder, or counts actions in a
+ * full row.
+ */
 export interface ActivityItem {
-  /** For added files this is the first one, and for a counter it is 0. */
+  /** For added files, this is the first file. For an item that only counts actions, it is 0. */
   readonly entryId: number;
-  /** The range of the ids of added files. Both are 0 in other items. */
+  /** The range of ids of the added files. Both are 0 in other items. */
   readonly firstFileId: number;
   readonly lastFileId: number;
-  /** The entry's name at the time. It is erased after the entry is deleted permanently. */
+  /** The entry's name at the time of the action. It is erased after the entry is deleted permanently. */
   readonly name: string;
   readonly formerName: string;
   readonly count: number;
   /** How many of `count` are folders. */
   readonly folderCount: number;
-  /** The folder in which it happened, or the target of a move. */
+  /** The folder in which the action happened, or the target of a move. */
   readonly folderId: number;
-  /** Which of the entry, that folder and the folders above it had shares at the time. */
+  /** The ids of the entry and its ancestors that had shares at the time of the action. */
   readonly sharedIds: readonly number[];
-  /** The same two fields for the folder that a move left. */
+  /** The source folder of a move, and the ids of that folder and its ancestors that had shares. */
   readonly sourceFolderId: number;
   readonly sourceSharedIds: readonly number[];
-  /** The other person or group that is involved, and their role. For a move between owners it is the other owner. */
+  /**
+   * The other person or group that the action involved, and their role. For a move between owners, it is the other
+   * owner.
+   */
   readonly granteeId: number;
   readonly role: number;
   /** Leader time of the first action. */
   readonly atMs: number;
-  /** The displayed date of the last action, and its position among all actions of this owner. */
+  /** The date that is shown for the last action, and that action's position among all actions of this owner. */
   readonly datedAtMs: number;
   readonly sequence: number;
 }
@@ -46,7 +53,7 @@ export interface ActivityRow {
   readonly items: readonly ActivityItem[];
 }
 
-/** What happened to an owner's files; key: owner, actor, a running number. */
+/** The activity in each owner's files; key: owner id, actor id, row number. */
 export const activityTable = defineTable({
   name: "activity",
   tag: 0x3f,
@@ -91,12 +98,12 @@ export interface ActorRows {
 export interface OwnerActivity {
   /** The sequence number of the last action. */
   readonly sequence: number;
-  /** Leader time of the next tidying. */
+  /** The leader time of the next cleanup. */
   readonly tidyAtMs: number;
   readonly actors: readonly ActorRows[];
 }
 
-/** Which rows `activityTable` has; key: owner. */
+/** Lists the rows that each owner has in `activityTable`; key: owner id. */
 export const ownerActivityTable = defineTable({
   name: "ownerActivity",
   tag: 0x5a,
@@ -111,10 +118,10 @@ export const ownerActivityTable = defineTable({
 /** The owners that have activity; keys by `oldestFirstKey` of `tidyAtMs`. */
 export const tidyingSet: OrderedSet = { family: orderedFamily.activityTidying, group: 0 };
 
-/** How often an owner's activity is tidied, and so how long the name of a permanently deleted entry can remain. */
-export const tidyIntervalMs = 86_400_000;
+/** How often an owner's activity is cleaned up. The name of a permanently deleted entry can remain for this long. */
+export const tidyIntervalMs = dayMs;
 
-/** All rows of an owner, actor by actor, with each actor's oldest row first. */
+/** Yields all rows of an owner, grouped by actor, with each actor's oldest row first. */
 export function* activityRowsOf(
   tables: TableReader,
   ownerId: number,

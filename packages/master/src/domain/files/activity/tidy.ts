@@ -1,14 +1,15 @@
 /** Once a day, an owner's expired activity is deleted, and the names of permanently deleted entries are erased. */
-import { must } from "@holdfast/base";
+import { dayMs, must } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { usersTable } from "../../kernel/users.ts";
-import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { idAtEnd, oldestFirstKey } from "../../store/time-key.ts";
+import { oldestFirstKey } from "../../store/time-key.ts";
 import { entryTable } from "../tree/entries.ts";
+import { firstIds } from "../tree/ids.ts";
 import { locate } from "../tree/locate.ts";
 import { withoutOldestRow } from "./record.ts";
 import {
@@ -21,11 +22,14 @@ import {
 } from "./state.ts";
 
 /** How long activity is kept. */
-export const activityLifetimeMs = 180 * 86_400_000;
+export const activityLifetimeMs = 180 * dayMs;
 
-/** The controller's next step for the first owner who is due. All rows of a removed owner expire immediately. */
+/**
+ * Decides the controller's next cleanup step for the first owner who is due. All rows of a removed owner expire
+ * immediately.
+ */
 export function decideTidyActivity(tables: TableReader, atMs: number): Decision {
-  const [ownerId] = orderedPage(tables, tidyingSet, { offset: 0, limit: 1 }).map(idAtEnd);
+  const [ownerId] = firstIds(tables, tidyingSet, 1);
   const tidyAtMs = ownerId === undefined ? undefined : tables.get(ownerActivityTable, [ownerId])?.tidyAtMs;
   if (ownerId === undefined || tidyAtMs === undefined || tidyAtMs > atMs) return { events: [], outcome: {} };
   const isRemoved = tables.get(usersTable, [ownerId]) === undefined;
@@ -47,7 +51,7 @@ function namesDeletedEntry(tables: TableReader, { entryId, name }: ActivityItem)
   return locate(tables, entryId) === undefined;
 }
 
-/** Deletes the expired rows and erases names. The last step schedules the next tidying if any rows remain. */
+/** Deletes the expired rows and erases names. The last step schedules the next cleanup if any rows remain. */
 export function evolveActivityTidied(tables: Tables, event: EventOf<"activityTidied">, { atMs }: EvolveContext): void {
   const { ownerId } = event;
   const owner = tables.get(ownerActivityTable, [ownerId]);
@@ -55,7 +59,7 @@ export function evolveActivityTidied(tables: Tables, event: EventOf<"activityTid
   let { actors } = owner;
   for (const { actorId } of event.expired) actors = withoutOldestRow(tables, ownerId, actors, actorId);
   for (const { actorId, number } of event.scrubbed) {
-    const row = must(tables.get(activityTable, [ownerId, actorId, number]), "a scrubbed row is there");
+    const row = must(tables.get(activityTable, [ownerId, actorId, number]), "a scrubbed row exists");
     const items = row.items.map((item) =>
       namesDeletedEntry(tables, item) ? { ...item, name: "", formerName: "" } : item,
     );

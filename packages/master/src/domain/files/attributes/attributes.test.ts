@@ -22,18 +22,21 @@ beforeEach(() => {
 });
 
 describe("times and checksums", () => {
-  it.each(["one", ""])("change the ETags of the folders above a file, and neither its own nor its versions", (text) => {
-    drive.put("/a/g", text);
-    const [file, ...folders] = etags("/a/g", "/a", "/");
-    drive.set("/a/g", { modifiedAtMs: 5000, birthAtMs: 4000, clientChecksums: "MD5:ab" });
-    const { entryId, ...entry } = drive.stat("/a/g");
-    expect(entry).toMatchObject({ tag: file, modifiedAtMs: 5000n, birthAtMs: 4000n, clientChecksums: "MD5:ab" });
-    for (const tag of etags("/a", "/")) expect(folders).not.toContain(tag);
-    const { versions } = world.ask({ kind: "cluster" }, "listVersions", { entryId });
-    expect(versions).toMatchObject([{ modifiedAtMs: 5000n }]);
-  });
+  it.each(["one", ""])(
+    "change the ETags of the folders above a file, but not the file's ETag or its versions",
+    (text) => {
+      drive.put("/a/g", text);
+      const [file, ...folders] = etags("/a/g", "/a", "/");
+      drive.set("/a/g", { modifiedAtMs: 5000, birthAtMs: 4000, clientChecksums: "MD5:ab" });
+      const { entryId, ...entry } = drive.stat("/a/g");
+      expect(entry).toMatchObject({ tag: file, modifiedAtMs: 5000n, birthAtMs: 4000n, clientChecksums: "MD5:ab" });
+      for (const tag of etags("/a", "/")) expect(folders).not.toContain(tag);
+      const { versions } = world.ask({ kind: "cluster" }, "listVersions", { entryId });
+      expect(versions).toMatchObject([{ modifiedAtMs: 5000n }]);
+    },
+  );
 
-  it("are set on a folder, and write nothing the second time", () => {
+  it("can be set on a folder, and setting the same values again writes nothing", () => {
     drive.set("/a", { modifiedAtMs: 0, ...colour("red") });
     expect(drive.stat("/a").modifiedAtMs).toBe(1n);
     const eventCount = world.history.length;
@@ -41,7 +44,7 @@ describe("times and checksums", () => {
     expect(world.history).toHaveLength(eventCount);
   });
 
-  it("come with a write, a move and a copy; the creation time outlasts versions", () => {
+  it("can be set by a write, a move or a copy, and the creation time survives new versions", () => {
     drive.put("/g", "one", { birthAtMs: 10 });
     drive.put("/g", "two");
     drive.move("/g", "/h", { modifiedAtMs: 20 });
@@ -52,7 +55,7 @@ describe("times and checksums", () => {
     ]);
   });
 
-  it("are refused as a whole", () => {
+  it("are all refused if one of them is invalid", () => {
     const refusals = [{ birthAtMs: 2 ** 52 }, { clientChecksums: "no form" }, { ifTag: "v0" }].map((wrong) =>
       drive.set("/a/f", { modifiedAtMs: 5000, ...colour("red"), ...wrong }),
     );
@@ -78,7 +81,7 @@ describe("dead properties", () => {
     expect(drive.properties("/a/f")).toEqual([]);
   });
 
-  it("outlast a version, a move and the trash, and are freed with the entry", () => {
+  it("survive a new version, a move and the trash, and are deleted with the entry", () => {
     drive.set("/a", colour("blue"));
     drive.set("/a/f", colour("red"));
     drive.put("/a/f", "two");
@@ -101,7 +104,7 @@ describe("dead properties", () => {
     expect([drive.properties("/b"), drive.properties("/b/f")]).toEqual([["colour=blue"], ["colour=red"]]);
   });
 
-  it("of an overwritten file are those of the source, unless that is a program's temporary file", () => {
+  it("are taken from the source when a file is overwritten, unless the source is an app's temporary file", () => {
     drive.set("/a/f", colour("red"));
     drive.put("/a/f.tmp", "two");
     drive.move("/a/f.tmp", "/a/f");
@@ -122,7 +125,7 @@ describe.each(["move", "copy"] as const)("a %s that overwrites", (transfer) => {
     ["/a", "/b"],
     ["/a", "/b/old"],
     ["/a/f", "/b"],
-  ])("puts what has the name into the trash: %s onto %s", (from, to) => {
+  ])("moves the overwritten item to the trash: %s onto %s", (from, to) => {
     drive.mkdir("/b");
     drive.put("/b/old", "old");
     const { kind } = drive.stat(from);

@@ -15,12 +15,15 @@ import { readVersion, writeVersion } from "../tree/versions.ts";
 
 type AttributesSet = EventOf<"attributesSet">;
 
-/** Whether sync clients and open pages have to notice it. Neither reads dead properties. */
+/** Returns whether sync clients and the web app need to learn of a change. Neither of them reads dead properties. */
 function isVisible({ modifiedAtMs, birthAtMs, clientChecksums }: AttributesSet): boolean {
   return (modifiedAtMs ?? birthAtMs ?? clientChecksums) !== undefined;
 }
 
-/** A file keeps its ETag, because a new one costs a download. Those of the folders above lead sync clients to it. */
+/**
+ * Sets times and checksums. A file keeps its ETag, because a new ETag would make sync clients download it again. They
+ * notice the change through the ETags of the folders above it.
+ */
 function evolveVisible(tables: Tables, event: AttributesSet, context: EvolveContext): void {
   const { entryId } = event;
   const entry = entryOf(tables, entryId);
@@ -36,6 +39,7 @@ function evolveVisible(tables: Tables, event: AttributesSet, context: EvolveCont
 }
 
 function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propertyChanges }: AttributesSet): void {
+  // The properties start from those of the source entry, or from none if its id is 0.
   const sourceId = propertiesSourceId ?? entryId;
   const before = sourceId === 0 ? [] : propertiesOf(tables, sourceId, entryOf(tables, sourceId));
   const properties = withChanges(before, propertyChanges);
@@ -48,7 +52,7 @@ function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propert
   if (entry.hasProperties !== hasProperties) tables.set(entryTable, [entryId], { ...entry, hasProperties });
 }
 
-/** What clients state about an entry besides its content: times, checksums and dead properties (ADR 57). */
+/** The attributes that clients can set on an entry: times, checksums and dead properties (ADR 57). */
 export const attributesFeature = [
   defineCommand("setAttributes", {
     since: "first",

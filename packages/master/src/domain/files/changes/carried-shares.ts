@@ -1,12 +1,13 @@
 /**
- * Shares and links that an editor brought along by moving their own files to another owner. The editor could not have
- * created them there, so they last only while that person, their sponsor, can edit the entry (ADR 82).
+ * Carried shares and links are those that an editor brought along by moving their own files into another owner's
+ * folder. The editor could not have created them there, so they last only while that editor, called their sponsor, can
+ * still edit the entry (ADR 82).
  */
 import { roles } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
-import { counterTable, readCounter } from "../../kernel/state.ts";
+import { readCounter, setCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
   orderedCount,
@@ -36,16 +37,19 @@ export const carriedAccessTable = defineTable({
 /** The entries in `carriedAccessTable`; keys by `idKey`. */
 const carriedSet: OrderedSet = { family: orderedFamily.carriedAccess, group: 0 };
 
-/** The review goes round `carriedSet`, so frequent changes can't keep it from reaching an entry. */
+/**
+ * The last entry that the review checked. The review cycles through `carriedSet`, so frequent changes cannot starve an
+ * entry.
+ */
 const reviewedIdCounter = "carried:reviewedId";
 /** How many entries the review still has to check. */
 const uncheckedCounter = "carried:unchecked";
 
-/** Whether a person brought the shares and links of an entry along, and can still edit it. */
+/** Returns whether a person is the sponsor of an entry's carried shares and links, and can still edit the entry. */
 export function isSponsor(tables: TableReader, userId: number, found: LocatedEntry): boolean {
   if (tables.get(carriedAccessTable, [found.entryId])?.sponsorId !== userId) return false;
   const { grantees } = holderOf(tables, userId);
-  // Carried shares don't count, or two people could keep each other's access alive.
+  // Carried shares do not count. Otherwise two people could sponsor each other's access indefinitely.
   const isCarried = (entryId: number, granteeId: number) =>
     tables.get(carriedAccessTable, [entryId])?.granteeIds.includes(granteeId) === true;
   const letsEdit = (entryId: number, granteeId: number) =>
@@ -53,7 +57,10 @@ export function isSponsor(tables: TableReader, userId: number, found: LocatedEnt
   return found.sharedIds.some((entryId) => grantees.some(({ granteeId }) => letsEdit(entryId, granteeId)));
 }
 
-/** Returns the event that makes carried shares permanent when a manager sets them; none if none of them is carried. */
+/**
+ * Returns the event that makes carried shares permanent after a manager has confirmed them. The list is empty if none
+ * of the confirmed shares was carried.
+ */
 export function confirmingShares(
   tables: TableReader,
   entryId: number,
@@ -65,7 +72,7 @@ export function confirmingShares(
   return [{ kind: "carriedAccessSet", entryId, sponsorId: carried.sponsorId, granteeIds }];
 }
 
-/** Stores or deletes what an entry carries. */
+/** Stores an entry's carried shares. An event without a sponsor deletes the row. */
 export function evolveCarriedAccessSet(tables: Tables, event: EventOf<"carriedAccessSet">): void {
   const { entryId, sponsorId, granteeIds } = event;
   if (sponsorId === 0) {
@@ -81,10 +88,10 @@ export function evolveCarriedAccessSet(tables: Tables, event: EventOf<"carriedAc
 /** Starts the review again for all entries. Call it when a sponsor may have lost the right to edit. */
 export function scheduleCarriedReview(tables: Tables): void {
   const count = orderedCount(tables, carriedSet);
-  if (count > 0) tables.set(counterTable, [uncheckedCounter], { value: count });
+  if (count > 0) setCounter(tables, uncheckedCounter, count);
 }
 
-/** Decides the next step of the review, which revokes the shares whose sponsor has lost access. */
+/** Decides the next step of the review, which removes carried shares after their sponsor has lost access. */
 export function decideReviewCarried(tables: TableReader): Decision {
   const limit = Math.min(readCounter(tables, uncheckedCounter), batchCostMax);
   if (limit === 0) return { events: [], outcome: {} };
@@ -100,7 +107,7 @@ export function decideReviewCarried(tables: TableReader): Decision {
   }
   const uncheckedCount = checkedCount === 0 ? 0 : readCounter(tables, uncheckedCounter) - checkedCount;
   const reviewedId = entryIds[checkedCount - 1] ?? 0;
-  // It comes first, because each revocation schedules another review.
+  // The progress event comes first, because each removal restarts the review and must not be overwritten.
   return { events: [{ kind: "carriedReviewAdvanced", reviewedId, uncheckedCount }, ...events], outcome: {} };
 }
 
@@ -117,8 +124,8 @@ function reviewEntry(tables: TableReader, entryId: number): readonly DomainEvent
   return [...revoked, forgotten];
 }
 
-/** Stores how far the review is. */
+/** Stores the progress of the review. */
 export function evolveCarriedReviewAdvanced(tables: Tables, event: EventOf<"carriedReviewAdvanced">): void {
-  tables.set(counterTable, [reviewedIdCounter], { value: event.reviewedId });
-  tables.set(counterTable, [uncheckedCounter], { value: event.uncheckedCount });
+  setCounter(tables, reviewedIdCounter, event.reviewedId);
+  setCounter(tables, uncheckedCounter, event.uncheckedCount);
 }

@@ -1,15 +1,21 @@
 import { combineCrc32, ok, type ChecksummedLength } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
+import { decided, invalid, unchanged, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { entryTable } from "../tree/entries.ts";
 import { readVersion, writeVersion } from "../tree/versions.ts";
 
+/** The length of a SHA-256 hash. */
+export const sha256Bytes = 32;
+/** The refusal for a SHA-256 hash of the wrong length. */
+export const malformedSha256 = invalid(`A SHA-256 hash must be ${sha256Bytes} bytes long`);
+
+const clientChecksumsLengthMax = 512;
 const versionsMax = 1000;
 
-/** CRC-32 of pieces that follow each other; undefined when that of one is not known. */
+/** Combines the CRC-32 values of consecutive pieces. Returns undefined if any piece has no known checksum. */
 export function checksumOf(
   pieces: readonly { readonly crc32?: number | undefined; readonly lengthBytes: number }[],
 ): number | undefined {
@@ -17,9 +23,9 @@ export function checksumOf(
   return known.length === pieces.length ? combineCrc32(known) : undefined;
 }
 
-/** Stores the CRC-32 that was computed for versions without one. */
+/** Stores the CRC-32 values that a gateway has computed for versions that had none. */
 export function decideSaveChecksums(tables: TableReader, { versions }: CommandOf<"keepChecksums">): DecideResult {
-  if (versions.length > versionsMax) return invalid(`At most ${versionsMax} checksums can be kept at once`);
+  if (versions.length > versionsMax) return invalid(`At most ${versionsMax} checksums can be saved in one request`);
   const events: DomainEvent[] = [];
   for (const { versionId, crc32 } of versions) {
     const version = readVersion(tables, versionId);
@@ -29,19 +35,19 @@ export function decideSaveChecksums(tables: TableReader, { versions }: CommandOf
   return ok({ events, outcome: {} });
 }
 
-/** The version is what it was; its checksum is known from now on. */
+/** Adds a CRC-32 to a version without changing anything else. */
 export function evolveVersionChecksummed(tables: Tables, event: EventOf<"versionChecksummed">): void {
   const version = readVersion(tables, event.versionId);
   if (version !== undefined) writeVersion(tables, event.versionId, { ...version, crc32: event.crc32 });
 }
 
-/** Stores the SHA-256 and the SHA-1 that a gateway has computed for a version, unless it has them already. */
+/** Stores the SHA-256 and SHA-1 that a gateway has computed for a version, unless the version already has them. */
 export function decideSaveVersionHash(
   tables: TableReader,
   { versionId, sha256, sha1Hex }: CommandOf<"saveVersionHash">,
 ): DecideResult {
-  if (sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
-  if (sha1Hex !== undefined && !/^[0-9a-f]{40}$/.test(sha1Hex)) return invalid("A SHA-1 has 40 hex digits");
+  if (sha256.length !== sha256Bytes) return malformedSha256;
+  if (sha1Hex !== undefined && !/^[0-9a-f]{40}$/.test(sha1Hex)) return invalid("A SHA-1 hash must be 40 hex digits");
   const version = readVersion(tables, versionId);
   if (version === undefined) return unchanged;
   const { clientChecksums: stated = "" } = version;
@@ -66,12 +72,15 @@ export function evolveVersionHashed(tables: Tables, event: EventOf<"versionHashe
   if (file?.versionId === versionId) tables.set(entryTable, [version.entryId], { ...file, ...checksums });
 }
 
-/** The refusal of checksums that can't be kept; otherwise undefined. The form is that of ownCloud's `OC-Checksum`. */
-export function checkClientChecksums(
-  checksums: string | undefined,
-): { readonly ok: false; readonly error: Refusal } | undefined {
+/** Returns a refusal unless client checksums are in the format of ownCloud's `OC-Checksum` header. */
+export function checkClientChecksums(checksums: string | undefined): Refused | undefined {
   if (checksums === undefined) return undefined;
-  if (checksums.length > 512 || !checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one)))
-    return invalid('Checksums are written as "SHA1:value MD5:value", in at most 512 characters');
+  if (
+    checksums.length > clientChecksumsLengthMax ||
+    !checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one))
+  )
+    return invalid(
+      `Checksums must have the form "SHA1:value MD5:value" and at most ${clientChecksumsLengthMax} characters`,
+    );
   return undefined;
 }

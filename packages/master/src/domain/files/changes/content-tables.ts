@@ -3,20 +3,20 @@ import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
-/** The versions that hold a chunk besides those in its row; keys by `idKey`. */
+/** The versions that refer to a chunk but do not fit into the list in its row; keys by `idKey`. */
 export function furtherHoldersSet(chunkId: number): OrderedSet {
   return { family: orderedFamily.furtherHolders, group: chunkId };
 }
 
-/** Versions whose inline content is yet to be moved to a pack; keys by `idKey`. */
+/** The versions whose inline content has not been moved to a pack yet; keys by `idKey`. */
 export const stagedSet: OrderedSet = { family: orderedFamily.staged, group: 0 };
 
-/** Packs of which less than half is held; keys by `idKey`. */
+/** The packs in which less than half of the bytes are still in use; keys by `idKey`. */
 export const sparsePacksSet: OrderedSet = { family: orderedFamily.sparsePacks, group: 0 };
 
 /**
- * Packs that were made by compaction, while they are held. The key is drawn from the version ids, because machines ask
- * for the recovery records after a version id and must learn of the move.
+ * The packs that compaction has created and that are still in use. The key is taken from the sequence of version ids,
+ * so that machines notice the new pack when they fetch the recovery records after a given version id.
  */
 export const compactedTable = defineTable({
   name: "compacted",

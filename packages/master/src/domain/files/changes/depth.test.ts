@@ -59,7 +59,7 @@ describe("the depth limit", () => {
     expect(depthOf(b.bottomId - 1)).toBe(folderDepthMax);
   });
 
-  test("restores a folder to the root if its former place has become too deep", () => {
+  test("restores a folder to the root if its original location has become too deep", () => {
     const [a, b] = [chain("a", 200), chain("b", 100)];
     trash(b.topId + 1);
     world.must(move(b.topId, a.bottomId));
@@ -109,7 +109,7 @@ test("storing and deleting a key takes work in proportion to its number of folde
   checkAgreement(world);
 });
 
-test("a listing can leave out the folders above, so that listing a whole tree does not repeat them", () => {
+test("a listing can omit the ancestors, so that listing a whole tree does not repeat them", () => {
   const request = { folderId: BigInt(chain("a", 3).bottomId), isListing: true };
   const list = (omitsAncestors: boolean) => world.ask(asAccount(userId), "listFolder", { ...request, omitsAncestors });
   expect(list(false).ancestors).toHaveLength(3);
@@ -121,7 +121,7 @@ describe("folders of an earlier release", () => {
   const upgrade = () => world.fold([{ kind: "featureLevelRaised", level: featureLevels.isolation }]);
   const idsThrough = (lastId: number) => Array.from({ length: lastId }, (_, position) => position + 1);
 
-  test("are measured while they change, and can't be moved deeper before that unless they are small", () => {
+  test("are measured while they are in use, and large ones cannot be moved deeper until then", () => {
     const [a, b, c] = [chain("a", 40), chain("b", 30), chain("c", 5)];
     for (let number = 0; number < 220; number++) world.folder(userId, b.topId, `wide ${number}`);
     const [nextId = 0] = nextIds(world.tables, "entry");
@@ -142,7 +142,7 @@ describe("folders of an earlier release", () => {
     const [topId = 0] = nextIds(world.tables, "entry");
     const bottomId = topId + depth - 1;
     const folderIds = idsThrough(bottomId).slice(topId - 1);
-    // From the bottom up, because that costs less than creating each folder at its depth.
+    // The tree is built from the bottom up, which is faster than creating each folder at its final depth.
     const folder = { kind: "folderCreated", parentId: rootId, name: "d", ownerId: userId, modifiedAtMs: 0 } as const;
     const moved = { kind: "entryMoved", sourceParentId: rootId, sourceName: "d", targetName: "d" } as const;
     const nested = folderIds

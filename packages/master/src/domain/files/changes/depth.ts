@@ -2,7 +2,7 @@
  * The limit on nested folders. The depth of an entry is the number of folders above it, so a root folder has depth 0.
  * Every change updates the folders above it, and this limit bounds that work.
  */
-import type { AccessTarget } from "@holdfast/base";
+import { phrase, type AccessTarget } from "@holdfast/base";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryKind } from "../tree/entries.ts";
@@ -29,7 +29,11 @@ type Subtree = Pick<LocatedEntry, "entryId" | "entry" | "ancestorIds">;
 export function checkDepth(target: Target, levelCount: number): Refused | undefined {
   const depthMax = levelCount === 0 ? inheritedDepthMax : folderDepthMax;
   if (target.ancestorIds.length + levelCount <= depthMax) return undefined;
-  return invalid(`Folders can be nested at most ${folderDepthMax} levels deep. Choose a folder that is higher up`);
+  return invalid(
+    phrase("Folders can be nested at most {limit} levels deep. Choose a folder that is higher up.", {
+      limit: folderDepthMax,
+    }),
+  );
 }
 
 /**
@@ -45,8 +49,8 @@ export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: 
 }
 
 /**
- * Returns a refusal if the root folder of a removed account or team folder would exceed `inheritedDepthMax` as a folder of
- * its heir. A tree that an earlier release made deeper than that does not prevent the removal.
+ * Returns a refusal if the root folder of a removed account or team folder would exceed `inheritedDepthMax` after it is
+ * moved into the new owner's files. A tree that an earlier release made even deeper does not prevent the removal.
  */
 export function checkInheritedDepth(tables: TableReader, root: Subtree): Refused | undefined {
   const levelCount = levelsOf(tables, root, inheritedDepthMax);
@@ -54,11 +58,17 @@ export function checkInheritedDepth(tables: TableReader, root: Subtree): Refused
   if (levelCount !== inheritedDepthMax + 1) return undefined;
   return refuse(
     "precondition",
-    `Some of these folders are nested ${inheritedDepthMax} levels deep, and handing them over would add a level. Ask their owner to move them higher up first.`,
+    phrase(
+      "Some of these folders are nested {limit} levels deep, and transferring them would add another level. Ask their owner to move them higher up first.",
+      { limit: inheritedDepthMax },
+    ),
   );
 }
 
-/** The folder levels of a subtree, or an upper bound if that is at most `enough`. Undefined if they are not known yet. */
+/**
+ * Returns the number of folder levels in a subtree, or undefined if it has not been measured yet. If the subtree has at
+ * most `enough` folders, that count is returned as an upper bound.
+ */
 function levelsOf(tables: TableReader, { entryId, entry }: Subtree, enough: number): number | undefined {
   if (entry.kind !== entryKind.folder) return 0;
   const folderCount = 1 + (tables.get(folderSumsTable, [entryId])?.folderCount ?? 0);
@@ -67,5 +77,7 @@ function levelsOf(tables: TableReader, { entryId, entry }: Subtree, enough: numb
 
 const notMeasuredYet = refuse(
   "precondition",
-  "A folder with this many subfolders can't be moved deeper until every machine has been upgraded and the cluster has measured its folders. Try again later.",
+  phrase(
+    "A folder with this many subfolders can't be moved deeper until every machine has been upgraded and the cluster has measured its folders. Try again later.",
+  ),
 );

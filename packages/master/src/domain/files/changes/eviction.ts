@@ -1,3 +1,4 @@
+/** Eviction deletes older versions when an upload would otherwise exceed the quota. */
 import { concatBytes, must, ok, type Result } from "@holdfast/base";
 import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -7,6 +8,7 @@ import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { findFor } from "../tree/access.ts";
 import { entryTable, versionTable } from "../tree/entries.ts";
 import { evictableByAppSet, evictableSet, indexedVersionIds } from "../tree/eviction-index.ts";
+import { memoised } from "../tree/ids.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import type { Writer } from "../tree/usage.ts";
 import { isDispensable, protectedMs, rankOf, versionRank } from "../tree/version-retention.ts";
@@ -14,38 +16,41 @@ import { versionsOf, type Version } from "../tree/versions.ts";
 import { purgeBatchCostMax, purgesOfOneBatch } from "./purge.ts";
 import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "./quota.ts";
 
-/** Somebody wants to store more in an account, whose older versions may have to give way. */
+/** A request to store more data in an account, which may require deleting older versions. */
 export interface RoomRequest {
   readonly ownerId: number;
   readonly writer: Writer;
   readonly atMs: number;
-  /** Set if a file gets a new version. */
+  /** Set if the data is a new version of an existing file. */
   readonly save?: Save | undefined;
 }
 
 /** A file as it will be after a save. */
 export interface Save {
   readonly entryId: number;
-  /** Oldest first, with the new one, and without those that the save pushes out. */
+  /** The versions, oldest first. They include the new version, and exclude those that the save deletes anyway. */
   readonly versions: readonly Version[];
 }
 
-/** Versions that free their bytes only together, because they were restored from each other. Mostly it is one. */
+/**
+ * A group of versions that share their content, so that only deleting all of them frees space. Usually it has one
+ * version.
+ */
 interface Candidate {
   readonly versions: readonly Version[];
   readonly sizeBytes: number;
 }
 
-/** Versions that one decision looks at. An upload that needs more of them to go is refused. */
+/** The most versions that one decision examines. An upload is refused if these do not free enough space. */
 const examinedMax = 20_000;
 
-/** Accounts that are over their quota until further versions are deleted; keys by `evictingKey`. */
+/** The accounts that are over their quota until the controller has deleted more versions; keys by `evictingKey`. */
 export const evictingSet: OrderedSet = { family: orderedFamily.evicting, group: 0 };
 
 /**
- * The events that make room for `moreBytes` in the quota; they belong after those that store the bytes. If the versions
- * are too many for one batch, the rest follows in steps of `decideContinueEviction`. Errors: quotaExceeded, if all that
- * may give way is not enough.
+ * Returns the events that free enough of the quota for `moreBytes`. Put them after the events that store the data. If
+ * one batch cannot delete all the versions, `decideContinueEviction` deletes the rest. Errors: `quotaExceeded`, if
+ * deleting every evictable version would not be enough.
  */
 export function decideRoom(
   tables: TableReader,
@@ -55,8 +60,8 @@ export function decideRoom(
   const { ownerId, writer } = request;
   if (fitsQuota(tables, ownerId, moreBytes)) return ok([]);
   const neededBytes = bytesOverQuota(tables, ownerId) + moreBytes;
-  const heldBytes = olderVersionBytes(tables, ownerId) + (request.save?.versions.at(-2)?.sizeBytes ?? 0);
-  const chosen = neededBytes > heldBytes ? [] : choose(candidates(tables, request), neededBytes, Infinity);
+  const freeableBytesMax = olderVersionBytes(tables, ownerId) + (request.save?.versions.at(-2)?.sizeBytes ?? 0);
+  const chosen = neededBytes > freeableBytesMax ? [] : choose(candidates(tables, request), neededBytes);
   if (bytesOf(chosen) < neededBytes) return quotaRefusal(tables, { ownerId, moreBytes, writer });
   const versions = chosen.flatMap((candidate) => candidate.versions);
   const purges = purgesOfOneBatch(versions);
@@ -69,20 +74,25 @@ export function decideRoom(
   return ok(purges.length === versions.length ? purges : [...purges, started]);
 }
 
-/** The next step of deleting the versions that gave way to an upload. No events: nothing is left. For a controller. */
+/**
+ * Decides the controller's next step in an eviction that needed more than one batch. It has no events if none is
+ * running.
+ */
 export function decideContinueEviction(tables: TableReader, atMs: number): Decision {
   const [key] = orderedPage(tables, evictingSet, { offset: 0, limit: 1 });
   if (key === undefined) return { events: [], outcome: {} };
-  const [ownerId = 0, folderId = 0, appPasswordId] = [8, 16, 24].map((end) => idAtEnd(key.subarray(0, end)));
-  const writer = { folderId, appPasswordId: appPasswordId === 0 ? undefined : appPasswordId };
+  const { ownerId, ...writer } = parseEvictingKey(key);
   const neededBytes = bytesOverQuota(tables, ownerId);
   const chosen = choose(candidates(tables, { ownerId, writer, atMs }), neededBytes, purgeBatchCostMax);
   const purges = purgesOfOneBatch(chosen.flatMap((candidate) => candidate.versions));
   return { events: purges.length > 0 ? purges : [{ kind: "evictionEnded", ownerId, ...writer }], outcome: {} };
 }
 
-/** The first candidates that free enough, without those that a later, larger one has made unnecessary. */
-function choose(inOrder: Iterable<Candidate>, neededBytes: number, countMax: number): readonly Candidate[] {
+/**
+ * Takes candidates in order until they free enough space, then drops any that a later, larger candidate made
+ * unnecessary.
+ */
+function choose(inOrder: Iterable<Candidate>, neededBytes: number, countMax = Infinity): readonly Candidate[] {
   if (neededBytes <= 0) return [];
   const taken: Candidate[] = [];
   let spareBytes = -neededBytes;
@@ -103,7 +113,7 @@ function bytesOf(chosen: readonly Candidate[]): number {
   return chosen.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }
 
-/** What may give way and is in the writer's reach, what is missed least first. */
+/** Yields the versions that may be evicted and that the writer has access to, least valuable first. */
 function* candidates(tables: TableReader, request: RoomRequest): Generator<Candidate, void, undefined> {
   const { save } = request;
   const writer = { userId: request.ownerId, folderId: request.writer.folderId };
@@ -111,7 +121,7 @@ function* candidates(tables: TableReader, request: RoomRequest): Generator<Candi
   const versionsOfFile = memoised((entryId) =>
     entryId === save?.entryId
       ? save.versions
-      : [...versionsOf(tables, must(tables.get(entryTable, [entryId]), "a version's file is there"))],
+      : [...versionsOf(tables, must(tables.get(entryTable, [entryId]), "a version's file exists"))],
   );
   const remainingIds = new Set(save?.versions.map(({ versionId }) => versionId));
   const evictableIds = new Set<number>();
@@ -119,7 +129,8 @@ function* candidates(tables: TableReader, request: RoomRequest): Generator<Candi
   for (const version of evictable(tables, request)) {
     if (++examinedCount > examinedMax) return;
     const { entryId, versionId, contentId, sizeBytes } = version;
-    if (entryId === save?.entryId ? !remainingIds.has(versionId) : !isInReach(entryId)) continue;
+    const isEligible = entryId === save?.entryId ? remainingIds.has(versionId) : isInReach(entryId);
+    if (!isEligible) continue;
     evictableIds.add(versionId);
     const versions =
       contentId === undefined ? [version] : versionsOfFile(entryId).filter((one) => one.contentId === contentId);
@@ -127,7 +138,10 @@ function* candidates(tables: TableReader, request: RoomRequest): Generator<Candi
   }
 }
 
-/** The last of each hour goes last, after the versions that are not protected any more. */
+/**
+ * Yields versions in eviction order: those within an hour, then daily versions that are no longer protected, then
+ * hourly ones.
+ */
 function* evictable(tables: TableReader, request: RoomRequest): Generator<Version, void, undefined> {
   const { appPasswordId } = request.writer;
   const isRestricted = appPasswordId !== undefined;
@@ -140,28 +154,23 @@ function* evictable(tables: TableReader, request: RoomRequest): Generator<Versio
     const replacedBeforeMs = rank === lastOfDay ? request.atMs - protectedMs : Infinity;
     for (const set of sets)
       for (const versionId of indexedVersionIds(tables, set, { rank, replacedBeforeMs }))
-        yield { ...must(tables.get(versionTable, [versionId]), "an indexed version is there"), versionId };
-    // The version that the save replaces is not in the index yet. It is the youngest of its rank.
+        yield { ...must(tables.get(versionTable, [versionId]), "an indexed version exists"), versionId };
+    // The version that this save replaces is not indexed yet. It is the newest of its rank, so it comes last.
     if (replaced === undefined || saved === undefined || !isDispensable(replaced)) continue;
     if (isRestricted && replaced.appPasswordId !== appPasswordId) continue;
     if (rank !== lastOfDay && rank === rankOf(replaced, saved)) yield replaced;
   }
 }
 
-function memoised<T>(compute: (entryId: number) => T): (entryId: number) => T {
-  const known = new Map<number, T>();
-  return (entryId) => {
-    const value = known.get(entryId) ?? compute(entryId);
-    known.set(entryId, value);
-    return value;
-  };
-}
-
-/** The key in `evictingSet` of an account and the limits of its writer. */
+/** Returns the key in `evictingSet` for an account and the restrictions of the writer who started the eviction. */
 export function evictingKey({
   ownerId,
   folderId,
   appPasswordId = 0,
 }: Writer & { readonly ownerId: number }): Uint8Array {
   return concatBytes([ownerId, folderId, appPasswordId].map(idKey));
+}
+function parseEvictingKey(key: Uint8Array): Writer & { readonly ownerId: number } {
+  const idAt = (position: number) => idAtEnd(key.subarray(0, 8 * (position + 1)));
+  return { ownerId: idAt(0), folderId: idAt(1), appPasswordId: idAt(2) || undefined };
 }

@@ -22,9 +22,9 @@ import { markerBytes } from "../tree/metadata-bytes.ts";
 import { addMetadata, addToFolders, sumsOf } from "../tree/sums.ts";
 import { defaultRetention, noteProtection, protectionEndOf } from "../tree/version-protection.ts";
 import { versionWithId, writeVersion } from "../tree/versions.ts";
-import { forgetIfPurged } from "./evolve-versions.ts";
+import { forgetIfPurged } from "./evolve-purge.ts";
 
-/** Stores a folder's versioning. */
+/** Stores a folder's versioning settings. */
 export function evolveVersioningSet(tables: Tables, event: EventOf<"versioningSet">): void {
   const { kind: _kind, entryId, ...versioning } = event;
   tables.set(versioningTable, [entryId], versioning);
@@ -32,7 +32,10 @@ export function evolveVersioningSet(tables: Tables, event: EventOf<"versioningSe
   addToCounter(tables, versioningCounter, 1);
 }
 
-/** Replaces the lock of a version, which is listed from now on. Only a current version can be unlisted before. */
+/**
+ * Replaces the Object Lock of a version. If the bucket did not list the version yet, it is listed as "null" from now
+ * on.
+ */
 export function setLock(tables: Tables, versionId: number, lock: ObjectLock): void {
   const version = versionWithId(tables, versionId);
   const { retentionMode, retainUntilMs } = lock;
@@ -42,7 +45,10 @@ export function setLock(tables: Tables, versionId: number, lock: ObjectLock): vo
   noteProtection(tables, version.entryId, { id, beforeMs: protectionEndOf(version), afterMs: protectionEndOf(lock) });
 }
 
-/** Gives the default retention to a file that has just come into its bucket from `sourceId` (0 = from nowhere). */
+/**
+ * Applies a bucket's default retention to a file that has just been moved or restored into it. `sourceId` is the folder
+ * that the file came from, or 0 if the file counts as new.
+ */
 export function retainArrived(tables: Tables, entryId: number, sourceId: number, { atMs }: EvolveContext): void {
   const { kind, parentId, versionId, isTransient } = entryOf(tables, entryId);
   const versioning = kind === entryKind.file && isTransient !== true ? versioningIn(tables, parentId) : undefined;
@@ -68,7 +74,7 @@ export function evolveMarkerRemoved(tables: Tables, { bucketId, key, markerId }:
   forgetIfPurged(tables, bucketId);
 }
 
-/** Takes a file out of the tree. Its current version is listed from now on. */
+/** Hides a file behind a delete marker. The bucket lists the file's current version from now on. */
 export function evolveFileHidden(tables: Tables, event: EventOf<"fileHidden">, context: EvolveContext): void {
   const { entryId, bucketId: parentId } = event;
   const { versionId } = entryOf(tables, entryId);
@@ -77,7 +83,7 @@ export function evolveFileHidden(tables: Tables, event: EventOf<"fileHidden">, c
   relocate(tables, entryId, { parentId, hiddenKey }, context);
 }
 
-/** Puts a hidden file back. */
+/** Returns a hidden file to its folder. */
 export function evolveFileRevealed(tables: Tables, event: EventOf<"fileRevealed">, context: EvolveContext): void {
   relocate(tables, event.entryId, { parentId: event.targetParentId, hiddenKey: undefined }, context);
 }

@@ -1,3 +1,4 @@
+/** Tracks the holders of each chunk: the versions and the upload that need it. A chunk without holders is garbage. */
 import { must } from "@holdfast/base";
 import { changeChunk } from "../../cluster/chunks/replicas.ts";
 import { chunkTable, garbageTable, isHeld, type ChunkRow } from "../../cluster/chunks/tables.ts";
@@ -9,22 +10,25 @@ import { readVersion } from "../tree/versions.ts";
 import { compactedTable, furtherHoldersSet, sparsePacksSet } from "./content-tables.ts";
 import type { VersionContent } from "./version-content.ts";
 
-/** A version and chunks that it needs. */
+/** A version together with the chunks that it needs. */
 export interface Holding extends Pick<VersionContent, "chunkIds" | "offsetBytes" | "sizeBytes"> {
   readonly versionId: number;
 }
 
-/** Enough for the files of a pack. Further holders go into `furtherHoldersSet`, so that the row stays small. */
+/**
+ * A chunk's row lists this many additional holders, which covers the files of a pack. The rest go into
+ * `furtherHoldersSet`.
+ */
 const moreHoldersMax = 127;
 
 const noVersion = { holderEntryId: 0, holderVersionId: 0 } as const;
 
-/** The ids of the versions that hold a chunk, at most `limit`. */
+/** Returns the ids of up to `limit` versions that hold a chunk. */
 export function holdersOf(tables: TableReader, chunkId: number, limit = Infinity): readonly number[] {
   return holdersFrom(tables, chunkId, { offset: 0, limit });
 }
 
-/** A page of `holdersOf`. */
+/** Returns one page of the ids of the versions that hold a chunk. */
 export function holdersFrom(
   tables: TableReader,
   chunkId: number,
@@ -38,7 +42,9 @@ export function holdersFrom(
   return [...first, ...orderedPage(tables, furtherHoldersSet(chunkId), page).map(idAtEnd)];
 }
 
-/** Adds a version to the holders of its chunks. It takes them over from an upload. */
+/**
+ * Adds a version to the holders of its chunks. If it is their first version, it replaces the upload as their holder.
+ */
 export function holdForVersion(tables: Tables, holding: Holding & { readonly entryId: number }): void {
   for (const chunkId of holding.chunkIds) {
     const row = must(tables.get(chunkTable, [chunkId]), "a chunk is placed before it is held");
@@ -48,7 +54,7 @@ export function holdForVersion(tables: Tables, holding: Holding & { readonly ent
   }
 }
 
-/** Returns the change of the row. */
+/** Adds a holder to a chunk, and returns the fields of the chunk's row that change. */
 function addHolder(
   tables: Tables,
   { chunkId, row }: { readonly chunkId: number; readonly row: ChunkRow },
@@ -75,7 +81,10 @@ export function releaseForVersions(tables: Tables, holdings: readonly Holding[],
     }
 }
 
-/** Returns the change of the row: if the version was its first holder, the next one takes its place. */
+/**
+ * Removes a holder from a chunk, and returns the fields of the row that change. The next holder replaces a removed
+ * first one.
+ */
 function removeHolder(
   tables: Tables,
   { chunkId, row }: { readonly chunkId: number; readonly row: ChunkRow },
@@ -96,7 +105,7 @@ function packedBytesAfter(row: ChunkRow, holding: Holding, sign: 1 | -1): number
   return holding.offsetBytes === undefined ? row.packedBytes : (row.packedBytes ?? 0) + sign * holding.sizeBytes;
 }
 
-/** Changes who or what is held in a chunk, and keeps the set of sparse packs right. */
+/** Changes the holder fields of a chunk's row, and updates `sparsePacksSet` to match. */
 export function changeHolders(tables: Tables, chunkId: number, before: ChunkRow, change: Partial<ChunkRow>): void {
   const after = { ...before, ...change };
   changeChunk(tables, chunkId, after);
@@ -104,12 +113,15 @@ export function changeHolders(tables: Tables, chunkId: number, before: ChunkRow,
   (isSparse(after) ? orderedInsert : orderedRemove)(tables, sparsePacksSet, idKey(chunkId));
 }
 
-/** Whether the chunk is a pack of which something, but less than half, is held. */
+/** Returns whether a chunk is a pack that is still in use, but for less than half of its bytes. */
 export function isSparse(row: ChunkRow): boolean {
   return isHeld(row) && row.packedBytes !== undefined && 2 * row.packedBytes < row.lengthBytes;
 }
 
-/** Lets an upload hold chunks that were just placed, or that versions hold too (ADR 67). A chunk has one upload at most. */
+/**
+ * Makes an upload the holder of new chunks, or of chunks that it shares with versions (ADR 67). At most one upload
+ * holds a chunk.
+ */
 export function holdForUpload(
   tables: Tables,
   { uploadId, chunkIds }: { readonly uploadId: string; readonly chunkIds: readonly number[] },

@@ -1,5 +1,6 @@
 /**
- * The limit of metadata. The dispatcher checks the events of every command against it, so no decision can forget it.
+ * Enforces the metadata limit. The dispatcher checks the events of every command here, so no decision can bypass the
+ * limit.
  */
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -11,12 +12,15 @@ import { checkMetadataLimit, metadataBytesMaxOf, metadataBytesOf } from "../tree
 import { entryTable } from "../tree/entries.ts";
 import { ownerOf } from "../tree/new-owners.ts";
 
-/** No decision adds this much, except by a transfer. With more room than this, the events need not be tried out. */
+/**
+ * An upper bound for the metadata that one decision other than a transfer adds. If an account has more than this left,
+ * the events are not evaluated.
+ */
 const decisionBytesMax = 32_000_000;
 
 /**
- * The refusal if these events would add metadata to an account beyond its limit; otherwise undefined. An account that
- * is over its limit can still do everything that adds nothing.
+ * Returns a refusal if these events would take an account's metadata beyond its limit. An account that is already over
+ * its limit can still run commands that add no metadata.
  */
 export function judgeMetadata(
   tables: TableReader,
@@ -38,7 +42,9 @@ function isNearLimit(tables: TableReader, ownerId: number): boolean {
   return owner !== undefined && metadataBytesOf(tables, ownerId) + decisionBytesMax > metadataBytesMaxOf(owner);
 }
 
-/** The owner whose metadata an event may increase. `decideDeleteObjects` checks delete markers itself, key by key. */
+/**
+ * Returns the owner to whom an event may add metadata. `decideDeleteObjects` checks delete markers itself, key by key.
+ */
 function chargedOwnerOf(tables: TableReader, event: DomainEvent, context: ReadsDeclarations): number | undefined {
   if (event.kind === "fileCreated" || event.kind === "folderCreated" || event.kind === "entryTransferred")
     return event.ownerId;

@@ -1,10 +1,10 @@
-/** Whether a link works, and who may manage it. */
-import { linkGoneMessage, ok, refused, type LinkPrincipal, type Result } from "@holdfast/base";
+/** Determines whether a public link works, and who may manage it. */
+import { dayMs, hourMs, linkGoneMessage, ok, type LinkPrincipal, type Result } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
-import { notFound, refuse } from "../../kernel/refusals.ts";
+import { notFound, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
 import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
@@ -16,7 +16,6 @@ import {
   linkTable,
   linkTokensSet,
   readLinkPolicy,
-  sha256Bytes,
   stopReason,
   type LinkPolicy,
   type LinkRecord,
@@ -24,32 +23,33 @@ import {
 } from "../tree/links.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { isSponsor } from "./carried-shares.ts";
+import { sha256Bytes } from "./checksums.ts";
 
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
-
-/** The refusal for every link that is unknown or does not work. It does not tell visitors which is the case. */
-export const linkGone = refused<Refusal>({ kind: "notFound", message: linkGoneMessage });
+/**
+ * The refusal for a link that is unknown or does not work. Both get the same message, so visitors cannot tell them
+ * apart.
+ */
+export const linkGone = refuseVerbatim("notFound", linkGoneMessage);
 
 /** A link's row with its id. */
 export interface FoundLink extends LinkRecord {
   readonly linkId: number;
 }
 
-/** The link with this id, whether it works or not. Undefined if there is none. */
+/** Returns the link with this id, even if it does not work at the moment, or undefined if it does not exist. */
 export function readLink(tables: TableReader, linkId: number): FoundLink | undefined {
   const link = tables.get(linkTable, [linkId]);
   return link && { ...link, linkId };
 }
 
-/** The link whose token has this hash, whether it works or not. */
+/** Returns the link whose token has this hash, even if it does not work at the moment. */
 export function linkByToken(tables: TableReader, tokenSha256: Uint8Array): FoundLink | undefined {
   const key =
     tokenSha256.length === sha256Bytes ? orderedFirstWithPrefix(tables, linkTokensSet, tokenSha256) : undefined;
   return key && readLink(tables, idAtEnd(key));
 }
 
-/** Whether a link works for a new visitor, or the first reason why not. */
+/** Returns `ACTIVE` if a link works for a new visitor, or else the first reason why it does not. */
 export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): LinkState {
   const policy = readLinkPolicy(tables);
   const found = locate(tables, link.entryId);
@@ -66,7 +66,10 @@ export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): L
   return link.visitorsMax !== 0 && link.visitorCount >= link.visitorsMax ? LinkState.USED_UP : LinkState.ACTIVE;
 }
 
-/** The `stopReason` if the access with which a link was created has ended. `found` is its entry, outside the trash. */
+/**
+ * Returns why a link must be stopped, or undefined if its creator still has access. `found` is the link's entry, which
+ * must be outside the trash.
+ */
 export function reasonToStop(
   tables: TableReader,
   { userId, appPasswordSha256 }: LinkRecord,
@@ -80,12 +83,15 @@ export function reasonToStop(
   return isRevoked ? stopReason.appPasswordRevoked : undefined;
 }
 
-/** Whether a link in this state needs somebody to take it over. */
+/** Returns whether a link in this state works again only after an owner or manager takes it over. */
 export function isStopped(state: LinkState): boolean {
   return state === LinkState.CREATOR_LOST_ACCESS || state === LinkState.APP_PASSWORD_REVOKED;
 }
 
-/** Whether the policy allows an expiry date. It grants an extra day, so that a link can last until local midnight. */
+/**
+ * Returns whether the policy allows an expiry date. It grants an extra day, so that a link can last until local
+ * midnight.
+ */
 export function isExpiryAllowed(
   { requiresExpiry, expiryDaysMax }: LinkPolicy,
   { expiresAtMs, expirySetAtMs }: Pick<LinkRecord, "expiresAtMs" | "expirySetAtMs">,
@@ -96,18 +102,24 @@ export function isExpiryAllowed(
   return expiresAtMs !== 0 && expiresAtMs - expirySetAtMs <= lifetimeMsMax;
 }
 
-/** Whether a visitor must still be counted against the link's visitor limit before they download or upload. */
+/** Returns whether a visitor must still be counted towards the link's visitor limit before they download or upload. */
 export function needsPlace(link: LinkRecord, visitorId: number, nowMs: number): boolean {
   return link.visitorsMax !== 0 && !link.places.some((one) => one.visitorId === visitorId && one.untilMs > nowMs);
 }
 
-/** Whether a link works for a visitor. After its visitor limit is reached, it works only for those who were counted. */
+/**
+ * Returns whether a link works for a visitor. Once its visitor limit is reached, it works only for visitors already
+ * counted.
+ */
 export function worksFor(tables: TableReader, link: LinkRecord, visitorId: number, nowMs: number): boolean {
   const state = stateOf(tables, link, nowMs);
   return state === LinkState.ACTIVE || (state === LinkState.USED_UP && !needsPlace(link, visitorId, nowMs));
 }
 
-/** A visitor's link, if it works for them now. The dispatchers call this before every request. Errors: `notFound`. */
+/**
+ * Returns a visitor's link if it currently works for them. The dispatchers call this before every request. Errors:
+ * `notFound`.
+ */
 export function workingLink(tables: TableReader, principal: LinkPrincipal, nowMs: number): Result<FoundLink, Refusal> {
   const link = readLink(tables, principal.linkId);
   const isTheirs =
@@ -122,14 +134,14 @@ export interface Visitor extends Pick<LinkPrincipal, "visitorId" | "senderName">
   readonly link: FoundLink;
 }
 
-/** The visitor who sent the request. Errors: `denied`, `notFound`. */
+/** Resolves the visitor who sent the request. Errors: `denied`, `notFound`. */
 export const ownVisit: Resource<Visitor> = (tables, principal) => {
   if (principal.kind !== "link") return refuse("denied", "Only the visitor of a link can do this.");
   const link = readLink(tables, principal.linkId);
   return link === undefined ? linkGone : ok({ ...principal, link });
 };
 
-/** A link of an entry that the principal may share, also in the trash. Errors: `notFound`. */
+/** Resolves a link to an entry that the principal may share. The entry may be in the trash. Errors: `notFound`. */
 export function managedLink(linkId: number): Resource<FoundLink> {
   return (tables, principal) => {
     const link = readLink(tables, linkId);
@@ -138,8 +150,8 @@ export function managedLink(linkId: number): Resource<FoundLink> {
 }
 
 /**
- * An entry whose links the principal may list: one that they may share, or one that they moved to its owner together with
- * links of their own. Errors: `notFound`, `denied`.
+ * Resolves an entry whose links the principal may list. They must be allowed to share the entry, or be the sponsor of
+ * its carried links. Errors: `notFound`, `denied`.
  */
 export function entryWithLinks(ref: EntryRef): Resource<LocatedEntry> {
   return (tables, principal) => {
@@ -149,7 +161,9 @@ export function entryWithLinks(ref: EntryRef): Resource<LocatedEntry> {
   };
 }
 
-/** A link that the principal manages, or their own link that they brought along in a move. Errors: `notFound`. */
+/**
+ * Resolves a link that the principal manages, or their own link that they brought along in a move. Errors: `notFound`.
+ */
 export function revocableLink(linkId: number): Resource<FoundLink> {
   return (tables, principal) => {
     const link = readLink(tables, linkId);

@@ -1,3 +1,4 @@
+import { phrase } from "@holdfast/base";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { chunkTable } from "../../cluster/chunks/tables.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
@@ -5,7 +6,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { readVersion } from "../tree/versions.ts";
 
-/** Whether no node has an intact replica of one of these chunks. */
+/** Returns whether any of these chunks has no intact replica on any node. */
 export function isLost(tables: TableReader, chunkIds: readonly number[]): boolean {
   return chunkIds.some((chunkId) => {
     const row = tables.get(chunkTable, [chunkId]);
@@ -13,12 +14,17 @@ export function isLost(tables: TableReader, chunkIds: readonly number[]): boolea
   });
 }
 
-/** The refusal to give a lost file's content to another file. Undefined for a folder. */
+/**
+ * Returns a refusal if a file's content is lost and so cannot be copied or moved onto another file. Folders always
+ * pass.
+ */
 export function checkNotLost(tables: TableReader, entry: EntryRecord): Refused | undefined {
   if (entry.kind !== entryKind.file || !isLost(tables, readVersion(tables, entry.versionId)?.chunkIds ?? []))
     return undefined;
   return refuse(
     "precondition",
-    `The content of "${entry.name}" is lost. Nothing was changed; upload it again, or restore an older version.`,
+    phrase('The content of "{name}" is lost. Upload the file again, or restore an older version.', {
+      name: entry.name,
+    }),
   );
 }

@@ -1,17 +1,18 @@
-import { checkName, must, ok } from "@holdfast/base";
+import { checkName, must, ok, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
-import { invalid, refuse } from "../../kernel/refusals.ts";
+import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Destination } from "../tree/access.ts";
 import { childNamed } from "../tree/children.ts";
-import { entryKind } from "../tree/entry-record.ts";
+import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { locate, trashing, type LocatedEntry } from "../tree/locate.ts";
+import { checkEntryName } from "../tree/lookup.ts";
 import { withWriterIn } from "../tree/version-retention.ts";
-import { modificationTimeOf, readVersion } from "../tree/versions.ts";
-import { checkCondition, decideContent, mayReplace, replacedBy, type ContentContext } from "./commit.ts";
+import { currentVersionOf, modificationTimeOf } from "../tree/versions.ts";
+import { decideContent, type ContentContext } from "./commit.ts";
 import { checkSubtreeFits } from "./depth.ts";
 import { checkNotLost } from "./lost-content.ts";
 import { changedMeanwhile, checkEtag, chooseName, decideIn } from "./new-entries.ts";
@@ -22,14 +23,15 @@ import { starHandedOver } from "./stars.ts";
 import { decideTransferringMove, type Move } from "./transferring-move.ts";
 import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "./transient-entries.ts";
 import { contentOf } from "./version-content.ts";
+import { checkExpectedVersion, mayReplace, replacedBy } from "./write-target.ts";
 
-type Transfer = CommandOf<"moveEntry" | "copyEntry">;
+type MoveOrCopy = CommandOf<"moveEntry" | "copyEntry">;
 
 /**
- * What moves and copies have in common, in one step: missing folders are made, what is overwritten goes to the trash, and
- * the stated times are set. `decideRest` then moves or copies.
+ * Runs the steps that moves and copies share: it creates missing folders, removes the item that is overwritten, and
+ * sets the times that the client supplied. `decideRest` decides the move or copy itself.
  */
-export function decideTransfer<C extends Transfer>(
+export function decideMoveOrCopy<C extends MoveOrCopy>(
   tables: TableReader,
   command: C,
   context: ContentContext & { readonly source: LocatedEntry; readonly target: Destination },
@@ -40,8 +42,8 @@ export function decideTransfer<C extends Transfer>(
     const target = overwrittenBy(now, command, { source, parent });
     if (target === undefined) return decideRest(now, command, parent);
     if (source.ancestorIds.includes(target.entryId))
-      return refuse("wouldCycle", "A folder can't be overwritten by something that is inside it.");
-    const unmet = checkCondition(now, { ...target.entry, ifVersionId: command.ifVersionId });
+      return refuse("wouldCycle", phrase("A folder can't be replaced by an item that is inside it."));
+    const unmet = checkExpectedVersion(now, { ...target.entry, ifVersionId: command.ifVersionId });
     if (unmet !== undefined) return unmet;
     const draft = createDraft(now, context);
     draft.add(removalOf(now, target, { ...context, clientId: command.clientId }));
@@ -55,14 +57,18 @@ export function decideTransfer<C extends Transfer>(
   return withTimes(decided, command);
 }
 
-/** What has to leave the target's name. A file that is replaced by a file stays, and gets a version. */
-function overwrittenBy(tables: TableReader, command: Transfer, { source, parent }: Move): LocatedEntry | undefined {
+/**
+ * Returns the entry that must be removed to free the target name. A file that is replaced by another file is not
+ * removed, because it gets a new version instead.
+ */
+function overwrittenBy(tables: TableReader, command: MoveOrCopy, { source, parent }: Move): LocatedEntry | undefined {
   if (command.overwrites !== true) return undefined;
   const name = command.targetName || source.entry.name;
   const present = checkName(name) === undefined ? childNamed(tables, parent.entryId, name) : undefined;
   if (present === undefined || present.entryId === source.entryId) return undefined;
   const areFiles = present.entry.kind === entryKind.file && source.entry.kind === entryKind.file;
-  // Otherwise a document would lose its identity to the backup of the save before.
+  // When an app renames a document onto its previous backup, that backup is removed. Otherwise the document would
+  // become a version of the backup and lose its id.
   const isOldBackup =
     command.kind === "moveEntry" &&
     isSaving(command) &&
@@ -71,7 +77,15 @@ function overwrittenBy(tables: TableReader, command: Transfer, { source, parent 
   return areFiles && !isOldBackup ? undefined : locate(tables, present.entryId);
 }
 
-/** Another name, another folder, or both. If the folder has another owner, `isTransfer` must have allowed the move. */
+/** Returns a refusal if an entry is a root folder, or has changed since the revision that the move expects. */
+export function checkMovable(
+  { parentId, revision }: EntryRecord,
+  { ifRevision }: CommandOf<"moveEntry">,
+): Refused | undefined {
+  if (parentId === 0) return invalid(phrase("The root folder can't be moved or renamed."));
+  return ifRevision === 0 || ifRevision === revision ? undefined : changedMeanwhile();
+}
+/** Moves or renames an entry. If the target folder has another owner, the caller must have checked `isTransfer`. */
 export function decideMoveEntry(
   tables: TableReader,
   command: CommandOf<"moveEntry">,
@@ -79,19 +93,17 @@ export function decideMoveEntry(
   context: ContentContext,
 ): DecideResult {
   const { entryId, entry } = source;
-  if (entry.parentId === 0) return invalid("A user's root folder can't be moved or renamed");
-  if (command.ifRevision !== 0 && command.ifRevision !== entry.revision) return changedMeanwhile();
-  const wantedName = command.targetName === "" ? entry.name : command.targetName;
-  const problem = checkName(wantedName);
-  if (problem !== undefined) return invalid(`The name can't be used: ${problem}`);
+  const wantedName = command.targetName || entry.name;
+  const problem = checkMovable(entry, command) ?? checkEntryName(wantedName);
+  if (problem !== undefined) return problem;
   const targetParentId = parent.entryId;
   if (targetParentId === entryId || parent.ancestorIds.includes(entryId))
-    return refuse("wouldCycle", "A folder can't be moved into itself or into a folder inside it.");
+    return refuse("wouldCycle", phrase("A folder can't be moved into itself or into one of its subfolders."));
   const { conflict, ifVersionId } = command;
   const wanted = { parentId: targetParentId, name: wantedName, conflict, ifVersionId };
   const unmet =
     checkEtag(tables, source, command.ifTag) ??
-    checkCondition(tables, wanted) ??
+    checkExpectedVersion(tables, wanted) ??
     checkSubtreeFits(tables, source, parent);
   if (unmet !== undefined) return unmet;
   if (targetParentId === entry.parentId && wantedName === entry.name)
@@ -123,8 +135,8 @@ export function decideMoveEntry(
 }
 
 /**
- * Many programs save by writing a temporary file and renaming it onto the real one. That file keeps its id and its
- * history, and gets the content as a new version.
+ * Replaces a file by moving another file onto it, which is how many apps save. The target keeps its id and its version
+ * history, and gets the moved content as a new version.
  */
 function decideMoveOntoFile(
   tables: TableReader,
@@ -135,9 +147,9 @@ function decideMoveOntoFile(
   const { entryId, entry } = source;
   const unmet = checkNotLost(tables, entry);
   if (unmet !== undefined) return unmet;
-  const version = must(readVersion(tables, entry.versionId), "a file has a version");
-  // Only the temporary file of a save disappears. Any other source goes to the trash, because later saves of the target
-  // can push the moved content out of its versions.
+  const version = currentVersionOf(tables, entry);
+  // The source is deleted permanently only if it is the temporary file of a save. Any other source goes to the trash,
+  // because later saves could delete the moved content from the target's version history.
   const isTemporary = entry.versionCount === 1 && (entry.isTransient === true || isRecent(version, context.atMs));
   const isDispensable =
     isTemporary && source.ownerId === parent.ownerId && mayDrop(version, withWriterIn(source.ownerId, context));

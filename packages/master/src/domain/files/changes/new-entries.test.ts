@@ -68,7 +68,7 @@ const goodNames = [
 ];
 
 describe("names", () => {
-  it.each(badNames)("refuses %s in every command that takes one", (_why, name) => {
+  it.each(badNames)("refuses %s in every command that takes a name", (_why, name) => {
     const folder = world.folder(userId, rootId, "folder");
     const refusals = [
       world.run({ kind: "createFolder", userId, parentId: rootId, name, keepExisting: false, modifiedAtMs: 0 }),
@@ -76,26 +76,26 @@ describe("names", () => {
       world.run(startUpload({ userId, parentId: rootId, name })),
     ];
     expect(refusals).toEqual(["invalidArgument", "invalidArgument", "invalidArgument"]);
-    // An empty name in a move means: keep.
+    // In a move, an empty name keeps the current name.
     if (name !== "")
       expect(world.run(moveEntry({ userId, entryId: folder, targetName: name }))).toBe("invalidArgument");
     expect(namesIn(rootId)).toEqual(["folder"]);
   });
 
-  it.each(goodNames)("takes %j", (name) => {
+  it.each(goodNames)("accepts %j", (name) => {
     const id = world.folder(userId, rootId, name);
     expect(idNamed(rootId, name)).toBe(id);
     expect(namesIn(rootId)).toEqual([name]);
   });
 
-  it("are told apart by case, and sorted without it", () => {
+  it("are case-sensitive, but are sorted without regard to case", () => {
     for (const name of ["b", "A", "a", "B"]) world.folder(userId, rootId, name);
     expect(namesIn(rootId)).toEqual(["A", "a", "b", "B"]);
   });
 });
 
 describe("createFolder", () => {
-  it("puts a folder into a folder", () => {
+  it("creates a folder inside another folder", () => {
     const id = world.folder(userId, rootId, "a");
     expect(world.tables.get(entryTable, [id])).toMatchObject({
       parentId: rootId,
@@ -106,7 +106,7 @@ describe("createFolder", () => {
     expect(world.tables.get(entryTable, [rootId])?.childCount).toBe(1);
   });
 
-  it("refuses a taken name, or answers with the folder that has it", () => {
+  it("refuses a name that is in use, or returns the existing folder if asked to", () => {
     const id = world.folder(userId, rootId, "a");
     world.file(userId, rootId, "f");
     const create = { kind: "createFolder", userId, parentId: rootId, name: "a", modifiedAtMs: 0 } as const;
@@ -156,7 +156,7 @@ describe("moveEntry", () => {
     expect(world.tables.get(entryTable, [folder])?.childCount).toBe(1);
   });
 
-  it("refuses a folder in itself or below", () => {
+  it("refuses to move a folder into itself or its subfolders", () => {
     const a = world.folder(userId, rootId, "a");
     const b = world.folder(userId, a, "b");
     const c = world.folder(userId, b, "c");
@@ -168,7 +168,7 @@ describe("moveEntry", () => {
     expect(world.run(moveEntry({ userId, entryId: c, targetParentId: b }))).toBe("wouldCycle");
   });
 
-  it("refuses roots, strangers' entries, files as target and old revisions", () => {
+  it("refuses root folders, other users' entries, a file as the target, and outdated revisions", () => {
     const file = world.file(userId, rootId, "f");
     const folder = world.folder(userId, rootId, "folder");
     const revision = world.tables.get(entryTable, [file])?.revision ?? 0;
@@ -184,7 +184,7 @@ describe("moveEntry", () => {
     );
   });
 
-  it("keeps both when asked, and changes nothing for the same place", () => {
+  it("keeps both items if asked to, and changes nothing if the location is the same", () => {
     const first = world.file(userId, rootId, "a.txt");
     const second = world.file(userId, rootId, "b.txt");
     expect(world.run(moveEntry({ userId, entryId: second, targetName: "a.txt" }))).toBe("nameTaken");
@@ -197,7 +197,7 @@ describe("moveEntry", () => {
     });
   });
 
-  it("changes case in place", () => {
+  it("can change only the case of a name", () => {
     const file = world.file(userId, rootId, "readme");
     world.must(moveEntry({ userId, entryId: file, targetName: "README" }));
     expect(namesIn(rootId)).toEqual(["README"]);
@@ -214,7 +214,7 @@ describe("commitFile", () => {
     expect(world.run(commitFile({ userId, parentId: rootId, name: "g", ...larger }))).toBe("invalidArgument");
   });
 
-  it("stores chunks that the version then holds", () => {
+  it("stores chunks and makes the new version their holder", () => {
     const chunks = world.written(2 * testChunkSizeBytes + 5);
     const { entryId } = world.must(commitFile({ userId, parentId: rootId, name: "f", sizeBytes: 2053, chunks }));
     expect(world.tables.get(entryTable, [entryId])).toMatchObject({ sizeBytes: 2053 });
@@ -223,7 +223,7 @@ describe("commitFile", () => {
     expect(world.tables.get(usageTable, [userId])).toEqual({ fileCount: 1, bytes: 2053 });
   });
 
-  it("refuses what does not fit together", () => {
+  it("refuses sizes, hashes and chunks that contradict each other", () => {
     const chunks = world.written(testChunkSizeBytes + 5);
     const [first, last] = [chunks[0], chunks[1]];
     if (first === undefined || last === undefined) throw new Error("two chunks were granted");
@@ -273,7 +273,7 @@ describe("commitFile", () => {
     expect(world.run(commitFile({ ...again, name: "folder", conflict: ConflictPolicy.REPLACE }))).toBe("nameTaken");
   });
 
-  it("gives up the oldest version beyond the limit and frees its chunks", () => {
+  it("deletes the oldest version beyond the limit and frees its chunks", () => {
     const chunks = world.written(5);
     const { entryId } = world.must(commitFile({ userId, parentId: rootId, name: "f", sizeBytes: 5, chunks }));
     const file = { userId, parentId: rootId, name: "f", conflict: ConflictPolicy.REPLACE };
@@ -290,7 +290,7 @@ describe("commitFile", () => {
 });
 
 describe("trash", () => {
-  it("frees the name, keeps the place, and gives both back", () => {
+  it("frees the name and remembers the location, and a restore brings back both", () => {
     const folder = world.folder(userId, rootId, "folder");
     const file = world.file(userId, folder, "f");
     world.must({ kind: "trashEntry", entryId: file, userId, onlyIfEmpty: false });
@@ -317,14 +317,14 @@ describe("trash", () => {
     expect(namesIn(target)).toEqual(["f"]);
   });
 
-  it("lists the newest first", () => {
+  it("lists the most recently trashed items first", () => {
     const ids = ["a", "b", "c"].map((name) => world.file(userId, rootId, name));
     for (const entryId of ids) world.must({ kind: "trashEntry", entryId, userId, onlyIfEmpty: false });
     const listed = orderedPage(world.tables, trashSet(userId), { offset: 0, limit: 10 }).map(idAtEnd);
     expect(listed).toEqual(ids.toReversed());
   });
 
-  it("refuses roots, strangers, what is there already, and full folders when asked", () => {
+  it("refuses root folders, other users' entries, trashed entries and, if asked to, folders that are not empty", () => {
     const folder = world.folder(userId, rootId, "folder");
     const file = world.file(userId, folder, "f");
     const trash = { kind: "trashEntry", userId, onlyIfEmpty: false } as const;
@@ -342,7 +342,7 @@ describe("trash", () => {
 });
 
 describe("purge", () => {
-  it("forgets a file with all its versions and frees its chunks", () => {
+  it("deletes a file with all its versions and frees its chunks", () => {
     const chunks = world.written(5);
     const { entryId } = world.must(commitFile({ userId, parentId: rootId, name: "f", sizeBytes: 5, chunks }));
     world.must(commitFile({ userId, parentId: rootId, name: "f", conflict: ConflictPolicy.REPLACE }));
@@ -353,7 +353,7 @@ describe("purge", () => {
     expect(world.run({ kind: "purgeEntry", entryId, userId })).toBe("notFound");
   });
 
-  it("takes what is below a folder in bounded steps, out of sight at once", () => {
+  it("hides a folder's contents immediately, and deletes them in bounded steps", () => {
     const top = world.folder(userId, rootId, "top");
     for (let branch = 0; branch < 5; branch++) {
       const folder = world.folder(userId, top, `branch ${branch}`);
@@ -377,7 +377,7 @@ describe("purge", () => {
     expect(world.view.rowsOf(entryTable.tag)).toHaveLength(2);
   });
 
-  it("refuses roots, and strangers' entries, also below a trashed folder", () => {
+  it("refuses root folders and other users' entries, even inside a trashed folder", () => {
     const folder = world.folder(userId, rootId, "folder");
     const file = world.file(userId, folder, "f");
     expect(world.run({ kind: "purgeEntry", entryId: rootId, userId })).toBe("invalidArgument");

@@ -1,10 +1,9 @@
 import {
   checkModifiedAt,
-  checkName,
   featureLevels,
   must,
   ok,
-  refused,
+  phrase,
   sharedWithMeId,
   sharedWithMeName,
   type Result,
@@ -16,8 +15,8 @@ import { createDraft, type Draft } from "../../kernel/draft.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
-import { invalid, type Refused } from "../../kernel/refusals.ts";
-import { nextIds } from "../../kernel/state.ts";
+import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
+import { nextId } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Destination } from "../tree/access.ts";
@@ -27,22 +26,25 @@ import { entryKind, entryTable } from "../tree/entries.ts";
 import { isEtagOf } from "../tree/etags.ts";
 import { keepBothName } from "../tree/keep-both.ts";
 import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
-import { nameTaken } from "../tree/lookup.ts";
+import { checkEntryName, nameTaken } from "../tree/lookup.ts";
 import { checkDepth } from "./depth.ts";
 import { transience } from "./transient-entries.ts";
 
-/** Up to this many new folders of a path each update the folders above them, and each appear in the activity. */
+/**
+ * Up to this many new folders in one path are recorded individually. A longer path updates totals and activity only
+ * once.
+ */
 const singleFoldersMax = 8;
 
-/** A folder in a folder. */
+/** Creates a folder. With `keepExisting`, it returns an existing folder of the same name instead of refusing. */
 export function decideCreateFolder(
   tables: TableReader,
   parent: LocatedEntry,
   folder: Pick<CommandOf<"createFolder">, "name" | "keepExisting" | "modifiedAtMs" | "clientId">,
 ): DecideResult {
   const { name, keepExisting, modifiedAtMs } = folder;
-  const problem = checkName(name);
-  if (problem !== undefined) return invalid(`The folder can't be made: ${problem}`);
+  const problem = checkEntryName(name);
+  if (problem !== undefined) return problem;
   const timeError = checkModifiedAt(modifiedAtMs);
   if (timeError !== undefined) return invalid(timeError);
   const { entryId: parentId, ownerId } = parent;
@@ -55,7 +57,7 @@ export function decideCreateFolder(
   }
   const beyond = checkDepth(parent, 1) ?? checkEntryLimit(tables, ownerId, 1);
   if (beyond !== undefined) return beyond;
-  const [entryId = 0] = nextIds(tables, "entry");
+  const entryId = nextId(tables, "entry");
   const transient = transience(folder, { isFolder: true });
   return ok({
     events: [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs, ...transient }],
@@ -63,13 +65,13 @@ export function decideCreateFolder(
   });
 }
 
-/** The name and the attributes of a folder that is created because it is on a path. */
+/** The name and attributes of a folder that is created as part of a path. */
 export type PathFolder = Pick<EventOf<"folderCreated">, "name"> &
   Partial<Pick<EventOf<"folderCreated">, "modifiedAtMs" | "spelling" | "isFromS3" | "isImplied">>;
 
 /**
- * Adds new folders to a draft, each inside the one before, and returns the innermost. The depth limit bounds their number,
- * and the work is proportional to it. After a refusal the draft is unchanged.
+ * Adds a chain of nested folders to a draft, and returns the innermost. The work is proportional to the number of
+ * folders, which the depth limit bounds. A refusal leaves the draft unchanged.
  */
 export function createNestedFolders(
   draft: Draft,
@@ -84,8 +86,8 @@ export function createNestedFolders(
   const { ownerId } = parent;
   const beyond = checkDepth(parent, folders.length) ?? checkEntryLimit(tables, ownerId, folders.length);
   if (beyond !== undefined) return beyond;
-  const problem = folders.map(({ name }) => checkName(name)).find((one) => one !== undefined);
-  if (problem !== undefined) return invalid(`The folder can't be made: ${problem}`);
+  const problem = folders.map(({ name }) => checkEntryName(name)).find((one) => one !== undefined);
+  if (problem !== undefined) return problem;
   const firstId = must(first.value.outcome.entryId, "a folder has an id");
   const lastId = firstId + folders.length - 1;
   const isCountedOnce = folders.length > singleFoldersMax && hasLevel(tables, featureLevels.isolation);
@@ -101,8 +103,8 @@ export function createNestedFolders(
 }
 
 /**
- * Creates the missing folders of a destination, and decides the rest as if they were there. A refusal creates none.
- * `folderNamed` gives each folder its attributes.
+ * Creates the missing folders of a destination, then calls `decideRest` with tables in which they exist. If that
+ * refuses, no folder is created. `folderNamed` supplies the attributes of each new folder.
  */
 export function decideIn(
   tables: TableReader,
@@ -119,7 +121,10 @@ export function decideIn(
   return rest.ok ? ok({ ...rest.value, events: [...draft.events, ...rest.value.events] }) : rest;
 }
 
-/** The name as wanted when it is free, else what the policy says (replace is for content only and counts as fail). */
+/**
+ * Returns the requested name if it is free. Otherwise it returns a numbered name for the policy `KEEP_BOTH`, and a
+ * refusal for every other policy.
+ */
 export function chooseName(
   tables: TableReader,
   wanted: { readonly parentId: number; readonly name: string; readonly conflict: number; readonly isFolder: boolean },
@@ -132,27 +137,27 @@ export function chooseName(
   return name === undefined ? nameTaken(wanted.name) : ok(name);
 }
 
-/** Whether this is the place of somebody's "Shared with me". */
+/** Returns whether a name is reserved for "Shared with me", which is the case in every person's root folder. */
 function isReserved(tables: TableReader, parentId: number, name: string): boolean {
   if (name !== sharedWithMeName) return false;
   const owner = tables.get(usersTable, [tables.get(entryTable, [parentId])?.ownerId ?? 0]);
   return owner?.rootEntryId === parentId && owner.isTeam !== true;
 }
 
-/** A file with the name that it has at its destination, which differs from that in "Shared with me". */
+/** Replaces a requested file name with the file's real name, which can differ from its name in "Shared with me". */
 export function named<T extends { readonly name: string }>(file: T, { fileName }: Destination): T {
   return fileName === undefined ? file : { ...file, name: fileName };
 }
 
-/** The refusal when a condition on the present state does not hold. */
-export function changedMeanwhile(): { readonly ok: false; readonly error: Refusal } {
-  return refused({
-    kind: "versionConflict",
-    message: "The file or folder was changed by somebody else meanwhile. Nothing was changed; look again and retry.",
-  });
+/** Returns the refusal for a request whose ETag, version or revision is out of date. */
+export function changedMeanwhile(): Refused {
+  return refuse(
+    "versionConflict",
+    phrase("Somebody else has changed this file or folder in the meantime. Check its current state and try again."),
+  );
 }
 
-/** The refusal if a request states an ETag, and the entry has another. */
+/** Returns a refusal if a request expects an ETag that the entry does not have. */
 export function checkEtag(tables: TableReader, { entryId, entry }: LocatedEntry, etag?: string): Refused | undefined {
   return etag === undefined || isEtagOf(tables, entryId, entry, etag) ? undefined : changedMeanwhile();
 }

@@ -1,4 +1,4 @@
-/** From the name of a bucket and a key to an entry. */
+/** Resolves S3 bucket names and object keys to entries. */
 import { checkKey, checkName, keyNames, normaliseName, ok, type Action } from "@holdfast/base";
 import type { Resource } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
@@ -12,7 +12,7 @@ import { entryKind, entryTable } from "../tree/entries.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 
-/** Names an object. */
+/** The bucket and key of an object, and the Object Lock that the request wants to set on it. */
 interface ObjectName {
   readonly bucket: string;
   readonly key: string;
@@ -24,17 +24,20 @@ export type Child = Pick<LocatedEntry, "entryId" | "entry">;
 
 /** The refusal when there is no object at a key. */
 export const noSuchKey = refuse("notFound", "The key does not exist.", "NoSuchKey");
-/** The refusal of a retention or a legal hold in a bucket that can't have any. */
+/** The refusal for a retention or legal hold in a bucket without Object Lock. */
 export const noObjectLock = refuse("invalidArgument", "The bucket does not have Object Lock.", "InvalidRequest");
 const noSuchBucket = refuse("notFound", "The bucket does not exist.", "NoSuchBucket");
 
-/** The folder whose folders are an account's buckets. `ownName` is set if it is a bucket itself. */
+/**
+ * The folder whose subfolders are a principal's buckets. If an S3 key is limited to a folder, that folder is also a
+ * bucket itself, named `ownName`.
+ */
 export interface TopFolder {
   readonly entryId: number;
   readonly ownName: string | undefined;
 }
 
-/** See `TopFolder`. Errors: `denied` (no account). */
+/** Resolves the principal's `TopFolder`. Errors: `denied` if the principal is not an account. */
 export const topFolder: Resource<TopFolder> = (tables, principal) => {
   const account = ownAccount(tables, principal);
   if (!account.ok) return account;
@@ -43,7 +46,7 @@ export const topFolder: Resource<TopFolder> = (tables, principal) => {
   return ok({ entryId: tables.get(usersTable, [userId])?.rootEntryId ?? 0, ownName: undefined });
 };
 
-/** A bucket to which the principal may do this. Errors: those of `topFolder`, `notFound`, `denied`. */
+/** Resolves a bucket on which the principal may perform an action. Errors: `notFound`, `denied`. */
 export function bucketNamed(action: Action, bucket: string): Resource<LocatedEntry> {
   return (tables, principal) => {
     const top = topFolder(tables, principal);
@@ -59,13 +62,13 @@ export function bucketNamed(action: Action, bucket: string): Resource<LocatedEnt
   };
 }
 
-/** How far a key leads. */
+/** The result of following a key through the existing folders of a bucket. */
 interface KeyPath {
-  /** The last folder on the way to its last name. */
+  /** The last existing folder on the key's path, not counting the key's final name. */
   readonly folderId: number;
-  /** The names from there on, as the key spells them. */
+  /** The remaining names, spelled as in the key. */
   readonly names: readonly string[];
-  /** What has the first of these names. */
+  /** The child of that folder that has the first remaining name, if there is one. */
   readonly child: Child | undefined;
 }
 
@@ -85,7 +88,7 @@ function spellingOf({ name, spelling = name }: EntryRecord): string {
   return spelling;
 }
 
-/** The object at a key: a file, or a kept folder if the key ends with "/". */
+/** Returns the object at a key. That is a file or, if the key ends with "/", a folder that is not merely implied. */
 export function objectAt(tables: TableReader, bucketId: number, key: string): Child | undefined {
   const { names, child } = followKey(tables, bucketId, key);
   if (child === undefined || names.length > 1 || spellingOf(child.entry) !== names[0]) return undefined;
@@ -93,16 +96,19 @@ export function objectAt(tables: TableReader, bucketId: number, key: string): Ch
   return (kind === entryKind.folder) === key.endsWith("/") && !isImplied ? child : undefined;
 }
 
-/** The last folder on the way to a key, and those that are missing below it. Undefined if a name is taken. */
+/**
+ * Returns the last existing folder on a key's path and the folders missing below it, or undefined if the path is
+ * occupied.
+ */
 export function freeWayTo(tables: TableReader, bucketId: number, key: string) {
   const { folderId, names, child } = followKey(tables, bucketId, key);
   return child === undefined ? { folderId, missingNames: names.slice(0, -1) } : undefined;
 }
 
-/** Where an object goes. `missingNames` are spelled as in the key, and `fileName` is in NFC. */
+/** Resolves the destination of an object. `missingNames` are spelled as in the key, and `fileName` is in NFC. */
 function objectDestination({ bucket, key, lock }: ObjectName): Resource<Destination> {
   return (tables, principal) => {
-    // A lock binds the owner, so an editor may not set one.
+    // Editors may not set an Object Lock, because it would restrict the owner too.
     const found = bucketNamed(lock === undefined ? "read" : "share", bucket)(tables, principal);
     if (!found.ok) return found;
     if (lock !== undefined && versioningIn(tables, found.value.entryId)?.hasObjectLock !== true) return noObjectLock;
@@ -113,28 +119,31 @@ function objectDestination({ bucket, key, lock }: ObjectName): Resource<Destinat
     if (!target.ok) return target;
     const missingNames = path.names.slice(0, -1);
     const fileName = normaliseName(path.names.at(-1) ?? "");
-    return checkWay(path, key) ?? ok({ folder: target.value.folder, missingNames, fileName });
+    return checkPathConflict(path, key) ?? ok({ folder: target.value.folder, missingNames, fileName });
   };
 }
 
-function checkWay({ names, child }: KeyPath, key: string): Refused | undefined {
+function checkPathConflict({ names, child }: KeyPath, key: string): Refused | undefined {
   if (child === undefined) return undefined;
   const { name, kind } = child.entry;
   if (spellingOf(child.entry) !== names[0])
-    return refuse("nameTaken", `"${name}" exists with another Unicode spelling.`, "KeySpellingConflict");
+    return refuse("nameTaken", `"${name}" already exists with a different Unicode spelling.`, "KeySpellingConflict");
   const needsFolder = names.length > 1 || key.endsWith("/");
   if (needsFolder === (kind === entryKind.folder)) return undefined;
   return needsFolder
-    ? refuse("nameTaken", `"${name}" is a file, so no key can be below it.`, "ObjectParentIsFile")
-    : refuse("nameTaken", `"${name}" is a folder, so it can't be a file too.`, "ExistingObjectIsDirectory");
+    ? refuse("nameTaken", `"${name}" is a file, so it can't contain other keys.`, "ObjectParentIsFile")
+    : refuse("nameTaken", `"${name}" is a folder, so a file can't have the same name.`, "ExistingObjectIsDirectory");
 }
 
-/** The `access` of a command that uses `decideStoreObject`. Errors: those of `bucketNamed`, `invalidArgument`, `nameTaken`. */
+/**
+ * Returns the `access` declaration for a command that uses `decideStoreObject`. Errors: `notFound`, `denied`,
+ * `invalidArgument`, `nameTaken`.
+ */
 export function accessToPut(object: ObjectName) {
   return { writer: ownAccount, target: objectDestination(object) };
 }
 
-/** As `accessToPut`, but the target is the bucket: the folders of a key may come and go during a long upload. */
+/** Like `accessToPut`, but the target is the bucket, because the key's folders may change during a long upload. */
 export function accessToUpload(object: ObjectName) {
   const target: Resource<Destination> = (tables, principal) => {
     const place = objectDestination(object)(tables, principal);

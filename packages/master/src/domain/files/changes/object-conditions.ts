@@ -10,7 +10,7 @@ import { summaryOf } from "./object-metadata.ts";
 
 type Conditions = PlainOf<ObjectConditions>;
 
-/** The refusal if the object at a key, or that there is none, does not meet the conditions; otherwise undefined. */
+/** Returns a refusal if an S3 request's conditions are not met. `object` is undefined if the key has no object. */
 export function checkConditions(
   tables: TableReader,
   object: EntryRecord | undefined,
@@ -22,7 +22,7 @@ export function checkConditions(
   return refuse("versionConflict", "The object does not meet a condition of the request.", "PreconditionFailed");
 }
 
-/** The same for the `target` of `accessToPut`. */
+/** Checks the conditions against the object at the destination that `accessToPut` resolved. */
 export function checkConditionsAt(
   tables: TableReader,
   { folder, missingNames, fileName = "" }: Destination,
@@ -33,26 +33,23 @@ export function checkConditionsAt(
   return checkConditions(tables, present?.isImplied === true ? undefined : present, conditions);
 }
 
-/** An ETag goes before a time, as in RFC 9110, section 13.2.2. */
+/** An ETag condition takes precedence over the corresponding time condition (RFC 9110, section 13.2.2). */
 function areMet(tables: TableReader, object: EntryRecord, conditions: Conditions): boolean {
   const { etag, sizeBytes, storedAtMs } = summaryOf(tables, object);
   const { ifMatch, ifNoneMatch, ifSizeBytes = sizeBytes, ifModifiedAtMs = storedAtMs } = conditions;
   const { ifModifiedSinceMs = -Infinity, ifUnmodifiedSinceMs = Infinity } = conditions;
   const isAmong = (etags: readonly string[]) => etags.includes("*") || etags.includes(etag);
-  const stored = secondOf(storedAtMs);
-  return (
-    (ifMatch.length > 0 ? isAmong(ifMatch) : stored <= secondOf(ifUnmodifiedSinceMs)) &&
-    (ifNoneMatch.length > 0 ? !isAmong(ifNoneMatch) : stored > secondOf(ifModifiedSinceMs)) &&
-    ifSizeBytes === sizeBytes &&
-    secondOf(ifModifiedAtMs) === stored
-  );
+  const storedSecond = secondOf(storedAtMs);
+  const isMatchMet = ifMatch.length > 0 ? isAmong(ifMatch) : storedSecond <= secondOf(ifUnmodifiedSinceMs);
+  const isNoneMatchMet = ifNoneMatch.length > 0 ? !isAmong(ifNoneMatch) : storedSecond > secondOf(ifModifiedSinceMs);
+  return isMatchMet && isNoneMatchMet && ifSizeBytes === sizeBytes && secondOf(ifModifiedAtMs) === storedSecond;
 }
 
 function secondOf(atMs: number): number {
   return Math.floor(atMs / 1000);
 }
 
-/** A key with its conditions, as a part of a `RequestIdentity`. */
+/** Returns the part of a `RequestIdentity` that covers a key and its conditions. */
 export function identifyKey(key: string, conditions: Conditions | undefined): readonly unknown[] {
   if (conditions === undefined) return [key];
   const { ifMatch, ifNoneMatch, ifSizeBytes, ifModifiedAtMs, ifModifiedSinceMs, ifUnmodifiedSinceMs } = conditions;
@@ -60,7 +57,7 @@ export function identifyKey(key: string, conditions: Conditions | undefined): re
   return [key, ifMatch.join(), ifNoneMatch.join(), numbers.join()];
 }
 
-/** Where an object is to be stored, as a part of a `RequestIdentity`. */
+/** Returns the part of a `RequestIdentity` that covers the destination of an object. */
 export function identifyObject({ bucket, key, conditions }: PlainOf<ObjectWrite>): readonly unknown[] {
   return [bucket, ...identifyKey(key, conditions)];
 }

@@ -1,6 +1,6 @@
 /**
- * The versions and delete markers of a key, newest first: those of the file that has the key, then the bucket's markers,
- * each followed by the versions of the file that it has hidden.
+ * Reads the history of an S3 key, newest first. It starts with the versions of the file that currently has the key.
+ * Then come the key's delete markers, each followed by the versions of the file that it hides.
  */
 import { checkKey, encodeUtf8, must, ok, type Action } from "@holdfast/base";
 import type { ListedObject } from "@holdfast/proto/packed-objects";
@@ -18,7 +18,7 @@ import { objectFieldsInEntry, readVersion, versionBefore, versionWithId, type Ve
 import { bucketNamed, noSuchKey, objectAt, type Child } from "./object-access.ts";
 import { summaryOf } from "./object-metadata.ts";
 
-/** A version, or a kept folder, which has none. */
+/** A version of a file in a key's history. For a folder object, `version` is undefined. */
 export interface StoredItem extends Child {
   readonly id: number;
   readonly isNull: boolean;
@@ -35,7 +35,7 @@ export interface MarkerItem {
 
 export type Item = StoredItem | MarkerItem;
 
-/** A key of a bucket, with the object that has it now. */
+/** A key in a bucket, together with its current object. */
 export interface KeyInBucket {
   readonly bucket: Child;
   readonly key: string;
@@ -44,17 +44,17 @@ export interface KeyInBucket {
 
 const noSuchVersion = refuse("notFound", "The object has no such version.", "NoSuchVersion");
 
-/** Looks up the object. */
+/** Looks up the current object of a key. */
 export function keyIn(tables: TableReader, bucket: Child, key: string): KeyInBucket {
   return { bucket, key, object: objectAt(tables, bucket.entryId, key) };
 }
 
-/** The id as S3 writes it. */
+/** Returns an item's version id as S3 shows it. */
 export function idText({ id, isNull }: Item): string {
   return isNull ? "null" : String(id);
 }
 
-/** All of a key, newest first. */
+/** Yields all versions and delete markers of a key, newest first. */
 export function* historyOf(tables: TableReader, place: KeyInBucket): Generator<Item, undefined> {
   const { object } = place;
   if (object?.entry.kind === entryKind.folder) yield { ...object, id: 0, isNull: true, version: undefined };
@@ -62,7 +62,10 @@ export function* historyOf(tables: TableReader, place: KeyInBucket): Generator<I
   yield* hiddenItems(tables, place, encodeUtf8(place.key));
 }
 
-/** What follows an item. If that is deleted by now, what has a smaller id. */
+/**
+ * Yields the items that are older than the item with this id. If that item was deleted, it yields all items with
+ * smaller ids.
+ */
 export function* historyBelow(tables: TableReader, place: KeyInBucket, id: string): Generator<Item, undefined> {
   const item = findItem(tables, place, id);
   if (item === undefined) {
@@ -75,12 +78,12 @@ export function* historyBelow(tables: TableReader, place: KeyInBucket, id: strin
   }
 }
 
-/** Whether S3 shows no other version of its file. */
+/** Returns whether an item is the only version of its file that S3 lists. */
 export function isLastListed(tables: TableReader, item: StoredItem): boolean {
   return item.id === item.entry.versionId && takeFirst(listedFrom(tables, item, item.version), 2).length === 1;
 }
 
-/** The versions of a file that S3 shows, from one downwards. */
+/** Yields the versions of a file that S3 lists, from `from` back to the oldest. */
 function* listedFrom(tables: TableReader, file: Child, from: Version | undefined): Generator<StoredItem, undefined> {
   for (let version = from; version !== undefined; version = versionBefore(tables, file.entry, version))
     if (isListed(file.entry, version)) yield itemOf(file, version);
@@ -103,13 +106,13 @@ function* hiddenItems(
   for (const { key: found, markerId, kind, value } of hiddenAfter(tables, bucket.entryId, after)) {
     if (found !== key) return;
     if (kind === hiddenKind.file) {
-      const entry = must(tables.get(entryTable, [value]), "a hidden file is there");
+      const entry = must(tables.get(entryTable, [value]), "a hidden file exists");
       yield* listedFrom(tables, { entryId: value, entry }, versionWithId(tables, entry.versionId));
     } else yield { id: markerId, isNull: kind === hiddenKind.nullMarker, atMs: value };
   }
 }
 
-/** The item with an id as S3 writes it, or without one the newest. Only "null" is searched for. */
+/** Finds an item by its S3 version id, or the newest item if no id is given. Only the id "null" requires a scan. */
 export function findItem(tables: TableReader, place: KeyInBucket, text: string | undefined): Item | undefined {
   if (text === undefined || text === "null")
     return findFirst(historyOf(tables, place), (one) => text === undefined || one.isNull);
@@ -133,7 +136,9 @@ export function findItem(tables: TableReader, place: KeyInBucket, text: string |
     : undefined;
 }
 
-/** The entry as it would be if this version were its current one, for what reads an object from its entry. */
+/**
+ * Returns the entry as it would be if the item were its current version, for code that reads an object from its entry.
+ */
 export function entryAt({ entry, version }: StoredItem): EntryRecord {
   if (version === undefined || version.versionId === entry.versionId) return entry;
   const { versionId, sizeBytes, sha256, modifiedAtMs, createdAtMs: changedAtMs } = version;
@@ -148,14 +153,14 @@ export function entryAt({ entry, version }: StoredItem): EntryRecord {
   };
 }
 
-/** As `summaryOf`. A delete marker has only a time. */
+/** Returns the ETag, size and time of an item. A delete marker has only a time. */
 export function summaryOfItem(tables: TableReader, item: Item): Omit<ListedObject, "key"> {
   return item.entry === undefined
     ? { etag: "", sizeBytes: 0, storedAtMs: item.atMs }
     : summaryOf(tables, entryAt(item));
 }
 
-/** Names a version; without an id the current one. */
+/** Identifies a version of an object. Without `versionId` it identifies the current version. */
 interface VersionName {
   readonly bucket: string;
   readonly key: string;
@@ -164,18 +169,20 @@ interface VersionName {
   readonly isContinuing?: boolean | undefined;
 }
 
-/** What a name leads to. The entry of `found` is `entryAt` the version. */
+/** A resolved version or delete marker. For a version, `found.entry` is the result of `entryAt`. */
 export type Named = { readonly bucket: LocatedEntry } & (
   | { readonly item: StoredItem; readonly found: LocatedEntry }
   | { readonly item: MarkerItem; readonly found?: undefined }
 );
 
-/** Whether an item is the object that its key has now, which is all that a viewer sees of the key. */
+/** Returns whether an item is the current object of its key. Viewers can see no other items. */
 function isCurrent({ id, entry }: Item): boolean {
   return entry !== undefined && entry.hiddenKey === undefined && id === entry.versionId;
 }
 
-/** A version to which the principal may do this, or a delete marker. Errors: those of `bucketNamed`. */
+/**
+ * Resolves a delete marker, or a version on which the principal may perform an action. Errors: `notFound`, `denied`.
+ */
 export function itemNamed(
   action: Action,
   { bucket: name, key, versionId, isContinuing }: VersionName,
@@ -201,7 +208,7 @@ export function itemNamed(
   };
 }
 
-/** As `itemNamed`, but a delete marker is refused. */
+/** Resolves a version like `itemNamed`, but refuses a delete marker. */
 export function objectNamed(action: Action, name: VersionName): Resource<LocatedEntry & { readonly item: StoredItem }> {
   return (tables, principal) => {
     const named = itemNamed(action, name)(tables, principal);

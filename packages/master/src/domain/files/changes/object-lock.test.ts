@@ -25,7 +25,7 @@ let manager: Key;
 /** Ann's key for the vault alone. */
 let limited: Key;
 
-/** "ok", or the kind of the refusal. */
+/** Runs a command with a key, and returns "ok" or the kind of the refusal. */
 function run({ userId, ...writer }: Key, command: object): string {
   world.writer = writer;
   world.actor = `user:${userId}`;
@@ -87,7 +87,9 @@ test("an editor is told that only the owner can turn on Object Lock", () => {
   run(ordinary, { kind: "setShares", entryId: vaultId, granteeIds: [bobId], granteeNames: [], role: roles.editor });
   const command = { kind: "enableObjectLock", entryId: vaultId } as const;
   expect(decide(world.tables, command, asAccount(bobId), world.context)).toMatchObject({
-    error: { message: expect.stringContaining("Only the owner can turn on Object Lock") },
+    error: {
+      message: expect.stringContaining("Only the owner, or a manager of a team folder, can turn on Object Lock"),
+    },
   });
 });
 
@@ -108,7 +110,7 @@ test("other keys lock objects only within the default retention, and set no lega
   expect(ways(retention("GOVERNANCE", 31)).map((command) => run(permitted, command))).toEqual(["ok", "ok", "ok", "ok"]);
 });
 
-test("without a default retention, all of the owner's keys choose a retention, and nobody else's", () => {
+test("without a default retention, any of the owner's keys may set a retention, but no other user's key may", () => {
   run(ordinary, { kind: "enableObjectLock", entryId: vaultId });
   expect([manager, limited].map((key) => run(key, put(retention("COMPLIANCE", 30))))).toEqual(["denied", "ok"]);
 });
@@ -155,7 +157,7 @@ test("a default retention does not pass to a new owner, however deep in the tran
   expect(protectedDays(vaultId)).toBe(0);
 });
 
-test("the owner is told of the settings, and once a week of locked files", () => {
+test("the owner is notified of changed settings, and at most once a week of locked files", () => {
   const told = () =>
     world
       .ask(asAccount(annId), "listNotifications", {})

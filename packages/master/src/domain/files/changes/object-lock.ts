@@ -1,5 +1,8 @@
-/** Decisions about versioning, retention and legal holds. What Object Lock refuses says `s3/judge-object-lock.ts`. */
-import { roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+/**
+ * Decides changes to versioning, retention and legal holds. `s3/judge-object-lock.ts` enforces the resulting
+ * protection.
+ */
+import { minuteMs, phrase, roleOf, roles, type AccountPrincipal, type Phrase } from "@holdfast/base";
 import { readRetentionLimitDays } from "../../cluster/setup/retention-limit.ts";
 import { dayMs } from "../../cluster/setup/trash-retention.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -20,37 +23,35 @@ import { noObjectLock } from "./object-access.ts";
 import type { StoredItem } from "./object-history.ts";
 
 const modes: ReadonlySet<string | undefined> = new Set(["GOVERNANCE", "COMPLIANCE"]);
-/** A client computes a date by its own clock, which S3 allows to be this far off. */
-const clockSkewMs = 15 * 60_000;
+/** Clients compute retention dates with their own clocks, which S3 allows to be off by this much. */
+const clockSkewMs = 15 * minuteMs;
 
-/** The refusal of a retention or a legal hold for a folder. */
+/** The refusal for a retention or legal hold on a folder. */
 export const folderHasNoLock = invalid('A key that ends with "/" is a folder, which has no versions to lock');
 
-/** Whether a writer is the owner of a bucket. Only they delete versions, bypass a retention or lift a hold. */
+/** Returns whether a writer owns a bucket. Only owners may delete versions, bypass a retention or lift a legal hold. */
 export function isOwnerOf(bucket: LocatedEntry, { userId }: AccountPrincipal): boolean {
   return roleOf(userId, bucket) === roles.owner;
 }
 
 /**
- * Returns a refusal unless the owner of a folder asks, with a key that has the Object Lock permission. `deed` is a verb
- * phrase for the message. With `isLockedBucket`, the bucket is new or has Object Lock already. A key for all of the owner's
- * files then needs no permission, because S3 tools expect to create and configure their own locked buckets.
+ * Returns a refusal unless the request comes from the folder's owner, using a key with the Object Lock permission.
+ * `operation` is a verb phrase for the message. Set `isLockedBucket` if the bucket is new or already has Object Lock. A
+ * key for all of the owner's files then needs no permission, because S3 tools expect to create and configure their own
+ * locked buckets.
  */
 export function checkConsent(
   { folder, writer }: { readonly folder: LocatedEntry; readonly writer: AccountPrincipal },
-  deed: string,
+  operation: string,
   { isLockedBucket }: { readonly isLockedBucket: boolean },
 ): Refused | undefined {
-  if (!isOwnerOf(folder, writer)) return onlyOwnerCan(deed);
+  if (!isOwnerOf(folder, writer))
+    return refuse("denied", `Only the owner, or a manager of a team folder, can ${operation}.`);
   if (writer.mayLockObjects === true || (isLockedBucket && writer.folderId === 0)) return undefined;
   return refuse(
     "denied",
-    `This S3 key needs the Object Lock permission to ${deed}. Create a key with that permission under Security, or with "holdfast s3-key create NAME --allow-object-lock".`,
+    `This S3 key needs the Object Lock permission to ${operation}. Create a key with that permission under Security, or with "holdfast s3-key create NAME --allow-object-lock".`,
   );
-}
-
-function onlyOwnerCan(deed: string): Refused {
-  return refuse("denied", `Only the owner can ${deed}. In a team folder, its managers can.`);
 }
 
 interface BucketRequest {
@@ -58,13 +59,13 @@ interface BucketRequest {
   readonly writer: AccountPrincipal;
 }
 
-const wrongState = (message: string) => refuse("precondition", message, "InvalidBucketState");
-/** The refusal of settings for a folder that has those of a folder above it. */
+const wrongState = (message: Phrase | string) => refuse("precondition", message, "InvalidBucketState");
+/** The refusal for changing the versioning of a folder that inherits its settings from a folder above it. */
 export const versioningIsInherited = wrongState(
-  "A folder above this bucket has versioning, and its settings hold here too.",
+  phrase("A folder above this one has versioning, and its settings also apply here."),
 );
 
-/** Sets versioning or Object Lock, and keeps the other. */
+/** Changes either the versioning state or the Object Lock settings of a bucket, and keeps the other. */
 export function decideSetVersioning(
   tables: TableReader,
   { versioning: wanted = {} }: CommandOf<"setVersioning">,
@@ -76,10 +77,10 @@ export function decideSetVersioning(
   if (wanted.hasObjectLock !== true) {
     const isSuspended = wanted.isSuspended === true || undefined;
     if (present?.hasObjectLock !== true) return decided({ kind: "versioningSet", entryId, isSuspended });
-    return isSuspended ? wrongState("With Object Lock, versioning can't be suspended.") : unchanged;
+    return isSuspended ? wrongState("Versioning can't be suspended in a bucket with Object Lock.") : unchanged;
   }
   if (present === undefined || present.isSuspended === true)
-    return wrongState("Object Lock needs versioning to be enabled.");
+    return wrongState("Enable versioning before you turn on Object Lock.");
   return decideLockSettings(tables, wanted, { bucket, writer });
 }
 
@@ -90,26 +91,33 @@ export function decideEnableObjectLock(
   { bucket, writer }: BucketRequest,
 ): DecideResult {
   const { entryId, entry, ownerId } = bucket;
-  if (!isOwnerOf(bucket, writer)) return onlyOwnerCan("turn on Object Lock");
+  if (!isOwnerOf(bucket, writer))
+    return refuse("denied", phrase("Only the owner, or a manager of a team folder, can turn on Object Lock."));
   if (entry.kind !== entryKind.folder || (entry.parentId === 0 && ownerId === writer.userId))
-    return invalid("Object Lock is a setting of one folder. Choose a folder among your files");
+    return invalid(phrase("Object Lock can be turned on only for a folder inside your files. Choose a folder."));
   if ((versioningIn(tables, entryId)?.entryId ?? entryId) !== entryId) return versioningIsInherited;
   return decideLockSettings(tables, command, { bucket, writer: { ...writer, mayLockObjects: true } });
 }
 
-/** Any key may repeat the present settings, as tools do that apply a whole configuration. */
+/**
+ * Sets the default retention. Any key may repeat the current settings, because some tools reapply a whole
+ * configuration.
+ */
 function decideLockSettings(tables: TableReader, wanted: Versioning, { bucket, writer }: BucketRequest): DecideResult {
   const { entryId } = bucket;
   const { defaultMode, defaultDays, defaultYears } = wanted;
   const days = defaultDaysOf(wanted);
-  if (defaultMode === undefined ? days > 0 : !modes.has(defaultMode) || days < 1)
-    return invalid("A default retention has the mode GOVERNANCE or COMPLIANCE, and lasts for at least one day");
+  const isValid = defaultMode === undefined ? days === 0 : modes.has(defaultMode) && days >= 1;
+  if (!isValid)
+    return invalid(
+      phrase("A default retention needs the mode GOVERNANCE or COMPLIANCE and a period of at least one day."),
+    );
   const stored = tables.get(versioningTable, [entryId]);
   const isLockedBucket = stored?.hasObjectLock === true;
   if (isLockedBucket && haveSameDefault(stored, wanted)) return unchanged;
-  const deed = isLockedBucket ? "change a default retention" : "turn on Object Lock for an existing folder";
+  const operation = isLockedBucket ? "change a default retention" : "turn on Object Lock for an existing folder";
   return (
-    checkConsent({ folder: bucket, writer }, deed, { isLockedBucket }) ??
+    checkConsent({ folder: bucket, writer }, operation, { isLockedBucket }) ??
     checkLimit(tables, days) ??
     decided({ kind: "versioningSet", entryId, hasObjectLock: true, defaultMode, defaultDays, defaultYears })
   );
@@ -118,15 +126,22 @@ function decideLockSettings(tables: TableReader, wanted: Versioning, { bucket, w
 function checkLimit(tables: TableReader, days: number): Refused | undefined {
   const limitDays = readRetentionLimitDays(tables);
   if (days <= limitDays) return undefined;
-  const limit = limitDays === 1 ? "1 day" : `${limitDays} days`;
   return invalid(
-    `A retention can last for at most ${limit}. Choose a shorter one, or ask an administrator to raise the maximum`,
+    limitDays === 1
+      ? phrase(
+          "The retention period can be at most 1 day. Choose a shorter period, or ask an administrator to raise the maximum.",
+        )
+      : phrase(
+          "The retention period can be at most {limit} days. Choose a shorter period, or ask an administrator to raise the maximum.",
+          { limit: limitDays },
+        ),
   );
 }
 
 /**
- * The refusal of a lock that is malformed, over, or longer than the administrator allows; otherwise undefined. Whatever
- * goes beyond the default retention in `folder` needs the owner's consent. `present` is the lock that the version has.
+ * Returns a refusal if a requested lock is malformed, in the past, or longer than the administrator allows. A lock that
+ * goes beyond the default retention in `folder` also needs the owner's consent. `present` is the version's current
+ * lock.
  */
 export function checkStatedLock(
   tables: TableReader,
@@ -136,16 +151,17 @@ export function checkStatedLock(
 ): Refused | undefined {
   const { folder, writer, atMs } = context;
   const versioning = versioningIn(tables, folder.entryId);
-  // An owner who turned on Object Lock without a default retention has left it to their keys to lock objects.
+  // If Object Lock is on without a default retention, the owner evidently wants their keys to lock objects
+  // individually.
   const isLeftToKeys = versioning?.defaultMode === undefined && isOwnerOf(folder, writer);
-  const checkBeyondDefault = (deed: string) =>
-    isLeftToKeys ? undefined : checkConsent(context, deed, { isLockedBucket: true });
+  const checkBeyondDefault = (operation: string) =>
+    isLeftToKeys ? undefined : checkConsent(context, operation, { isLockedBucket: true });
   const isNewHold = hasLegalHold === true && present.hasLegalHold !== true;
   const holdRefusal = isNewHold ? checkBeyondDefault("set a legal hold") : undefined;
   if (holdRefusal !== undefined || (retentionMode === undefined && retainUntilMs === undefined)) return holdRefusal;
   if (!modes.has(retentionMode) || retainUntilMs === undefined)
-    return invalid("A retention has the mode GOVERNANCE or COMPLIANCE, and a date");
-  if (retainUntilMs <= atMs) return invalid("The date of a retention must be in the future");
+    return invalid("A retention needs the mode GOVERNANCE or COMPLIANCE and a date");
+  if (retainUntilMs <= atMs) return invalid("The retention date must be in the future");
   const isWithin = (lock: ObjectLock) =>
     retainUntilMs <= (lock.retainUntilMs ?? 0) &&
     (retentionMode === "GOVERNANCE" || lock.retentionMode === "COMPLIANCE");
@@ -158,7 +174,7 @@ export function checkStatedLock(
   );
 }
 
-/** Sets the retention or the legal hold of a version, and keeps the other. */
+/** Changes either the retention or the legal hold of a version, and keeps the other. */
 export function decideSetObjectLock(
   tables: TableReader,
   { lock = {}, bypassesGovernance }: CommandOf<"setObjectLock">,

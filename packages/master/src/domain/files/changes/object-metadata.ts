@@ -1,4 +1,4 @@
-/** What an entry shows as an object. */
+/** Derives the ETag and the metadata that S3 shows for an entry. */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { ObjectMetadataSchema, type ObjectMetadata } from "@holdfast/proto/model/v1/objects";
@@ -10,15 +10,15 @@ import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { clusterEtagSuffix } from "../tree/etags.ts";
 import { readVersion } from "../tree/versions.ts";
 
-/** The MD5 of nothing. */
+/** The MD5 hash of empty content. */
 const emptyEtag = "d41d8cd98f00b204e9800998ecf8427e";
-/** Room for 10,000 parts with their checksums. */
+/** Enough for 10,000 parts with their checksums. */
 const metadataBytesMax = 2 ** 20;
 const noBytes = new Uint8Array(0);
 
 /**
- * The ETag, size and time of a file or a kept folder. A file that came another way has no MD5; the "-1" at the end of its
- * ETag tells clients so.
+ * Returns the S3 ETag, size and time of a file or folder object. A file that was not stored through S3 has no MD5 hash,
+ * and the "-1" at the end of its ETag tells clients not to expect one.
  */
 export function summaryOf(tables: TableReader, entry: EntryRecord): Omit<ListedObject, "key"> {
   const { sizeBytes, versionId, storedAtMs = entry.changedAtMs } = entry;
@@ -26,35 +26,38 @@ export function summaryOf(tables: TableReader, entry: EntryRecord): Omit<ListedO
   return { etag: entry.objectEtag ?? foreignEtag(tables, versionId), sizeBytes, storedAtMs };
 }
 
-/** S3 clients expect 32 hex digits, so those that identify the cluster come first and the version's id fills the rest. */
+/** S3 clients expect 32 hex digits, so this ETag is the cluster's digits followed by the padded version id. */
 function foreignEtag(tables: TableReader, versionId: number): string {
   const clusterDigits = clusterEtagSuffix(tables).replace("-c", "");
   return `${clusterDigits}${versionId.toString(16).padStart(32 - clusterDigits.length, "0")}-1`;
 }
 
-/** The modification time of a file that came another way, if it has one. An object has its own in its metadata. */
+/**
+ * Returns the modification time of a file that was not stored through S3. S3 objects keep that time in their metadata
+ * instead.
+ */
 export function foreignModifiedAtMs({ kind, objectEtag, modifiedAtMs }: EntryRecord): number | undefined {
   return kind === entryKind.file && objectEtag === undefined && modifiedAtMs !== 0 ? modifiedAtMs : undefined;
 }
 
-/** The encoded metadata of a folder, or of a file's current version. */
+/** Returns the encoded S3 metadata of a folder, or of a file's current version. */
 export function metadataOf(tables: TableReader, entry: EntryRecord): Uint8Array {
   const isInEntry = entry.kind === entryKind.folder || entry.onlyVersion !== undefined;
   const holder = isInEntry ? entry : must(readVersion(tables, entry.versionId), "a file has a version");
   return holder.objectMetadata ?? noBytes;
 }
 
-/** The refusal of metadata that is too large; otherwise undefined. */
+/** Returns a refusal if encoded metadata is too large. */
 export function checkMetadata(metadata: Uint8Array): Refused | undefined {
   return metadata.length > metadataBytesMax ? refuse("tooLarge", "The object has too much metadata.") : undefined;
 }
 
-/** As a row has it. */
+/** Converts metadata to its stored form, in which empty metadata is undefined. */
 export function storedMetadata(metadata: Uint8Array): Uint8Array | undefined {
   return metadata.length === 0 ? undefined : metadata;
 }
 
-/** Only copies and tags need this; otherwise the masters pass the bytes on. */
+/** Decodes metadata. Only copying and tagging need this; all other requests pass the encoded bytes through. */
 export function decodeMetadata(metadata: Uint8Array): PlainOf<ObjectMetadata> {
   return plainOf(ObjectMetadataSchema, fromBinary(ObjectMetadataSchema, metadata));
 }

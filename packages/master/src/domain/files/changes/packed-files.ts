@@ -8,8 +8,8 @@ import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 /**
- * Checks a file that is a part of a pack. The first file of the pack that is accepted places the chunk. Errors: those of
- * `decideChunksWritten`, also when the pack has become garbage since.
+ * Checks a file that is stored in a pack. The first accepted file of a pack also records the pack's chunk. Errors:
+ * those of `decideChunksWritten`, which also refuses a pack that has become garbage in the meantime.
  */
 export function decidePacked(
   tables: TableReader,
@@ -18,9 +18,9 @@ export function decidePacked(
 ): Result<readonly DomainEvent[], Refusal> {
   const [pack] = chunks;
   if (pack === undefined || extent === undefined || chunks.length > 1 || sha256.length === 0)
-    return invalid("A file in a pack has one chunk and a SHA-256");
+    return invalid("A file in a pack must have exactly one chunk and a SHA-256 hash");
   if (sizeBytes === 0 || extent.offsetBytes + sizeBytes > pack.lengthBytes)
-    return invalid("The file is not within its pack");
+    return invalid("The file's offset and size are outside its pack");
   const row = tables.get(chunkTable, [pack.chunkId]);
   if (row?.packedBytes !== undefined && isHeld(row) && equalBytes(row.sha256, pack.sha256)) return ok([]);
   return decideChunksWritten(tables, chunks, context);

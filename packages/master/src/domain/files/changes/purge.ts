@@ -1,8 +1,9 @@
-import { must, ok } from "@holdfast/base";
+/** Purging is permanent deletion. Entries disappear immediately, and a controller frees large amounts of data in steps. */
+import { must, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { invalid, refuse } from "../../kernel/refusals.ts";
+import { invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import { takeFirst } from "../../kernel/sequences.ts";
 import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -19,19 +20,23 @@ import {
   versionTable,
 } from "../tree/entries.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
+import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { ownerOf, resolveOwnerId } from "../tree/new-owners.ts";
 import { versionsOf, type Version } from "../tree/versions.ts";
 import { checkEtag } from "./new-entries.ts";
 
-/** Chunks that one event may turn into garbage; those of larger files follow in steps. */
+/** The most chunks that one event may release. A controller frees the chunks of larger files in steps. */
 export const freedAtOnceMax = 16;
-/** Older versions, and chunks that become garbage with them, that one command or step deletes. */
+/** The most work in one batch of deleted versions. Each version and each released chunk counts as 1. */
 export const purgeBatchCostMax = 64;
-/** A file with more versions, as versioning makes them, loses its oldest in steps first. */
+/**
+ * A file with more versions than this, which versioned buckets allow, is deleted in steps, starting with its oldest
+ * versions.
+ */
 const purgedAtOnceMax = 256;
 
-/** Permanently. What is below a folder follows in steps of `decideContinuePurge`. */
+/** Deletes an entry permanently. `decideContinuePurge` later deletes the contents of a folder. */
 export function decidePurgeEntry(
   tables: TableReader,
   { ifTag, onlyIfTrashed }: CommandOf<"purgeEntry">,
@@ -39,34 +44,39 @@ export function decidePurgeEntry(
 ): DecideResult {
   const { entryId, entry, isInTrash } = found;
   if (!isInTrash && onlyIfTrashed === true)
-    return refuse("precondition", `"${entry.name}" is not in the trash any more, so it was not deleted.`);
-  if (!isInTrash && entry.parentId === 0) return invalid("A user's root folder can't be deleted");
+    return refuse(
+      "precondition",
+      phrase('"{name}" is no longer in the trash, so it was not deleted.', { name: entry.name }),
+    );
+  if (!isInTrash && entry.parentId === 0) return invalid(phrase("The root folder can't be deleted."));
   return checkEtag(tables, found, ifTag) ?? ok({ events: purgeEvents(tables, entryId, entry), outcome: { entryId } });
 }
 
-/** The events that permanently delete an entry other than a root folder. */
+/** Returns the events that permanently delete an entry, which must not be a root folder. */
 export function purgeEvents(tables: TableReader, entryId: number, entry: EntryRecord): readonly DomainEvent[] {
   const { isFreedLater } = weighVersions(versionsOf(tables, entry));
   const purged: DomainEvent = { kind: "entryPurged", entryId, ownerId: ownerOf(tables, entry), isFreedLater };
   return entry.trashedAtMs > 0 ? [purged] : [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }, purged];
 }
 
-/** All that lies in the trash, permanently. Its entries follow in steps of `decideContinuePurge`. */
+/** Empties a trash. The entries disappear immediately, and `decideContinuePurge` deletes them later. */
 export function decideEmptyTrash(tables: TableReader, userId: number): DecideResult {
-  // That of a removed account is its new owner's.
+  // The trash of a removed account belongs to its new owner, so it must not be emptied under the old id.
   const isOwn = resolveOwnerId(tables, userId).ownerId === userId;
-  if (!isOwn || trashCount(tables, userId) === 0) return ok({ events: [], outcome: {} });
+  if (!isOwn || trashCount(tables, userId) === 0) return unchanged;
   return ok({ events: [{ kind: "trashEmptied", ownerId: userId }], outcome: {} });
 }
 
-/** Entries in the trash that their owner still sees; they come first in `trashSet`. */
+/**
+ * Returns the number of entries that an owner sees in their trash. In `trashSet`, these precede the emptied entries.
+ */
 export function trashCount(tables: TableReader, ownerId: number): number {
   const emptied = tables.get(emptiedTable, [ownerId]);
   if (emptied === undefined) return orderedCount(tables, trashSet(ownerId));
   return orderedRank(tables, trashSet(ownerId), newestFirstKey(emptied.throughMs, 0));
 }
 
-/** Whether the chunks of these versions are too many to become garbage at once; `chunkCount` is then a lower bound. */
+/** Counts the chunks of versions. If they are too many to release at once, counting stops and `isFreedLater` is set. */
 function weighVersions(versions: Iterable<Version>): { readonly isFreedLater: boolean; readonly chunkCount: number } {
   let chunkCount = 0;
   for (const version of versions) {
@@ -77,23 +87,24 @@ function weighVersions(versions: Iterable<Version>): { readonly isFreedLater: bo
 }
 
 /**
- * The next step of freeing what nobody can reach any more: chunks of large versions, what is below purged folders, what lay
- * in emptied trashes. Cost, which `costMax` bounds: one for each event, older version and chunk that becomes garbage. No events:
- * nothing is left. For a controller; each step is a decision of its own so that other commands go on between them.
+ * Decides the controller's next step in freeing deleted data: the chunks of large versions, the contents of deleted
+ * folders, and the entries of emptied trashes. Each event, version and released chunk costs 1, up to `costMax` per
+ * step, so that other commands can run in between. The decision has no events if nothing is left.
  */
 export function decideContinuePurge(tables: TableReader, costMax: number): Decision {
   const events: DomainEvent[] = [];
   let left = costMax;
   for (const key of orderedPage(tables, freeingSet, { offset: 0, limit: costMax })) {
+    // A step must have room for the event and at least one chunk.
     if (left < 2) break;
     const versionId = idAtEnd(key);
-    const version = must(tables.get(versionTable, [versionId]), "a version that is being freed is there");
+    const version = must(tables.get(versionTable, [versionId]), "a version that is being freed exists");
     const chunkCount = Math.min(version.chunkIds.length, left - 1);
     events.push({ kind: "chunksFreed", versionId, chunkCount });
     left -= 1 + chunkCount;
   }
   for (const entryId of unreachableEntries(tables, left)) {
-    const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder or in the trash is there");
+    const entry = must(tables.get(entryTable, [entryId]), "a listed entry exists");
     if (entry.versionCount > purgedAtOnceMax) {
       const oldest = takeFirst(versionsOf(tables, entry), purgeBatchCostMax);
       return { events: events.length > 0 ? events : purgesOfOneBatch(oldest), outcome: {} };
@@ -106,9 +117,10 @@ export function decideContinuePurge(tables: TableReader, costMax: number): Decis
   return { events: events.length > 0 ? events : markersOfPurged(tables, costMax), outcome: {} };
 }
 
-/** The removal of the first delete markers of a purged bucket. */
+/** Returns the events that remove the next delete markers of a permanently deleted bucket. */
 function markersOfPurged(tables: TableReader, limit: number): readonly DomainEvent[] {
-  const [bucketId = 0] = orderedPage(tables, purgingSet, { offset: 0, limit: 1 }).map(idAtEnd);
+  const [bucketId] = firstIds(tables, purgingSet, 1);
+  if (bucketId === undefined) return [];
   return firstHidden(tables, bucketId, limit)
     .filter(({ kind }) => kind !== hiddenKind.file)
     .map(({ key, markerId }) => ({ kind: "deleteMarkerRemoved", bucketId, key, markerId }));
@@ -118,7 +130,7 @@ function firstHidden(tables: TableReader, bucketId: number, limit: number): read
   return orderedPage(tables, hiddenSet(bucketId), { offset: 0, limit }).map(parseHiddenKey);
 }
 
-/** Children of purged folders, then what lay longest in emptied trashes. */
+/** Yields the children of permanently deleted folders, followed by the oldest entries of emptied trashes. */
 function* unreachableEntries(tables: TableReader, limit: number): Generator<number, void, undefined> {
   if (limit <= 0) return;
   for (const folderKey of orderedPage(tables, purgingSet, { offset: 0, limit })) {
@@ -135,13 +147,13 @@ function* unreachableEntries(tables: TableReader, limit: number): Generator<numb
   }
 }
 
-/** The event that deletes one older version. */
+/** Returns the event that deletes one version. */
 export function versionPurged(version: Version): DomainEvent {
   const { entryId, versionId } = version;
   return { kind: "versionPurged", entryId, versionId, isFreedLater: weighVersions([version]).isFreedLater };
 }
 
-/** The events that delete the first of these older versions, as many as `purgeBatchCostMax` allows. */
+/** Returns the events that delete as many of these versions as fit into one batch, starting with the first. */
 export function purgesOfOneBatch(versions: readonly Version[]): readonly DomainEvent[] {
   const events: DomainEvent[] = [];
   let left = purgeBatchCostMax;

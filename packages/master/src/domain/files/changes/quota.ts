@@ -1,19 +1,22 @@
-import { distinctBytesFormat, formatBytes, refused } from "@holdfast/base";
-import type { Refusal } from "../../kernel/decision.ts";
+import { distinctBytesFormat, formatBytes, joinSentences, phrase, type Phrase } from "@holdfast/base";
+import { refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { whereUploadsAre } from "../tree/account-limits.ts";
+import { refuseOverLimit } from "../tree/account-limits.ts";
 import { addSums, noSums } from "../tree/sums.ts";
 import { unfinishedTable } from "../tree/upload-tables.ts";
 import { folderSumsTable, trashSumsTable, type SumsRecord, type Writer } from "../tree/usage.ts";
 
-/** What an account stores: its files, their older versions, and its trash. Costs a few reads, however many they are. */
+/**
+ * Returns the bytes that an account's files, older versions and trash use. It takes a few reads, regardless of their
+ * number.
+ */
 export function usedBytes(tables: TableReader, userId: number): number {
   const { bytes, oldBytes } = accountSums(tables, userId);
   return bytes + oldBytes;
 }
 
-/** The part of `usedBytes` that older versions hold, also those in the trash. */
+/** Returns the part of `usedBytes` that older versions use, including those in the trash. */
 export function olderVersionBytes(tables: TableReader, userId: number): number {
   return accountSums(tables, userId).oldBytes;
 }
@@ -23,91 +26,123 @@ function accountSums(tables: TableReader, userId: number): SumsRecord {
   return addSums(tables.get(folderSumsTable, [rootId]) ?? noSums, tables.get(trashSumsTable, [userId]) ?? noSums);
 }
 
-/** How much more an account stores than it may. Negative while there is room, and -Infinity without a quota. */
+/**
+ * Returns by how much an account exceeds its quota. The result is negative while space is free, and -Infinity without a
+ * quota.
+ */
 export function bytesOverQuota(tables: TableReader, userId: number): number {
   const quotaBytes = tables.get(usersTable, [userId])?.quotaBytes ?? 0;
   return quotaBytes === 0 ? -Infinity : usedBytes(tables, userId) - quotaBytes;
 }
 
-/** Whether an account has room for more bytes as it is. What adds nothing always fits. */
+/** Returns whether `moreBytes` fit into an account's quota without deleting anything. Adding no bytes always fits. */
 export function fitsQuota(tables: TableReader, userId: number, moreBytes: number): boolean {
   return moreBytes <= 0 || bytesOverQuota(tables, userId) + moreBytes <= 0;
 }
 
-/** Bytes for which an account has no room. */
+/** Returns a refusal unless `moreBytes` fit into an account's quota without deleting anything. */
+export function checkQuota(tables: TableReader, ownerId: number, moreBytes: number): Refused | undefined {
+  return fitsQuota(tables, ownerId, moreBytes) ? undefined : quotaRefusal(tables, { ownerId, moreBytes });
+}
+/** An attempt to store more than an account's quota allows. */
 export interface Shortage {
   readonly ownerId: number;
   readonly moreBytes: number;
-  /** Absent for the copy of a folder, to which no version gives way. */
+  /** Absent if the command never deletes older versions to free up space, as with folder copies and transfers. */
   readonly writer?: Writer | undefined;
 }
 
-/** The refusal of a shortage. No two numbers in it are equal, because they would read like a mistake. */
-export function quotaRefusal(
-  tables: TableReader,
-  { ownerId, moreBytes, writer }: Shortage,
-): { readonly ok: false; readonly error: Refusal } {
+/** Returns the refusal for a full quota. It never states the same size twice, because that would read like a mistake. */
+export function quotaRefusal(tables: TableReader, { ownerId, moreBytes, writer }: Shortage): Refused {
   const quotaBytes = tables.get(usersTable, [ownerId])?.quotaBytes ?? 0;
-  const leftBytes = Math.max(0, -bytesOverQuota(tables, ownerId));
-  const folderId = writer?.folderId ?? 0;
-  const heldBytes =
-    folderId === 0 ? olderVersionBytes(tables, ownerId) : (tables.get(folderSumsTable, [folderId])?.oldBytes ?? 0);
-  const format = distinctBytesFormat([moreBytes, leftBytes, quotaBytes, heldBytes]);
-  const needed = moreBytes === quotaBytes ? "the whole quota" : format(moreBytes);
-  const quota = `this account's ${format(quotaBytes)}`;
-  const leftInWords = new Map([
-    [0, `nothing of ${quota} is left`],
-    [quotaBytes, `that is more than ${quota}`],
-  ]);
-  const left = leftInWords.get(leftBytes) ?? `${format(leftBytes)} of ${quota} are left`;
-  const heldInWords = new Map([
-    [moreBytes, "as much as this needs"],
-    [leftBytes, "as much as is left"],
-    [quotaBytes, "the whole quota"],
-  ]);
-  const held = heldInWords.get(heldBytes) ?? format(heldBytes);
+  const freeBytes = Math.max(0, -bytesOverQuota(tables, ownerId));
+  const olderBytes = olderBytesInReach(tables, ownerId, writer);
+  const statedSizes = [moreBytes, freeBytes, quotaBytes];
+  const format = distinctBytesFormat([...statedSizes, olderBytes]);
+  const olderSize = statedSizes.includes(olderBytes) ? undefined : format(olderBytes);
   const advice =
     trashAdvice(tables, ownerId, moreBytes) ??
-    (heldBytes === 0
-      ? "Delete files and empty the trash"
-      : `Older versions hold ${held}${whyVersionsStay(writer)}. Delete versions or files and empty the trash`);
-  return refused({
-    kind: "quotaExceeded",
-    accountId: ownerId,
-    message: `This needs ${needed}, and ${left}. It was not stored. ${advice}, or ask an administrator for more.`,
-  });
+    (olderBytes === 0
+      ? phrase("Delete files and empty the trash, or ask an administrator for a larger quota.")
+      : versionsAdvice(olderSize, writer));
+  const problem = describeShortage({ moreBytes, freeBytes, quotaBytes }, format);
+  return refuseOverLimit(ownerId, joinSentences(joinSentences(problem, phrase("It was not stored.")), advice));
 }
 
-/** The advice if emptying the trash would make enough room; otherwise undefined. */
-function trashAdvice(tables: TableReader, ownerId: number, moreBytes: number): string | undefined {
+/** An app password that is limited to a folder is told only about the older versions in that folder. */
+function olderBytesInReach(tables: TableReader, ownerId: number, writer: Writer | undefined): number {
+  if (writer === undefined || writer.folderId === 0) return olderVersionBytes(tables, ownerId);
+  return tables.get(folderSumsTable, [writer.folderId])?.oldBytes ?? 0;
+}
+
+function describeShortage(
+  { moreBytes, freeBytes, quotaBytes }: Readonly<Record<"moreBytes" | "freeBytes" | "quotaBytes", number>>,
+  format: (bytes: number) => string,
+): Phrase {
+  const sizes = { needed: format(moreBytes), free: format(freeBytes), quota: format(quotaBytes) };
+  if (freeBytes === quotaBytes)
+    return phrase("This needs {needed}, which is more than the storage quota of {quota}.", sizes);
+  if (moreBytes === quotaBytes)
+    return freeBytes === 0
+      ? phrase("This needs the whole storage quota of {quota}, which is already used up.", sizes)
+      : phrase("This needs the whole storage quota of {quota}, but only {free} is free.", sizes);
+  return freeBytes === 0
+    ? phrase("This needs {needed}, but the storage quota of {quota} is used up.", sizes)
+    : phrase("This needs {needed}, but only {free} of the {quota} storage quota is free.", sizes);
+}
+
+/** Returns advice to empty the trash, if that would free enough space. */
+function trashAdvice(tables: TableReader, ownerId: number, moreBytes: number): Phrase | undefined {
   const { bytes, oldBytes } = tables.get(trashSumsTable, [ownerId]) ?? noSums;
-  if (bytes + oldBytes === 0 || bytesOverQuota(tables, ownerId) + moreBytes > bytes + oldBytes) return undefined;
-  return `Deleted files in the trash still use ${formatBytes(bytes + oldBytes)}. Empty the trash, give your backup app an app password that bypasses the trash`;
+  const trashBytes = bytes + oldBytes;
+  if (trashBytes === 0 || bytesOverQuota(tables, ownerId) + moreBytes > trashBytes) return undefined;
+  return phrase(
+    "Deleted files in the trash still use {size}. Empty the trash, give your backup app an app password that bypasses the trash, or ask an administrator for a larger quota.",
+    { size: formatBytes(trashBytes) },
+  );
 }
 
-function whyVersionsStay(writer: Writer | undefined): string {
-  if (writer === undefined) return "";
-  return writer.appPasswordId === undefined
-    ? ", and not enough of that can give way: pinned versions stay, and for a month the last of each day"
-    : ", and this app password may not remove enough of them";
+/** Explains that older versions use space, and why they were not deleted automatically. */
+function versionsAdvice(size: string | undefined, writer: Writer | undefined): Phrase {
+  const usage =
+    size === undefined
+      ? phrase("Older versions count towards the quota.")
+      : phrase("Older versions use {size}.", { size });
+  const advice = phrase("Delete versions or files and empty the trash, or ask an administrator for a larger quota.");
+  if (writer === undefined) return joinSentences(usage, advice);
+  const reason =
+    writer.appPasswordId === undefined
+      ? phrase(
+          "Not enough of them can be deleted automatically, because pinned versions are kept, and the last version of each day is kept for a month.",
+        )
+      : phrase("This upload is not allowed to delete enough of them automatically.");
+  return joinSentences(joinSentences(usage, reason), advice);
 }
 
 /**
- * The refusal when an account's unfinished uploads, besides `exceptBytes` of the one that asks, hold more than its quota
- * and than that of the owner of the upload's folder; otherwise undefined. They don't count as used, so that an abandoned attempt does not block the next one.
+ * Returns a refusal if an account's other unfinished uploads exceed both its own quota and that of the folder's owner.
+ * `exceptBytes` is the size of the upload that is being checked. Unfinished uploads do not count as used space, so that an
+ * abandoned attempt does not block the next one.
  */
 export function checkUnfinishedUploads(
   tables: TableReader,
   { userId, ownerId }: { readonly userId: number; readonly ownerId: number },
   exceptBytes: number,
-): { readonly ok: false; readonly error: Refusal } | undefined {
-  const quotaBytes = tables.get(usersTable, [userId])?.quotaBytes ?? 0;
+): Refused | undefined {
   const heldBytes = (tables.get(unfinishedTable, [userId])?.bytes ?? 0) - exceptBytes;
-  const fits = (id: number) => heldBytes <= (tables.get(usersTable, [id])?.quotaBytes || Infinity);
-  if (fits(userId) || fits(ownerId)) return undefined;
+  const quotaBytes = quotaLimitOf(tables, userId);
+  if (heldBytes <= quotaBytes || heldBytes <= quotaLimitOf(tables, ownerId)) return undefined;
   const format = distinctBytesFormat([heldBytes, quotaBytes]);
-  return refused({
-    kind: "quotaExceeded",
-    message: `Other unfinished uploads hold ${format(heldBytes)}, more than this account's ${format(quotaBytes)}. This one was not stored. Cancel them ${whereUploadsAre}, or ask an administrator for more; they are dropped a week after they began.`,
-  });
+  return refuseVerbatim(
+    "quotaExceeded",
+    phrase(
+      'Other unfinished uploads use {size}, which is more than the storage quota of {quota}, so this upload was not stored. Cancel them on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel", or ask an administrator for a larger quota. Unfinished uploads are deleted a week after they started.',
+      { size: format(heldBytes), quota: format(quotaBytes) },
+    ),
+  );
+}
+
+/** Returns an account's quota in bytes, or Infinity if it is unlimited. */
+export function quotaLimitOf(tables: TableReader, userId: number): number {
+  return tables.get(usersTable, [userId])?.quotaBytes || Infinity;
 }

@@ -1,17 +1,16 @@
 /**
- * Restoring one file of a trashed folder makes the folders on its path again. These have the names and the dates of the
- * trashed ones, and are recognised by both when a trashed one is restored later.
+ * Restoring one file from a trashed folder recreates the folders on its path. The recreated folders get the names and
+ * dates of the originals, which is how they are recognised and merged if an original is restored later.
  */
 import { must } from "@holdfast/base";
 import type { Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { batchCostMax, type SparesFolders } from "../../kernel/feature.ts";
-import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { childNamed } from "../tree/children.ts";
-import { childrenSet, entryTable } from "../tree/entries.ts";
+import { childrenSet, entryTable, hasSharesOrLinks } from "../tree/entries.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { firstIds } from "../tree/ids.ts";
 import { keepBothName } from "../tree/keep-both.ts";
 import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
 import type { NumberedEntry } from "../tree/lookup.ts";
@@ -22,8 +21,8 @@ import { starHandedOver } from "./stars.ts";
 import { fileVersionsMax } from "./version-limit.ts";
 
 /**
- * Follows the names of trashed folders from a folder, makes those that are missing, and returns the last. At a limit it
- * creates none and returns the last that exists, because a restore must work there too.
+ * Recreates the path of `trashed` below `start`, and returns its innermost folder. If a limit prevents that, it creates
+ * nothing and returns the last existing folder, because restoring must also work in a full account.
  */
 export function remakeFolders(draft: Draft, start: LocatedEntry, trashed: readonly EntryRecord[]): LocatedEntry {
   const { tables } = draft;
@@ -45,18 +44,20 @@ export function remakeFolders(draft: Draft, start: LocatedEntry, trashed: readon
   return locateFolder(tables, folderId);
 }
 
-/** How a trashed folder takes the place of the one that was made for it. */
+/** The events that let a trashed folder replace the folder that was recreated for it. */
 export interface Merge {
   readonly name: string;
-  /** Frees the name. */
+  /** Renames the recreated folder to free its name. */
   readonly before: DomainEvent;
-  /** Move what the remade folder holds into the restored one, and delete it. */
+  /** Move the contents of the recreated folder into the restored folder, and delete the recreated folder. */
   readonly after: readonly DomainEvent[];
 }
 
 /**
- * Undefined if `parentId` has no remade folder for `original`, if both hold different things of one name, if one batch
- * can't move it all, or if something points at a remade folder. The original survives, because it may be of any size and its id may be in use.
+ * Plans the merge of a trashed folder with the folder that was recreated for it in `parentId`. The original is kept,
+ * because it can be of any size and its id may be in use. Returns undefined if no folder was recreated, if their
+ * contents have conflicting names, if the merge does not fit into one batch, or if a folder is shared or otherwise in
+ * use.
  */
 export function planMerge(
   tables: TableReader,
@@ -72,13 +73,12 @@ export function planMerge(
   let versionCount = 0;
   const inUse = new Set([userId, ownerOf(tables, original)].flatMap((id) => [...foldersInUse(tables, id)]));
   for (const { fromId, toId } of pairs) {
-    const { shareCount, linkCount, hasVersioning, hiddenCount } = recordOf(tables, fromId);
-    // What was put into the remade folder must neither lose its shares, nor gain those of the original unasked.
-    const isShared = [shareCount, linkCount, recordOf(tables, toId).shareCount, recordOf(tables, toId).linkCount].some(
-      Boolean,
-    );
-    if (inUse.has(fromId) || isShared || (hasVersioning ?? hiddenCount) !== undefined) return undefined;
-    for (const entryId of orderedPage(tables, childrenSet(fromId), { offset: 0, limit: batchCostMax }).map(idAtEnd)) {
+    const from = recordOf(tables, fromId);
+    // Items in the recreated folder must neither lose their shares nor silently gain those of the original.
+    const isShared = hasSharesOrLinks(from) || hasSharesOrLinks(recordOf(tables, toId));
+    const isVersionedBucket = from.hasVersioning !== undefined || from.hiddenCount !== undefined;
+    if (inUse.has(fromId) || isShared || isVersionedBucket) return undefined;
+    for (const entryId of firstIds(tables, childrenSet(fromId), batchCostMax)) {
       const child = recordOf(tables, entryId);
       versionCount += child.versionCount;
       const namesake = childNamed(tables, toId, child.name);
@@ -86,7 +86,7 @@ export function planMerge(
       else if (isRemadeFor(child, namesake.entry)) pairs.push({ fromId: entryId, toId: namesake.entryId });
       else return undefined;
     }
-    // Inner folders go first.
+    // Inner folders must be deleted before outer folders.
     removals.unshift(
       ...starHandedOver(tables, userId, { fromId, toId }),
       ...purgeEvents(tables, fromId, recordOf(tables, fromId)),
@@ -100,7 +100,7 @@ export function planMerge(
   return { name, before, after: [...after, ...removals] };
 }
 
-/** The folder's name, with a number if a file has it. */
+/** Returns the name for a recreated folder. It gets a number if a file already has the original name. */
 function remadeName(tables: TableReader, parentId: number, { name }: EntryRecord): string {
   const isTaken = (one: string) => childNamed(tables, parentId, one)?.entry.kind === entryKind.file;
   return isTaken(name) ? (keepBothName(name, { isFolder: true, isTaken }) ?? name) : name;
@@ -116,7 +116,7 @@ function dateOf(folder: EntryRecord): number {
 }
 
 function recordOf(tables: TableReader, entryId: number): EntryRecord {
-  return must(tables.get(entryTable, [entryId]), "what lies in a folder is there");
+  return must(tables.get(entryTable, [entryId]), "a folder's child exists");
 }
 
 function moved({ entryId, parentId, name }: NumberedEntry, targetParentId: number, targetName: string): DomainEvent {

@@ -1,9 +1,9 @@
 import { must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { idPart } from "../../store/key-codec.ts";
-import { orderedFamily, orderedPage, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
+import { orderedFamily, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { idKey } from "../../store/time-key.ts";
 import {
   blob,
   later,
@@ -15,10 +15,11 @@ import {
   text,
   uint,
 } from "../../store/value-codec.ts";
+import { firstIds } from "../tree/ids.ts";
 
-/** The copy of a folder that is not complete yet. */
+/** A folder copy that is still in progress. */
 export type RunningCopy = Omit<EventOf<"copyAdvanced">, "kind"> & {
-  /** With `trashesSource`: the log index at which it began; undefined in its first step. */
+  /** Only with `trashesSource`: the log index at which the copy started. It is undefined during the first step. */
   readonly startIndex?: number | undefined;
 };
 
@@ -27,11 +28,11 @@ export type CopyCursor = RunningCopy["cursors"][number];
 
 interface FolderCopyRecord extends Omit<RunningCopy, "entryId"> {
   readonly stepCount: number;
-  /** Why it ended incomplete; empty while it runs. */
+  /** The reason why the copy stopped early, or empty while it is running. */
   readonly failure: string;
 }
 
-/** Copies of folders that are running or have ended incomplete; key: the new folder. */
+/** The folder copies that are running or have stopped early; key: the id of the new folder. */
 export const folderCopyTable = defineTable({
   name: "folderCopy",
   tag: 0x1c,
@@ -49,15 +50,14 @@ export const folderCopyTable = defineTable({
 /** The new folders of running copies; keys by `idKey`. */
 export const runningSet: OrderedSet = { family: orderedFamily.runningCopies, group: 0 };
 
-/** All running copies, those with the fewest steps first. */
+/** Returns all running copies, starting with those that have had the fewest steps. */
 export function runningCopies(tables: TableReader): readonly RunningCopy[] {
-  return orderedPage(tables, runningSet, { offset: 0, limit: Infinity })
-    .map(idAtEnd)
+  return firstIds(tables, runningSet, Infinity)
     .map((entryId) => ({ entryId, ...must(tables.get(folderCopyTable, [entryId]), "a running copy has a row") }))
     .toSorted((one, other) => one.stepCount - other.stepCount);
 }
 
-/** Removes what is known about the copy that made a folder, if anything. */
+/** Deletes the record of the copy that created a folder, if there is one. */
 export function forgetCopy(tables: Tables, entryId: number): void {
   if (tables.get(folderCopyTable, [entryId]) === undefined) return;
   tables.delete(folderCopyTable, [entryId]);

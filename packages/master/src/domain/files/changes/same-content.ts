@@ -15,14 +15,14 @@ type Piece = Comparison["pieces"][number];
 
 /** Content that is about to be stored. */
 export interface IncomingContent extends VersionContent {
-  /** Set if its chunks come with the command, and so are not in the tables yet. */
+  /** Set if the chunks arrive with the command and are not in the tables yet. */
   readonly chunks?: readonly WrittenChunk[];
 }
 
 /**
- * Whether content is that of a file's current version, and can be dropped for it. Only checksums that the cluster computed
- * count: the SHA-256 of a whole upload in parts may be a client's word, so those of the chunks are compared. If the two are
- * cut at different places, returns the question with which the gateway compares the bytes.
+ * Compares incoming content with a file's current version. Only checksums that the cluster computed can prove equality.
+ * The SHA-256 of an upload in parts may come from the client, so the hashes of the chunks are compared instead. If the
+ * two are split into chunks differently, the result is a `Comparison`, which asks the gateway to compare the bytes.
  */
 export function compareContent(
   tables: TableReader,
@@ -32,13 +32,14 @@ export function compareContent(
   if (incoming.sizeBytes !== current.sizeBytes) return "different";
   if (incoming.crc32 !== undefined && current.crc32 !== undefined && incoming.crc32 !== current.crc32)
     return "different";
-  // This proves nothing, but a false SHA-256 of the current version must not outlive a right one.
+  // A stored SHA-256 may be wrong, so a mismatch proves nothing. Storing a new version replaces it with the correct
+  // hash.
   if (incoming.sha256.length > 0 && current.sha256.length > 0 && !equalBytes(incoming.sha256, current.sha256))
     return "different";
   if (incoming.chunkIds.length === 0 && current.chunkIds.length === 0)
     return equalBytes(incoming.inlineContent, current.inlineContent) ? "same" : "different";
   if (isSamePlace(incoming, current)) return "same";
-  // Uploading a file again is how its owner mends it.
+  // Uploading a file again is how users repair it, so a version with too few replicas never counts as equal.
   if (!isDurable(tables, current, writeCopiesMin)) return "different";
   const pieces = piecesOf(tables, incoming);
   const currentPieces = piecesOf(tables, current);
@@ -55,7 +56,7 @@ function isSamePlace(one: VersionContent, other: VersionContent): boolean {
   return one.offsetBytes === other.offsetBytes && areAll(one.chunkIds, other.chunkIds, Object.is);
 }
 
-/** Whether every chunk has as many replicas as a write needs to be acknowledged. */
+/** Returns whether every chunk has at least as many replicas as a write requires. */
 function isDurable(tables: TableReader, { chunkIds }: VersionContent, writeCopiesMin: number): boolean {
   const { counts } = standingsIn(tables);
   const neededCount = Math.min(writeCopiesMin, tables.get(clusterTable, [])?.replication ?? 1);
@@ -65,7 +66,10 @@ function isDurable(tables: TableReader, { chunkIds }: VersionContent, writeCopie
   });
 }
 
-/** A gateway has hashed inline content and a file in a pack as a whole, and everything else by chunks. */
+/**
+ * Returns the hashed pieces of content. Gateways hash inline and packed files as a whole, and other files chunk by
+ * chunk.
+ */
 function piecesOf(tables: TableReader, content: IncomingContent): readonly Piece[] {
   if (content.chunkIds.length === 0 || content.offsetBytes !== undefined)
     return [{ lengthBytes: content.sizeBytes, sha256: content.sha256 }];

@@ -22,13 +22,13 @@ function share(path: string, role: number): void {
   ]);
 }
 
-/** Each as "kind name". */
+/** Returns the activity as strings of the form "kind name". */
 function activity(): string[] {
   const rows = [...activityRowsOf(world.tables, drive.userId)];
   return rows.flatMap(({ row }) => row.items.map(({ name }) => `${row.kind} ${name}`));
 }
 
-/** Runs steps such as "put /x new; move /x /y", none of which may be refused. */
+/** Runs steps such as "put /x new; move /x /y", and expects all of them to succeed. */
 function play(steps: string, client = drive): void {
   for (const step of steps.split("; ")) {
     const [verb, path = "", other = ""] = step.split(" ") as [
@@ -77,7 +77,7 @@ describe("a save keeps the file's id, shares and versions, and leaves nothing be
       expect(activity().filter((line) => !line.endsWith(" x"))).toEqual([]);
   });
 
-  it("also of a guest, and also with the same content", () => {
+  it("when a guest saves, and when the content is unchanged", () => {
     play("mkdir /team; put /team/x old");
     share("/team", roles.editor);
     const before = drive.stat("/team/x");
@@ -100,7 +100,7 @@ describe("a save keeps the file's id, shares and versions, and leaves nothing be
     },
   );
 
-  it("also if the program goes back to its backup", () => {
+  it("when the app goes back to its backup", () => {
     play("move /x /x~; move /x~ /x");
     expect([drive.stat("/x").entryId, drive.texts("/x")]).toEqual([entryId, ["old"]]);
   });
@@ -127,7 +127,7 @@ describe("another file that takes the name inherits nothing", () => {
     expect(drive.stat("/x").isShared).toBeUndefined();
   });
 
-  it("and is stored all the same if the quota has no room for a copy of the backup", () => {
+  it("and is still stored if a copy of the backup would exceed the quota", () => {
     const user = world.tables.get(usersTable, [drive.userId]);
     if (user !== undefined) world.tables.set(usersTable, [drive.userId], { ...user, quotaBytes: 5 });
     play("move /x /x~; put /x n");
@@ -135,7 +135,7 @@ describe("another file that takes the name inherits nothing", () => {
   });
 });
 
-describe("what programs make for themselves", () => {
+describe("a temporary file of an app", () => {
   const recent = () => world.ask(asAccount(drive.userId), "listRecent", {}).files.map(({ entry }) => entry?.name);
 
   it.each(["._x", ".DS_Store", "Thumbs.db", "Desktop.ini", "~$x.docx", ".~lock.x.odt#", ".x.swp", "A1B2C3D4.tmp"])(
@@ -149,7 +149,7 @@ describe("what programs make for themselves", () => {
     },
   );
 
-  it("becomes an ordinary file with an ordinary name", () => {
+  it("becomes an ordinary file when it gets an ordinary name", () => {
     play("mkdir /in; put /in/y.tmp one; move /in/y.tmp /in/y; put /in/y two");
     expect([drive.texts("/in/y"), activity()]).toEqual([
       ["one", "two"],
@@ -159,7 +159,7 @@ describe("what programs make for themselves", () => {
     expect(drive.trashedNames()).toEqual(["y"]);
   });
 
-  it("is never a document that was renamed, nor a file from the page, nor one that was shared", () => {
+  it("is never a renamed document, a file from the web app, or a shared file", () => {
     play("put /y one; move /y /y.tmp; remove /y.tmp; put /shared.tmp one");
     share("/shared.tmp", roles.viewer);
     play("put /page.tmp one", new MountedDrive(world, drive.userId));
@@ -167,7 +167,7 @@ describe("what programs make for themselves", () => {
     expect(drive.trashedNames().toSorted()).toEqual(["page.tmp", "shared.tmp", "y.tmp"]);
   });
 
-  it("is kept from a restricted app password that did not write it", () => {
+  it("is not deleted permanently by a restricted app password that did not write it", () => {
     play("put /y.tmp one; put /z.tmp one");
     world.writer = { folderId: 0, appPasswordId: 5 };
     play("put /y.tmp two; remove /z.tmp");
@@ -187,7 +187,7 @@ describe("a restricted app password", () => {
     expect(drive.trashedNames().toSorted()).toEqual(["one", "two"]);
   });
 
-  it("drops its transient files only within an hour of writing them", () => {
+  it("deletes its transient files permanently only within an hour of writing them", () => {
     world.writer = { folderId: 0, appPasswordId: 5 };
     play("put /removed.tmp 1; put /replaced.tmp 2; put /moved.tmp 3; put /target t");
     world.atMs += twoHoursMs;
@@ -197,7 +197,7 @@ describe("a restricted app password", () => {
   });
 });
 
-it("an empty version stays if it is old, or comes from the page", () => {
+it("an empty version is kept if it is old or comes from the web app", () => {
   play("put /y");
   world.atMs += 2 * 3_600_000;
   play("put /y new");

@@ -1,8 +1,9 @@
 /**
- * Programs save in steps: they delete the file or rename it to a backup, and then store another under its name. To the
- * user it is the same file, so it keeps its id, and with that its versions, shares, links and stars (ADR 57).
+ * Many apps save in several steps: they delete a file or rename it to a backup, and then store a new file under its
+ * name. Users think of this as one file, so it keeps its id, and with that its versions, shares, links and stars (ADR
+ * 57).
  */
-import { must, ok, type AccountPrincipal } from "@holdfast/base";
+import { ok, type AccountPrincipal } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -11,29 +12,33 @@ import type { TableReader } from "../../store/tables.ts";
 import { checkEntryLimit } from "../tree/account-limits.ts";
 import { isVersioningEnabled } from "../tree/bucket-versioning.ts";
 import { childNamed, holdsAnything } from "../tree/children.ts";
+import { hasSharesOrLinks } from "../tree/entries.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { locate, trashing, type LocatedEntry } from "../tree/locate.ts";
 import { withWriterIn } from "../tree/version-retention.ts";
-import { modificationTimeOf, nextFileIds, readVersion } from "../tree/versions.ts";
+import { currentVersionOf, modificationTimeOf, nextFileIds } from "../tree/versions.ts";
 import { purgeEvents, versionPurged } from "./purge.ts";
 import { fitsQuota } from "./quota.ts";
 import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "./transient-entries.ts";
 import { formerFile, savePauseMsMax } from "./vacated-names.ts";
 import { contentOf } from "./version-content.ts";
 
-/** Who takes a step, and when. */
+/** The writer, client and time of one step of a save. */
 interface Step extends MayBeSaving {
   readonly writer: AccountPrincipal;
   readonly atMs: number;
 }
 
-/** Where a file is stored. */
+/** The folder and name of a file. */
 interface Place {
   readonly parent: LocatedEntry;
   readonly name: string;
 }
 
-/** The events that remove an entry: into the trash, or permanently if it is transient and nothing else goes with it. */
+/**
+ * Returns the events that move an entry to the trash. A transient entry is deleted permanently if that loses nothing
+ * else.
+ */
 export function removalOf(tables: TableReader, found: LocatedEntry, step: Step): readonly DomainEvent[] {
   const { entryId, entry } = found;
   const isDropped = entry.isTransient === true && isSaving(step) && isDispensable(tables, found, step);
@@ -43,14 +48,14 @@ export function removalOf(tables: TableReader, found: LocatedEntry, step: Step):
 function isDispensable(tables: TableReader, { entry, ownerId }: LocatedEntry, step: Step): boolean {
   if (!hasNoHistory(entry)) return false;
   if (entry.kind === entryKind.folder) return !holdsAnything(entry);
-  return mayDrop(must(readVersion(tables, entry.versionId), "a file has a version"), withWriterIn(ownerId, step));
+  return mayDrop(currentVersionOf(tables, entry), withWriterIn(ownerId, step));
 }
 
-function hasNoHistory({ versionCount, shareCount, linkCount }: EntryRecord): boolean {
-  return versionCount <= 1 && shareCount === undefined && linkCount === undefined;
+function hasNoHistory(entry: EntryRecord): boolean {
+  return entry.versionCount <= 1 && !hasSharesOrLinks(entry);
 }
 
-/** The event that follows when a file has left its name, and may be about to be saved anew. */
+/** Returns the event that records that a file has left its name, in case the same client is about to save it again. */
 export function vacating({ entryId, entry }: LocatedEntry, step: Step): readonly DomainEvent[] {
   const { clientId = 0, writer } = step;
   if (entry.kind !== entryKind.file || entry.isTransient === true || !isSaving(step)) return [];
@@ -59,19 +64,22 @@ export function vacating({ entryId, entry }: LocatedEntry, step: Step): readonly
   ];
 }
 
-/** Whether a move is how programs put a document aside before they save it. */
+/** Returns whether a move looks like an app renaming a document to a backup before saving it. */
 export function isBackupMove(entry: EntryRecord, { parent, name }: Place): boolean {
   const isDocument = entry.kind === entryKind.file && entry.isTransient !== true;
   return isDocument && entry.parentId === parent.entryId && (name === `${entry.name}.bak` || isTransientName(name));
 }
 
-/** Whether a moved or copied file only carries the content of a save, and so has no identity of its own. */
+/** Returns whether a file was only just written as part of a save, so that it has no identity worth keeping. */
 function isFreshlyWritten(entry: EntryRecord, atMs: number): boolean {
   const isFresh = entry.isTransient === true || atMs - entry.createdAtMs <= savePauseMsMax;
   return entry.kind === entryKind.file && isFresh && hasNoHistory(entry);
 }
 
-/** The file that new content under a free name continues, if any. `sourceId`: the file that the content comes from. */
+/**
+ * Returns the file that has just left a name, if new content under that name should become its next version. `sourceId`
+ * is the file that the content is moved or copied from.
+ */
 export function continuedFile(
   tables: TableReader,
   { parent, name, sourceId }: Place & { readonly sourceId?: number | undefined },
@@ -87,8 +95,8 @@ export function continuedFile(
 }
 
 /**
- * Puts a file back under its former name, and decides the save as if it had never left. Undefined if there is no room for
- * that, so that the content can still be stored as a new file.
+ * Puts a file back under its former name, and decides the save as if the file had never left. Returns undefined if that
+ * is refused, for example by the quota, so that the caller can still store the content as a new file.
  */
 export function decideContinuing(
   tables: TableReader,
@@ -97,11 +105,11 @@ export function decideContinuing(
   decideReplacing: (tables: TableReader) => DecideResult,
 ): DecideResult | undefined {
   const { entryId } = former;
-  const wayBack = former.isInTrash ? outOfTrash(former, place) : outOfBackup(tables, former, place, context.writer);
-  if (wayBack === undefined) return undefined;
+  const returning = former.isInTrash ? outOfTrash(former, place) : outOfBackup(tables, former, place, context.writer);
+  if (returning === undefined) return undefined;
   const draft = createDraft(tables, context);
-  draft.add(wayBack);
-  // To the client it is a new file, which has no dead properties.
+  draft.add(returning);
+  // The client believes that it is creating a new file, so the old dead properties are removed.
   if (former.entry.hasProperties === true && former.isInTrash)
     draft.add([{ kind: "attributesSet", entryId, propertiesSourceId: 0, propertyChanges: [] }]);
   const saved = decideReplacing(draft.tables);
@@ -114,7 +122,9 @@ function outOfTrash({ entryId }: LocatedEntry, { parent, name }: Place): readonl
   return [{ kind: "entryRestored", entryId, targetParentId: parent.entryId, targetName: name }];
 }
 
-/** A copy takes the backup's name, because the program may keep its backup or go back to it. */
+/**
+ * Renames a backup to the document's name and leaves a copy in its place, because the app may keep or reuse its backup.
+ */
 function outOfBackup(
   tables: TableReader,
   former: LocatedEntry,
@@ -125,7 +135,7 @@ function outOfBackup(
   if (!fitsQuota(tables, ownerId, entry.sizeBytes) || checkEntryLimit(tables, ownerId, 1) !== undefined)
     return undefined;
   const { parentId } = entry;
-  const version = must(readVersion(tables, entry.versionId), "a file has a version");
+  const version = currentVersionOf(tables, entry);
   const isTransient = isTransientName(entry.name) || undefined;
   const copy = nextFileIds(tables);
   const names = { sourceName: entry.name, targetName: name };
@@ -138,14 +148,14 @@ function outOfBackup(
 }
 
 /**
- * Deletes the version that a save replaces, if nobody would miss it: that of a transient file, or the empty one with which
- * the same writer has just begun the file. `writer`: as `withWriterIn` gives them.
+ * Returns the event that deletes the version which a save replaces, if that version has no value. This applies to
+ * transient files, and to the empty placeholder with which the same writer has just created the file. Pass the writer
+ * that `withWriterIn` returns.
  */
 export function dropReplaced(tables: TableReader, entry: EntryRecord, step: Step): readonly DomainEvent[] {
   if ((entry.sizeBytes > 0 && entry.isTransient !== true) || !isSaving(step)) return [];
   if (entry.isTransient !== true && isVersioningEnabled(tables, entry.parentId)) return [];
-  const { versionId } = entry;
-  const version = { ...must(readVersion(tables, versionId), "a file has a version"), versionId };
+  const version = currentVersionOf(tables, entry);
   const isPlaceholder = version.authorId === step.writer.userId && isRecent(version, step.atMs);
   return (entry.isTransient === true || isPlaceholder) && mayDrop(version, step) ? [versionPurged(version)] : [];
 }

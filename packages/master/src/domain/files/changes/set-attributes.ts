@@ -18,10 +18,10 @@ import type { NumberedEntry } from "../tree/lookup.ts";
 import { checkClientChecksums } from "./checksums.ts";
 import { checkEtag } from "./new-entries.ts";
 
-/** Times that a client states for an entry. */
+/** The times that a client supplies for an entry. */
 type StatedTimes = Pick<EventOf<"attributesSet">, "modifiedAtMs" | "birthAtMs">;
 
-/** The event has only what differs, so setting what is there already writes nothing. */
+/** Sets an entry's times, checksums and dead properties. The event contains only the values that change. */
 export function decideSetAttributes(
   tables: TableReader,
   command: CommandOf<"setAttributes">,
@@ -29,8 +29,8 @@ export function decideSetAttributes(
 ): DecideResult {
   const { entryId, entry } = found;
   if (command.clientChecksums !== undefined && entry.kind !== entryKind.file)
-    return invalid("A folder has no checksums");
-  if (command.propertyChanges.some(({ name }) => name === "")) return invalid("A property has a name");
+    return invalid("A folder can't have checksums");
+  if (command.propertyChanges.some(({ name }) => name === "")) return invalid("A property must have a name");
   const before = propertiesOf(tables, entryId, entry);
   const after = withChanges(before, command.propertyChanges);
   const unmet =
@@ -46,7 +46,8 @@ export function decideSetAttributes(
     clientChecksums: ifOther(command.clientChecksums, entry.clientChecksums),
   };
   const changed = differences(before, after);
-  // Locks judge events, and must also refuse to give a property the value that it has.
+  // Locks are checked against events. Setting a locked property to its current value must be refused too, so it gets an
+  // event.
   const repeated = hasLocks(tables) ? command.propertyChanges.filter(isProtectedProperty).slice(-1) : [];
   const propertyChanges = changed.length > 0 ? changed : repeated;
   const isUnchanged = propertyChanges.length === 0 && Object.values(values).every((value) => value === undefined);
@@ -54,7 +55,7 @@ export function decideSetAttributes(
   return ok({ events: isUnchanged ? [] : [event], outcome: { entryId } });
 }
 
-/** However many changes a command has, these are within twice the limits of an entry. */
+/** Returns the minimal changes between two lists of properties. Their size is at most twice the limits of one entry. */
 function differences(before: readonly DeadProperty[], after: readonly DeadProperty[]) {
   const find = (all: readonly DeadProperty[], { namespace, name }: DeadProperty) =>
     all.find((one) => one.name === name && one.namespace === namespace);
@@ -64,7 +65,7 @@ function differences(before: readonly DeadProperty[], after: readonly DeadProper
   ];
 }
 
-/** In a row, 0 stands for no modification time. */
+/** Stores the time 0 as 1, because 0 in a row means that no modification time was supplied. */
 function storedTime(atMs: number | undefined): number | undefined {
   return atMs === 0 ? 1 : atMs;
 }
@@ -74,7 +75,7 @@ function checkTimes({ modifiedAtMs = 0, birthAtMs = 0 }: StatedTimes): Refused |
   return problem === undefined ? undefined : invalid(problem);
 }
 
-/** A decision that stores, moves or copies an entry, which also gets these times. */
+/** Adds the client's times to a decision that stores, moves or copies an entry. */
 export function withTimes(decided: DecideResult, times: StatedTimes): DecideResult {
   const { modifiedAtMs, birthAtMs } = times;
   if (modifiedAtMs === undefined && birthAtMs === undefined) return decided;
@@ -82,13 +83,13 @@ export function withTimes(decided: DecideResult, times: StatedTimes): DecideResu
 }
 
 /**
- * A decision that makes a copy of an entry, or gives its content to another file. That also gets the original's creation
- * time, and its dead properties in place of its own (RFC 4918, section 9.8.4).
+ * Adds the original's attributes to a decision that copies an entry or moves its content onto another file. The target
+ * gets the original's creation time, and the original's dead properties replace its own (RFC 4918, section 9.8.4).
  */
 export function withAttributesOf(tables: TableReader, decided: DecideResult, original: NumberedEntry): DecideResult {
   if (!decided.ok) return decided;
   const { entryId = 0, isReplaced = false } = decided.value.outcome;
-  // A program's temporary file only brings new content.
+  // When an app saves through a temporary file, only the content is taken from that file.
   const isSave = isReplaced && original.isTransient === true;
   const birthAtMs = isSave ? undefined : original.birthAtMs;
   const losesOwn = isReplaced && !isSave && tables.get(entryTable, [entryId])?.hasProperties === true;
@@ -100,6 +101,6 @@ export function withAttributesOf(tables: TableReader, decided: DecideResult, ori
 function withSet(decided: DecideResult, values: Partial<EventOf<"attributesSet">>): DecideResult {
   if (!decided.ok || decided.value.outcome.comparison !== undefined) return decided;
   const { events, outcome } = decided.value;
-  const entryId = must(outcome.entryId, "what is stored has an id");
+  const entryId = must(outcome.entryId, "a stored entry has an id");
   return ok({ events: [...events, { ...values, kind: "attributesSet", entryId, propertyChanges: [] }], outcome });
 }

@@ -1,6 +1,6 @@
-/** The decisions that create, change, hide and revoke shares. */
-import { normaliseGranteeName, ok, roles, sharedWithMeName, type AccountPrincipal, type Result } from "@holdfast/base";
-import { ProfileKind } from "@holdfast/proto/model/v1/model";
+/** The decisions that create, change, hide and remove shares. */
+import { normaliseGranteeName, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
+import { ProfileKind, Role } from "@holdfast/proto/model/v1/model";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -8,99 +8,155 @@ import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { groupIdsByName, profileName, profileOf } from "../../kernel/groups.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { userByEmailTable, usersTable } from "../../kernel/users.ts";
-import { orderedCount, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { hiddenFor, isShareSuspended, mayShare } from "../tree/held-shares.ts";
+import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { aliasFor } from "../tree/share-names.ts";
-import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, sharedBySet, shareTable } from "../tree/shares.ts";
+import {
+  goneEntriesSet,
+  goneGranteesSet,
+  granteesSet,
+  receivedSet,
+  sharedBySet,
+  shareTable,
+  type ShareRecord,
+} from "../tree/shares.ts";
 import { confirmingShares } from "./carried-shares.ts";
 import { checkManagerLeft } from "./managers.ts";
 
 const granteesAtOnceMax = 100;
 /** No e-mail address or group name is longer, so longer input is truncated. */
 export const granteeNameLengthMax = 300;
-/** The most shares of one entry. More people than this should be put into a group. */
+/** The most shares that one entry can have. Larger audiences should use a group. */
 export const sharesOfEntryMax = 2000;
-/** The most shares that a person or a group receives. Listing "Shared with me" reads them all. */
+/** The most shares that a person or a group can receive, because listing "Shared with me" reads them all. */
 export const sharesOfGranteeMax = 5000;
-/** Owners with fewer shared entries may go up to twice that limit, so that one account can't use it up for all others. */
+/**
+ * Owners with fewer shared entries than this may exceed `sharesOfGranteeMax` up to twice its value, so that one account
+ * cannot use up a grantee's limit and block everybody else.
+ */
 const fewSharedEntries = 1000;
-/** Shared entries with the same name are listed in one row, which every change of them rewrites. This bounds its size. */
+/**
+ * The most shared entries that one owner can have. It bounds the row that lists all shared entries with the same name.
+ */
 export const sharedEntriesMax = 20_000;
 
-/** An entry, and who changes its shares. */
+/** An entry, and the account that changes its shares. */
 export interface Sharing {
   readonly account: AccountPrincipal;
   readonly found: LocatedEntry;
 }
 
-/** The refusal if an entry can have neither shares nor links; otherwise undefined. */
+/** Returns a refusal if an entry cannot have shares or links, which is the case for a person's root folder. */
 export function checkShareable(tables: TableReader, { entry, ownerId }: LocatedEntry): Refused | undefined {
   if (entry.parentId !== 0 || tables.get(usersTable, [ownerId])?.isTeam === true) return undefined;
-  return invalid("All of an account's files can't be shared at once. Share a folder among them");
+  return invalid(phrase("You can't share all your files at once. Share a folder instead."));
 }
 
-/** Gives the role to all grantees, or to none. Errors: `invalidArgument`, `notFound`, `denied`, `precondition`. */
-export function decideSetShares(
-  tables: TableReader,
-  { granteeIds, granteeNames, role }: Pick<CommandOf<"setShares">, "granteeIds" | "granteeNames" | "role">,
-  { account: { userId, appPasswordId }, found }: Sharing,
-): DecideResult {
+/** Gives a role to all the grantees, or refuses for all. Errors: `invalidArgument`, `notFound`, `denied`, `precondition`. */
+export function decideSetShares(tables: TableReader, request: ShareRequest, sharing: Sharing): DecideResult {
+  const problem = checkShareRequest(tables, request, sharing);
+  if (problem !== undefined) return problem;
+  const { role } = request;
+  const { account, found } = sharing;
   const { entryId, entry } = found;
-  const wanted = [...granteeIds, ...granteeNames];
-  if (wanted.length === 0 || wanted.length > granteesAtOnceMax)
-    return invalid(`Name 1 to ${granteesAtOnceMax} people or groups`);
-  if (role < roles.viewer || role > roles.manager) return invalid("A share gives the role viewer, editor or manager");
-  const unshareable = checkShareable(tables, found);
-  if (unshareable !== undefined) return unshareable;
-  // The managers of a team folder can empty its trash, so appointing one would get around the restriction.
-  if (role === roles.manager && entry.parentId === 0 && appPasswordId !== undefined)
-    return refuse(
-      "denied",
-      "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
-    );
   const events: DomainEvent[] = [];
-  const [namedIds, changedIds] = [new Set<number>(), new Set<number>()];
-  const sharedCount = orderedCount(tables, sharedBySet(found.ownerId));
-  if (entry.shareCount === undefined && sharedCount >= sharedEntriesMax)
-    return refuse(
-      "precondition",
-      `The owner already has ${sharedEntriesMax} files and folders with shares or links. Share a folder that contains several of them instead.`,
-    );
-  const receivedMax = sharedCount < fewSharedEntries ? 2 * sharesOfGranteeMax : sharesOfGranteeMax;
+  const namedIds = new Set<number>();
+  const changedIds = new Set<number>();
   let shareCount = entry.shareCount ?? 0;
-  for (const idOrName of wanted) {
+  for (const idOrName of [...request.granteeIds, ...request.granteeNames]) {
     const grantee = findGrantee(tables, idOrName);
     if (!grantee.ok) return grantee;
     const granteeId = grantee.value;
-    const name = profileName(tables, granteeId);
-    if (granteeId === found.ownerId) return invalid(`"${entry.name}" belongs to ${name}, who needs no share`);
-    const present = tables.get(shareTable, [entryId, granteeId]);
-    const formerRole = present?.role ?? 0;
+    if (granteeId === found.ownerId)
+      return invalid(
+        phrase('{owner} owns "{name}" and already has full access.', {
+          owner: profileName(tables, granteeId),
+          name: entry.name,
+        }),
+      );
     namedIds.add(granteeId);
-    // Sharing again confirms a share that a former manager added, or that a restore has suspended.
-    const isConfirmed =
-      present !== undefined &&
-      hasLevel(tables, featureLevels.isolation) &&
-      (!mayShare(tables, present.userId, found) || isShareSuspended(tables, entryId, present));
-    if ((formerRole === role && !isConfirmed) || changedIds.has(granteeId)) continue;
+    const present = tables.get(shareTable, [entryId, granteeId]);
+    if (changedIds.has(granteeId) || (present?.role === role && !needsConfirmation(tables, found, present))) continue;
     changedIds.add(granteeId);
-    if (formerRole === 0 && ++shareCount > sharesOfEntryMax)
-      return refuse("precondition", `A file or folder can have ${sharesOfEntryMax} shares. Share it with a group.`);
-    if (formerRole === 0 && orderedCount(tables, receivedSet(granteeId)) >= receivedMax)
-      return refuse("precondition", `${name} has ${receivedMax} shares, and can't receive more.`);
-    const alias = formerRole === 0 ? aliasFor(tables, granteeId, entryId, entry) : "";
-    events.push({ kind: "shareSet", entryId, granteeId, role, userId, alias, formerRole });
+    const tooMany = present === undefined ? checkNewShare(tables, found, granteeId, ++shareCount) : undefined;
+    if (tooMany !== undefined) return tooMany;
+    const alias = present === undefined ? aliasFor(tables, granteeId, entryId, entry) : "";
+    const formerRole = present?.role ?? Role.UNSPECIFIED;
+    events.push({ kind: "shareSet", entryId, granteeId, role, userId: account.userId, alias, formerRole });
   }
   const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, changedIds);
   return unmanaged ?? ok({ events: [...events, ...confirmingShares(tables, entryId, namedIds)], outcome: {} });
 }
 
+type ShareRequest = Pick<CommandOf<"setShares">, "granteeIds" | "granteeNames" | "role">;
+
+/** Runs the checks that do not depend on who the grantees are. */
+function checkShareRequest(
+  tables: TableReader,
+  { granteeIds, granteeNames, role }: ShareRequest,
+  { account, found }: Sharing,
+): Refused | undefined {
+  const granteeCount = granteeIds.length + granteeNames.length;
+  if (granteeCount === 0 || granteeCount > granteesAtOnceMax)
+    return invalid(phrase("Choose between 1 and {limit} people or groups.", { limit: granteesAtOnceMax }));
+  if (role < roles.viewer || role > roles.manager) return invalid("The role must be viewer, editor or manager");
+  const unshareable = checkShareable(tables, found);
+  if (unshareable !== undefined) return unshareable;
+  // The managers of a team folder can empty its trash, so appointing one would get around the restriction.
+  if (role === roles.manager && found.entry.parentId === 0 && account.appPasswordId !== undefined)
+    return refuse(
+      "denied",
+      "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
+    );
+  if (found.entry.shareCount !== undefined || orderedCount(tables, sharedBySet(found.ownerId)) < sharedEntriesMax)
+    return undefined;
+  return refuse(
+    "precondition",
+    phrase(
+      "The owner already has {limit} files and folders with shares or public links. Share a folder that contains several of them instead.",
+      { limit: sharedEntriesMax },
+    ),
+  );
+}
+
+/** Returns whether a share was granted by a former manager or suspended by a restore. Sharing again confirms such a share. */
+function needsConfirmation(tables: TableReader, found: LocatedEntry, share: ShareRecord): boolean {
+  if (!hasLevel(tables, featureLevels.isolation)) return false;
+  return !mayShare(tables, share.grantedById, found) || isShareSuspended(tables, found.entryId, share);
+}
+
+/** Returns a refusal if a new share exceeds the entry's or the grantee's limit. `shareCount` includes the new share. */
+function checkNewShare(
+  tables: TableReader,
+  { ownerId }: LocatedEntry,
+  granteeId: number,
+  shareCount: number,
+): Refused | undefined {
+  if (shareCount > sharesOfEntryMax)
+    return refuse(
+      "precondition",
+      phrase("A file or folder can have at most {limit} shares. Share it with a group instead.", {
+        limit: sharesOfEntryMax,
+      }),
+    );
+  const sharesFew = orderedCount(tables, sharedBySet(ownerId)) < fewSharedEntries;
+  const limit = sharesFew ? 2 * sharesOfGranteeMax : sharesOfGranteeMax;
+  if (orderedCount(tables, receivedSet(granteeId)) < limit) return undefined;
+  return refuse(
+    "precondition",
+    phrase("{name} already has {limit} shares and can't receive any more.", {
+      name: profileName(tables, granteeId),
+      limit,
+    }),
+  );
+}
+
 /**
- * As `decideSetShares`, for a request. Managers can't add or raise a share of their own, because it would outlast the
- * share or the group membership that made them a manager.
+ * Decides a user's request to share. Managers cannot add or raise a share for themselves, because that share would
+ * outlast the share or group membership that made them a manager.
  */
 export function decideShareWithOthers(
   tables: TableReader,
@@ -111,10 +167,10 @@ export function decideShareWithOthers(
   const isOwnGain = (event: DomainEvent) =>
     event.kind === "shareSet" && event.granteeId === event.userId && event.role >= event.formerRole;
   if (!decision.ok || !decision.value.events.some(isOwnGain)) return decision;
-  return refuse("denied", "You can't share with yourself. Ask the owner or another manager.");
+  return refuse("denied", phrase("You can't share with yourself. Ask the owner or another manager."));
 }
 
-/** Whether all grantees have a share of the entry already, with this role or a stronger one. */
+/** Returns whether a command grants nothing new, because every grantee already has this role or a stronger one. */
 export function isLowering(
   tables: TableReader,
   { entryId, granteeIds, granteeNames, role }: CommandOf<"setShares">,
@@ -125,7 +181,10 @@ export function isLowering(
   });
 }
 
-/** Revokes one of the entry's own shares. Errors: `notFound`, `precondition` (inherited, or the last manager). */
+/**
+ * Removes one of an entry's own shares. Errors: `notFound`, `precondition` (the share is inherited, or is the last
+ * manager's).
+ */
 export function decideRemoveShare(
   tables: TableReader,
   command: Pick<CommandOf<"removeShare">, "granteeId" | "granteeName">,
@@ -140,9 +199,12 @@ export function decideRemoveShare(
     const unmanaged = checkManagerLeft(tables, found, new Set([granteeId]));
     return unmanaged ?? decided({ kind: "shareRemoved", entryId, granteeId, userId });
   }
-  const name = profileName(tables, granteeId);
-  if (sharedId === undefined) return refuse("notFound", `"${entry.name}" is not shared with ${name}.`);
-  return refuse("precondition", `${name} has access because a folder above "${entry.name}" is shared. End that share.`);
+  const names = { grantee: profileName(tables, granteeId), name: entry.name };
+  if (sharedId === undefined) return refuse("notFound", phrase('"{name}" is not shared with {grantee}.', names));
+  return refuse(
+    "precondition",
+    phrase('{grantee} has access to "{name}" through a folder above it. Remove them from that folder instead.', names),
+  );
 }
 
 /** Finds a person or a group by id, e-mail address or group name, ignoring case. Errors: `notFound`. */
@@ -150,7 +212,7 @@ export function findGrantee(tables: TableReader, idOrName: number | string): Res
   if (typeof idOrName === "number") {
     const kind = profileOf(tables, idOrName)?.kind;
     if (kind === ProfileKind.PERSON || kind === ProfileKind.GROUP) return ok(idOrName);
-    return refuse("notFound", "One of the people or groups does not exist (any more).");
+    return refuse("notFound", phrase("One of the people or groups does not exist."));
   }
   const name = normaliseGranteeName(idOrName).toLowerCase();
   const person = name.includes("\0") ? undefined : tables.get(userByEmailTable, [name.slice(0, granteeNameLengthMax)]);
@@ -158,7 +220,9 @@ export function findGrantee(tables: TableReader, idOrName: number | string): Res
   if (id !== undefined) return ok(id);
   return refuse(
     "notFound",
-    `No account has the address "${idOrName.slice(0, granteeNameLengthMax)}", and no group has that name.`,
+    phrase('No account has the e-mail address "{name}", and no group has that name.', {
+      name: idOrName.slice(0, granteeNameLengthMax),
+    }),
   );
 }
 
@@ -170,21 +234,28 @@ export function decideSetShareHidden(
 ): DecideResult {
   const { userId } = account;
   const { entryId, entry, shares } = found;
-  if (shares?.[0]?.entryId !== entryId) return invalid(`"${entry.name}" is not an entry of "${sharedWithMeName}"`);
+  if (shares?.[0]?.entryId !== entryId)
+    return invalid(
+      phrase('"{name}" is not shared with you directly, so it can only be hidden with the folder that contains it.', {
+        name: entry.name,
+      }),
+    );
   if (hiddenFor(tables, userId)(entryId) === isHidden) return unchanged;
   return decided({ kind: "shareHidden", userId, entryId, isHidden });
 }
 
-/** The controller's next step in removing the shares of deleted entries and of removed grantees. */
+/** Decides the controller's next step in removing the shares of deleted entries and removed grantees. */
 export function decideRemoveOrphans(tables: TableReader, eventsMax: number): Decision {
-  const firstIds = (set: OrderedSet, limit: number) => orderedPage(tables, set, { offset: 0, limit }).map(idAtEnd);
   const events: DomainEvent[] = [];
   const remove = (entryId: number, granteeId: number) =>
     events.push({ kind: "shareRemoved", entryId, granteeId, userId: 0 });
-  for (const entryId of firstIds(goneEntriesSet, eventsMax))
-    for (const granteeId of firstIds(granteesSet(entryId), eventsMax - events.length)) remove(entryId, granteeId);
-  // Removed grantees get steps of their own, or one step could remove the same share twice.
-  for (const granteeId of events.length > 0 ? [] : firstIds(goneGranteesSet, eventsMax))
-    for (const entryId of firstIds(receivedSet(granteeId), eventsMax - events.length)) remove(entryId, granteeId);
+  for (const entryId of firstIds(tables, goneEntriesSet, eventsMax))
+    for (const granteeId of firstIds(tables, granteesSet(entryId), eventsMax - events.length))
+      remove(entryId, granteeId);
+  // Removed grantees are handled in separate steps, because one step could otherwise remove the same share twice.
+  if (events.length > 0) return { events, outcome: {} };
+  for (const granteeId of firstIds(tables, goneGranteesSet, eventsMax))
+    for (const entryId of firstIds(tables, receivedSet(granteeId), eventsMax - events.length))
+      remove(entryId, granteeId);
   return { events, outcome: {} };
 }

@@ -37,7 +37,7 @@ class StagingWorld extends DomainWorld {
     return commitFile({ userId, parentId, name, conflict: ConflictPolicy.REPLACE, sizeBytes, ...content });
   }
 
-  /** Plans and writes the next pack. The result commits it. */
+  /** Plans and writes the next pack, and returns a function that commits it. */
   writePack(): () => number {
     const files = planStagedPack(this.tables);
     const pack = { ...must(this.written(1)[0], "a chunk"), lengthBytes: files.length * fileBytes };
@@ -58,12 +58,12 @@ it("moves versions to packs, oldest first, and changes nothing else about them",
   world.writePack()();
   const places = [0, 1, 2, 3].map((at) => ({ chunkIds: [at < 3 ? 1 : 2], offsetBytes: (at % 3) * fileBytes }));
   expect(versions()).toEqual(before.map((one, at) => ({ ...one, ...places[at], inlineContent: new Uint8Array(0) })));
-  // A file with one version ends as small as if it had come in a pack.
+  // A file with one version ends up with as few rows as if it had been uploaded in a pack.
   expect(ids.map((id) => world.tables.get(versionTable, [id]) !== undefined)).toEqual([false, true, true, false]);
   checkAgreement(world);
 });
 
-it.each([1, 2])("leaves out %i of 2 files that are deleted while their pack is written", (deletedCount) => {
+it.each([1, 2])("skips %i of 2 files that are deleted while their pack is being written", (deletedCount) => {
   const world = new StagingWorld();
   const entryIds = ["a", "b"].map((name, fill) => world.must(world.upload(name, fill)).entryId);
   const commitPack = world.writePack();
@@ -93,7 +93,7 @@ it("sends uploads to the nodes when staging is closed or its backlog is large, a
   expect(copy("last")).toBe("tooBusy");
 });
 
-it("says why the copy of a folder ends when the backlog is full", () => {
+it("explains why a folder copy stops when the backlog is full", () => {
   const world = new StagingWorld();
   const { userId, rootId } = world.account;
   const copy = (entryId: number, targetParentId: number, targetName: string) =>

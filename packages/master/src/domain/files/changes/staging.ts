@@ -1,8 +1,9 @@
-import { inlineContentBytesMax, must, ok, refused, stagedContentBytesMax } from "@holdfast/base";
+/** A small file is staged: its content is stored in the log first, and the leader later moves it to a pack (ADR 62). */
+import { inlineContentBytesMax, must, ok, phrase, stagedContentBytesMax } from "@holdfast/base";
 import { decideChunksWritten, decideReleaseChunks } from "../../cluster/chunks/decide.ts";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
-import { invalid, type Refused } from "../../kernel/refusals.ts";
+import { invalid, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { orderedCount, orderedHas, orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -11,9 +12,11 @@ import { readVersion } from "../tree/versions.ts";
 import { stagedSet } from "./content-tables.ts";
 import type { VersionContent } from "./version-content.ts";
 
-/** Uploads are staged while fewer versions wait. */
+/** Uploads are staged only while fewer than this many versions are waiting to be packed. */
 export const stagedUploadsMax = 256;
-/** Copies of staged versions are staged too, and have no other way. */
+/**
+ * The hard limit of staged versions. It is higher because copies of staged versions cannot be stored in any other way.
+ */
 const stagedVersionsMax = 1024;
 const packFilesMax = 128;
 const packBytesMax = 1024 * 1024;
@@ -24,12 +27,14 @@ export interface StagedFile {
   readonly content: Uint8Array;
 }
 
-/** Whether content is in the masters only until the leader has moved it to the nodes (ADR 62). */
+/** Returns whether content is stored on the masters only temporarily, until the leader moves it to the nodes. */
 export function isStaged({ inlineContent }: Pick<VersionContent, "inlineContent">): boolean {
   return inlineContent.length > inlineContentBytesMax;
 }
 
-/** Why an upload can't be staged; undefined if it can. After `precondition` the gateway writes a chunk instead. */
+/**
+ * Returns a refusal if an upload cannot be staged. After a `precondition` refusal, the gateway writes a chunk instead.
+ */
 export function checkStagedUpload(
   tables: TableReader,
   { inlineContent, sha256 }: CommandOf<"commitFile">,
@@ -41,25 +46,28 @@ export function checkStagedUpload(
       `At most ${inlineContentBytesMax} bytes can be stored without chunks, or ${bytesMax} with a SHA-256`,
     );
   if (mayStage && orderedCount(tables, stagedSet) < stagedUploadsMax) return undefined;
-  return refused({
-    kind: "precondition",
-    reason: "StagingRefused",
-    message: "The masters take no file contents now. Write a chunk instead.",
-  });
+  return refuseVerbatim(
+    "precondition",
+    "The masters are not accepting file content at the moment. Write a chunk instead.",
+    "StagingRefused",
+  );
 }
 
-/** The refusal if a new version with this content would make the backlog too large; otherwise undefined. */
+/** Returns a refusal if a new version with this content would exceed the limit of staged versions. */
 export function checkStagingRoom(tables: TableReader, content: VersionContent): Refused | undefined {
   if (!isStaged(content) || orderedCount(tables, stagedSet) < stagedVersionsMax) return undefined;
-  return refused({ kind: "tooBusy", message: "Too many new files wait for the nodes. Try again in a moment." });
+  return refuseVerbatim(
+    "tooBusy",
+    phrase("Too many new files are waiting to be written to the storage nodes. Try again in a moment."),
+  );
 }
 
-/** The number of staged versions up to this id. */
+/** Returns the number of staged versions with an id of at most `throughVersionId`. */
 export function countStaged(tables: TableReader, throughVersionId: number): number {
   return orderedRank(tables, stagedSet, idKey(throughVersionId + 1));
 }
 
-/** The oldest staged versions, as many as make one pack. */
+/** Returns the oldest staged versions, as many as fit into one pack. */
 export function planStagedPack(tables: TableReader): readonly StagedFile[] {
   const files: StagedFile[] = [];
   const keys = orderedPage(tables, stagedSet, { offset: 0, limit: packFilesMax });
@@ -74,8 +82,8 @@ export function planStagedPack(tables: TableReader): readonly StagedFile[] {
 }
 
 /**
- * Points versions to the pack that was written of `files`, but for those that were deleted meanwhile. Errors: those of
- * `decideChunksWritten`.
+ * Points staged versions to the pack that was written from `files`. Versions that were deleted in the meantime are
+ * skipped. Errors: those of `decideChunksWritten`.
  */
 export function decideStagedPacked(
   tables: TableReader,

@@ -1,4 +1,4 @@
-/** Decisions that give a key content or tags. */
+/** The decisions that store an S3 object's content or tags. */
 import { keyNames, must, normaliseName, ok, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
@@ -16,7 +16,7 @@ import { entryTable } from "../tree/entries.ts";
 import { entryKind } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { readVersion, versionsOf, type Version } from "../tree/versions.ts";
-import { decideContent, type ContentContext, type SaveContext } from "./commit.ts";
+import { decideContent, type ContentContext } from "./commit.ts";
 import { checkNotLost } from "./lost-content.ts";
 import { decideCreateFolder, decideIn, type PathFolder } from "./new-entries.ts";
 import { bucketNamed } from "./object-access.ts";
@@ -32,9 +32,10 @@ import {
   summaryOf,
 } from "./object-metadata.ts";
 import { purgeEvents, versionPurged } from "./purge.ts";
+import type { SaveContext } from "./save-space.ts";
 import { contentOf, type VersionContent } from "./version-content.ts";
 
-/** The fields of a `Content` that say where it goes. */
+/** The fields of a `Content` that specify its destination. */
 interface ObjectPlace {
   readonly parent: LocatedEntry;
   readonly name: string;
@@ -49,8 +50,9 @@ const noBytes = new Uint8Array(0);
 const noContent: VersionContent = { sizeBytes: 0, sha256: noBytes, crc32: 0, chunkIds: [], inlineContent: noBytes };
 
 /**
- * Stores content at a key, however it has come: judges the conditions, makes the missing folders, lets `decideFile` store
- * an ordinary file, and gives its version the metadata. `target` is that of `accessToPut`. A refusal makes no folder.
+ * Stores content at an S3 key. It checks the conditions, creates the missing folders, calls `decideFile` to store an
+ * ordinary file, and adds the S3 metadata to the new version. `context.target` must come from `accessToPut`. A refusal
+ * creates no folder.
  */
 export function decideStoreObject(
   tables: TableReader,
@@ -63,8 +65,8 @@ export function decideStoreObject(
   const stored =
     (write.lock && checkStatedLock(tables, write.lock, { ...context, folder })) ??
     decideAtKey(tables, write, context, decideFile);
-  if (!stored.ok || versioning === undefined || stored.value.events.length === 0 || write.key.endsWith("/"))
-    return stored;
+  if (!stored.ok || versioning === undefined) return stored;
+  if (stored.value.events.length === 0 || write.key.endsWith("/")) return stored;
   const { events, outcome } = stored.value;
   if (versioning.isSuspended !== true) return ok({ events, outcome: { ...outcome, isVersioned: true } });
   const draft = createDraft(tables, context);
@@ -73,7 +75,10 @@ export function decideStoreObject(
   return ok({ events: [...events, ...removal], outcome });
 }
 
-/** While versioning is suspended, a new object takes the place of the null marker, or of a null version that S3 has stored. */
+/**
+ * While versioning is suspended, a new object replaces the key's "null" delete marker, or a "null" version that S3
+ * stored.
+ */
 function formerNullRemoval(
   { before, after }: { readonly before: TableReader; readonly after: TableReader },
   { bucket: name, key }: Write,
@@ -85,18 +90,25 @@ function formerNullRemoval(
   if (former.entry === undefined)
     return [{ kind: "deleteMarkerRemoved", bucketId: bucket.value.entryId, key, markerId: former.id }];
   const { entryId, version } = former;
-  if (version?.isFromS3 !== true || version.isKept || !isOwnerOf(bucket.value, writer)) return [];
+  if (version === undefined || !isDeletableByS3(version) || !isOwnerOf(bucket.value, writer)) return [];
   const entry = must(after.get(entryTable, [entryId]), "a save deletes no file");
   if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version);
-  // The save may have had the same content, or have pushed the version out.
+  // The save may have kept the version because the content is equal, or may have deleted the version already.
   return entry.versionId === former.id || readVersion(after, former.id) === undefined ? [] : [versionPurged(version)];
 }
 
-/** A hidden file goes with its last listed version: to the trash if it has older ones that are not S3's to delete. */
+/** Returns whether S3 may delete a version permanently. It may only if the version came through S3 and is not pinned. */
+export function isDeletableByS3({ isFromS3, isKept }: Version): boolean {
+  return isFromS3 === true && !isKept;
+}
+/**
+ * Deletes a version of a hidden file. The file is removed with its last listed version. It goes to the trash if it has
+ * other versions that S3 may not delete permanently.
+ */
 function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Version): readonly DomainEvent[] {
   const { entryId, entry } = item;
   if (!isLastListed(tables, item)) return [versionPurged(version)];
-  return [...versionsOf(tables, entry)].every(({ isFromS3, isKept }) => isFromS3 === true && !isKept)
+  return [...versionsOf(tables, entry)].every(isDeletableByS3)
     ? purgeEvents(tables, entryId, entry)
     : [versionPurged(version), { kind: "entryTrashed", entryId, sourceParentId: entry.parentId }];
 }
@@ -136,7 +148,7 @@ function decideKeptFolder(tables: TableReader, write: Write, parent: LocatedEntr
   return ok({ events: [...events, marked], outcome });
 }
 
-/** A folder that exists only for the keys below it. */
+/** Returns the attributes of an implied folder, which exists only because of the keys below it. */
 export function impliedFolder(spelled: string): PathFolder {
   return { ...folderFromS3(spelled), isImplied: true };
 }
@@ -146,7 +158,7 @@ function folderFromS3(spelled: string): PathFolder {
   return { name, isFromS3: true, spelling: name === spelled ? undefined : spelled };
 }
 
-/** A folder that is made through S3. */
+/** Creates a folder on behalf of an S3 request. */
 export function decideNewFolder(
   tables: TableReader,
   parent: LocatedEntry,
@@ -163,7 +175,9 @@ function withEvents(result: DecideResult, change: (event: DomainEvent) => Domain
   return result.ok ? ok({ events: result.value.events.map(change), outcome: result.value.outcome }) : result;
 }
 
-/** The copy shares the bytes of its source. Onto itself it is a save of equal content, with new metadata. */
+/**
+ * Copies an object. The copy shares the chunks of its source. Copying an object onto itself only replaces its metadata.
+ */
 export function decideCopyObject(
   tables: TableReader,
   command: CommandOf<"copyObject">,
@@ -182,7 +196,8 @@ export function decideCopyObject(
   const { tags } = command.replacesTags ? stated : own;
   const { etag, sizeBytes } = summaryOf(tables, entry);
   const checksum = stated.checksum ?? own.checksum;
-  // The checksums of the parts belong to that of the source.
+  // The checksums of the parts match the source's overall checksum, so they are dropped if the request supplies a new
+  // one.
   const parts = stated.checksum === undefined ? own.parts : own.parts.map((part) => ({ ...part, checksum: "" }));
   const write = { ...target, etag, sizeBytes, metadata: encodeMetadata({ ...own, headers, tags, checksum, parts }) };
   const content =
@@ -199,7 +214,7 @@ export function decideCopyObject(
   return ok({ ...stored.value, outcome: { ...stored.value.outcome, objectResults } });
 }
 
-/** Makes no version. */
+/** Replaces the tags of an object without creating a version. */
 export function decideSetObjectTags(
   tables: TableReader,
   { tags }: CommandOf<"setObjectTags">,

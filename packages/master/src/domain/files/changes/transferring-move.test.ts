@@ -101,21 +101,24 @@ test.each([
     () => world.must({ kind: "removeShare", userId: ann, entryId: teamRootId, granteeId: bob, granteeName: "" }),
   ],
   ["becomes a viewer", () => share(ann, teamRootId, bob, viewer)],
-])("what an editor brought along gives no more than editing, and ends when the editor %s", (_when, loseAccess) => {
-  const groupId = world.must({ kind: "createGroup", name: "Friends" }).userId;
-  world.must({ kind: "changeGroupMembers", groupId, addedIds: [bob, cy], removedIds: [] });
-  share(bob, innerId, groupId, manager);
-  const works = link();
-  move(bob, offerId, teamRootId);
-  settle();
-  expect(rolesOf(cy)).toEqual([["Inner", editor]]);
-  loseAccess();
-  expect(works()).toBe(false);
-  settle();
-  expect([works(), rolesOf(cy)]).toEqual([false, []]);
-});
+])(
+  "shares and links that an editor brought along allow at most editing, and stop when the editor %s",
+  (_when, loseAccess) => {
+    const groupId = world.must({ kind: "createGroup", name: "Friends" }).userId;
+    world.must({ kind: "changeGroupMembers", groupId, addedIds: [bob, cy], removedIds: [] });
+    share(bob, innerId, groupId, manager);
+    const works = link();
+    move(bob, offerId, teamRootId);
+    settle();
+    expect(rolesOf(cy)).toEqual([["Inner", editor]]);
+    loseAccess();
+    expect(works()).toBe(false);
+    settle();
+    expect([works(), rolesOf(cy)]).toEqual([false, []]);
+  },
+);
 
-test("a share that a manager has confirmed outlasts the editor who brought it", () => {
+test("a carried share that a manager has confirmed stays after the editor loses access", () => {
   share(bob, offerId, cy, viewer);
   move(bob, offerId, teamRootId);
   share(ann, offerId, cy, viewer);
@@ -156,7 +159,7 @@ test("an editor sees and revokes the link that they brought along, but no other 
   expect([bobsId, annsId].map((linkId) => isAllowed({ kind: "removeLink", linkId }))).toEqual([true, false]);
   expect(isAllowed({ kind: "updateLink", linkId: bobsId, expiresAtMs: 0 })).toBe(false);
   share(ann, teamRootId, bob, viewer);
-  expect(() => linkIdsOf(bob)).toThrow("You may not");
+  expect(() => linkIdsOf(bob)).toThrow("Only the owner and managers can share");
 });
 
 test.each([
@@ -186,20 +189,23 @@ test.each([
   expect(copy().tag).not.toBe(before?.tag);
 });
 
-test.each([{ quotaBytes: 1 }, { entriesMax: 2 }])("the target's limit %j counts all that moves", (limit) => {
-  world.tables.set(usersTable, [team], { ...must(world.tables.get(usersTable, [team]), "the team"), ...limit });
-  const refusal = world.decide(moveEntry({ userId: bob, entryId: offerId, targetParentId: teamRootId }));
-  expect(refusal).toEqual({
-    ok: false,
-    error: {
-      kind: "quotaExceeded",
-      message: expect.stringMatching(/^\D+$/),
-      phrase: { template: expect.not.stringMatching(/\d/), values: {} },
-    },
-  });
-});
+test.each([{ quotaBytes: 1 }, { entriesMax: 2 }])(
+  "the target's limit %j applies to everything that is moved",
+  (limit) => {
+    world.tables.set(usersTable, [team], { ...must(world.tables.get(usersTable, [team]), "the team"), ...limit });
+    const refusal = world.decide(moveEntry({ userId: bob, entryId: offerId, targetParentId: teamRootId }));
+    expect(refusal).toEqual({
+      ok: false,
+      error: {
+        kind: "quotaExceeded",
+        message: expect.stringMatching(/^\D+$/),
+        phrase: { template: expect.not.stringMatching(/\d/), values: {} },
+      },
+    });
+  },
+);
 
-test("an owner who has the most shared items allowed still receives items without shares", () => {
+test("an owner at the limit of shared items can still receive items without shares", () => {
   const placeholders = Array.from({ length: sharedEntriesMax }, (_, number) => idKey(100 + number));
   const draft = createDraft(world.tables, { evolve }).tables as Tables;
   for (const key of placeholders) orderedInsert(draft, sharedBySet(team), key);
@@ -209,7 +215,7 @@ test("an owner who has the most shared items allowed still receives items withou
   expect([isMoved(offerId), isMoved(innerId)]).toEqual([false, true]);
 });
 
-test("a file under a legal hold is not pushed into another quota", () => {
+test("a file under a legal hold cannot be moved into another owner's quota", () => {
   const versionId = locate(world.tables, fileId)?.entry.versionId ?? 0;
   world.fold([
     { kind: "versioningSet", entryId: offerId, hasObjectLock: true },
@@ -225,7 +231,7 @@ test("a move can't nest folders too deeply", () => {
   expect(move(bob, offerId, entryId)).toBe("invalidArgument");
 });
 
-test("onto an existing name, a folder keeps its id, and a file becomes a version of the file that is there", () => {
+test("when the name exists, a moved folder keeps its id, and a moved file becomes a version of the existing file", () => {
   const [presentId, presentFileId] = [world.folder(ann, teamRootId, "Offer"), world.file(ann, teamRootId, "b.txt")];
   expect(move(bob, offerId, teamRootId)).toBe("nameTaken");
   expect(move(bob, offerId, teamRootId, { overwrites: true })).toMatchObject({ entryId: offerId, isReplaced: true });

@@ -1,5 +1,14 @@
-/** A move into a folder of another owner. It is a transfer if the mover may give the entry away (ADR 82). */
-import { asAccount, featureLevels, judgeAccess, ok, roles, type AccountPrincipal, type Result } from "@holdfast/base";
+/** Moves into another owner's folder. Such a move transfers ownership if the mover may give the entry away (ADR 82). */
+import {
+  asAccount,
+  featureLevels,
+  judgeAccess,
+  ok,
+  phrase,
+  roles,
+  type AccountPrincipal,
+  type Result,
+} from "@holdfast/base";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { hasLevel } from "../../kernel/feature-level.ts";
@@ -7,33 +16,34 @@ import { batchCostMax } from "../../kernel/feature.ts";
 import { idsIn } from "../../kernel/groups.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { teamOf } from "../../kernel/users.ts";
-import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { checkEntryLimit } from "../tree/account-limits.ts";
 import { holdsAnything } from "../tree/children.ts";
-import { entryTable } from "../tree/entries.ts";
+import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
 import { holderOf, sharesReaching } from "../tree/held-shares.ts";
+import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { granteesSet, sharedBySet, shareTable } from "../tree/shares.ts";
 import { sumsOf } from "../tree/sums.ts";
-import { fitsQuota, quotaRefusal } from "./quota.ts";
+import { checkQuota } from "./quota.ts";
 import { sharedEntriesMax } from "./sharing.ts";
 
 /** The most rows that a move reads to find the shares and links inside a folder. */
 const searchedRowsMax = 20_000;
 
-/** An entry and the folder into which it moves, both with the shares through which the mover reaches them. */
+/** An entry and its destination folder. Both include the shares that give the mover access. */
 export interface Move {
   readonly source: LocatedEntry;
   readonly parent: LocatedEntry;
 }
 
 /**
- * Whether a move to another owner takes the entry itself along. Otherwise it makes a copy and leaves the original in its
- * owner's trash. Giving away takes the same permission as deleting permanently, so an editor takes nobody's files or
- * history. A restricted app password gives nothing to another person, who could delete it for a thief.
+ * Returns whether a move to another owner transfers the entry itself. Otherwise the entry is copied, and the original
+ * goes to its owner's trash. A transfer requires permission to delete permanently, so editors cannot take other
+ * people's files or version history. A restricted app password cannot transfer to another person, because a thief could
+ * then use that person's account to delete the entry.
  */
 export function isTransfer(tables: TableReader, { source, parent }: Move, mover: AccountPrincipal): boolean {
   const mayGiveAway = judgeAccess(asAccount(mover.userId, mover.folderId), "purge", source) === "allowed";
@@ -42,13 +52,19 @@ export function isTransfer(tables: TableReader, { source, parent }: Move, mover:
   return mover.appPasswordId === undefined || !isToOtherPerson;
 }
 
-/** Whether the mover manages the target, so that what they bring along is as if they had shared it there. */
+/**
+ * Returns whether the mover may share the target folder. If so, the shares and links that they bring along are
+ * permanent.
+ */
 export function managesTarget(tables: TableReader, parent: LocatedEntry, mover: AccountPrincipal): boolean {
   const shares = sharesReaching(tables, holderOf(tables, mover.userId), parent);
   return judgeAccess(mover, "share", { ...parent, shares }) === "allowed";
 }
 
-/** Decides a transfer to a free name. Errors: `quotaExceeded`, `precondition` (too many shares and links). */
+/**
+ * Decides a move that transfers ownership. `name` must be free. Errors: `quotaExceeded`, `precondition` (too many
+ * shares and links).
+ */
 export function decideTransferringMove(
   tables: TableReader,
   { source, parent }: Move,
@@ -57,9 +73,8 @@ export function decideTransferringMove(
   const { entryId, entry } = source;
   const { ownerId } = parent;
   const { bytes, oldBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
-  const moreBytes = bytes + oldBytes;
-  if (!fitsQuota(tables, ownerId, moreBytes)) return quotaRefusal(tables, { ownerId, moreBytes });
   const carried =
+    checkQuota(tables, ownerId, bytes + oldBytes) ??
     checkEntryLimit(tables, ownerId, fileCount + folderCount) ??
     checkSharedLimit(tables, { source, parent }) ??
     (managesTarget(tables, parent, mover) ? ok([]) : carrying(tables, { source, parent }, mover.userId));
@@ -80,11 +95,17 @@ function checkSharedLimit(tables: TableReader, { source, parent }: Move): Refuse
   if ((sharedWithin(tables, source)?.length ?? Infinity) <= leftCount) return undefined;
   return refuse(
     "precondition",
-    `"${source.entry.name}" can't be moved there, because its new owner would have more than ${sharedEntriesMax} files and folders with shares or links. Nothing was changed. Remove its shares and links first.`,
+    phrase(
+      '"{name}" can\'t be moved there, because its new owner would have more than {limit} files and folders with shares or public links. Remove its shares and revoke its links first.',
+      { name: source.entry.name, limit: sharedEntriesMax },
+    ),
   );
 }
 
-/** The events that tie an entry's shares and links to the mover, and leave nobody a stronger role than the mover's. */
+/**
+ * Returns the events that make the mover the sponsor of an entry's shares and links. Managers are lowered to editors,
+ * so that nobody keeps a stronger role than the mover has.
+ */
 function carrying(
   tables: TableReader,
   { source, parent }: Move,
@@ -92,7 +113,10 @@ function carrying(
 ): Result<readonly DomainEvent[], Refusal> {
   const tooMany = refuse(
     "precondition",
-    `"${source.entry.name}" can't be moved there, because too many shares and links would have to be checked. Nothing was changed. Move it in smaller parts, or use "Transfer ownership".`,
+    phrase(
+      '"{name}" can\'t be moved there, because too many shares and public links would have to be checked. Move it in smaller parts, or use "Transfer ownership".',
+      { name: source.entry.name },
+    ),
   );
   const entryIds = sharedWithin(tables, source);
   if (entryIds === undefined) return tooMany;
@@ -101,7 +125,8 @@ function carrying(
   for (const entryId of entryIds) {
     const granteeIds = idsIn(tables, granteesSet(entryId)).filter((id) => id !== parent.ownerId);
     if (granteeIds.length === 0 && tables.get(entryTable, [entryId])?.linkCount === undefined) continue;
-    if ((count += 1 + granteeIds.length) > batchCostMax) return tooMany;
+    count += 1 + granteeIds.length;
+    if (count > batchCostMax) return tooMany;
     const lowered = { kind: "shareSet", entryId, userId, alias: "", role: roles.editor } as const;
     for (const granteeId of granteeIds)
       if (tables.get(shareTable, [entryId, granteeId])?.role === roles.manager)
@@ -111,18 +136,17 @@ function carrying(
   return ok(events);
 }
 
-/** The entries with shares or links among an entry and all below it; undefined if finding them takes too many reads. */
+/** Returns the entries with shares or links in a subtree, or undefined if finding them would take too many reads. */
 function sharedWithin(tables: TableReader, { entryId, entry, ownerId }: LocatedEntry): readonly number[] | undefined {
-  if (!holdsAnything(entry)) return (entry.shareCount ?? entry.linkCount) === undefined ? [] : [entryId];
+  if (!holdsAnything(entry)) return hasSharesOrLinks(entry) ? [entryId] : [];
+  // Caches the answer for every folder visited. A walk upwards ends at the subtree's top, or above a root (id 0).
   const isWithin = new Map([
     [0, false],
     [entryId, true],
   ]);
   const foundIds: number[] = [];
   for (const storedId of ownersOf(tables, ownerId))
-    for (const sharedId of orderedPage(tables, sharedBySet(storedId), { offset: 0, limit: searchedRowsMax }).map(
-      idAtEnd,
-    )) {
+    for (const sharedId of firstIds(tables, sharedBySet(storedId), searchedRowsMax)) {
       const wayIds: number[] = [];
       let id = sharedId;
       for (; !isWithin.has(id); id = tables.get(entryTable, [id])?.parentId ?? 0) wayIds.push(id);

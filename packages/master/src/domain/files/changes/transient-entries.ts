@@ -1,17 +1,18 @@
 /**
- * Transient entries are those that programs make for themselves through a mount. They get no activity and no place in
- * Recent. What a mount replaces or deletes of them is gone at once, instead of becoming a version or going to the trash.
+ * Transient entries are the temporary and helper files that apps create on a mounted drive. They appear in neither the
+ * activity nor Recent. When a mounted drive replaces or deletes one, it is deleted permanently instead of becoming an
+ * older version or going to the trash.
  *
- * Only the name with which an entry is made counts. A document that is renamed to such a name loses nothing.
+ * Only the name at creation counts, so a document that is later renamed to such a name keeps its history.
  */
-import type { AccountPrincipal } from "@holdfast/base";
+import { hourMs, type AccountPrincipal } from "@holdfast/base";
 import type { VersionRecord } from "../tree/entry-record.ts";
 import { isDispensable } from "../tree/version-retention.ts";
 
 /** How long a save may take. A client can hold a new file open for a long time before it sends the content. */
-const saveDurationMsMax = 3_600_000;
+const saveDurationMsMax = hourMs;
 
-/** Only decisions ask these lists, and events carry the answer. So the lists may change. */
+/** Only decisions use these patterns, and events record the result, so the patterns can change between releases. */
 const fileNames = anyOf([
   // Finder and Explorer
   /^\._|^\.DS_Store$|^Thumbs\.db$|^desktop\.ini$/,
@@ -20,30 +21,30 @@ const fileNames = anyOf([
   // Temporary files and backups of office programs and editors
   /.\.tmp$|.~$|^\.goutputstream-|^\..+\.sw[po]$|___jb_(?:tmp|old)___$|\.sb-[0-9a-f]{8}-\w{6}$/,
 ]);
-/** Where macOS prepares a save. */
+/** The folders in which macOS prepares a save. */
 const folderNames = anyOf([/^\.TemporaryItems$|\.sb-[0-9a-f]{8}-\w{6}$/]);
 
 function anyOf(patterns: readonly RegExp[]): RegExp {
   return new RegExp(patterns.map(({ source }) => source).join("|"), "i");
 }
 
-/** The part of a command that says whether it comes through a mount. */
+/** The part of a command that shows whether it comes from a mounted drive. */
 export interface MayBeSaving {
   /** See `CommitFile`. */
   readonly clientId?: number | undefined;
 }
 
-/** Whether the rules for the saves of programs hold for a command. */
+/** Returns whether a command comes from a mounted drive, where the rules for multi-step saves apply. */
 export function isSaving({ clientId }: MayBeSaving): boolean {
   return clientId !== undefined;
 }
 
-/** Whether programs choose such a name for what they make for themselves. */
+/** Returns whether a name is typical of a temporary or helper file. */
 export function isTransientName(name: string, { isFolder = false } = {}): boolean {
   return (isFolder ? folderNames : fileNames).test(name);
 }
 
-/** The field of the event that makes an entry. */
+/** Returns the `isTransient` field for the event that creates an entry. */
 export function transience(
   made: MayBeSaving & { readonly name: string },
   kind?: { readonly isFolder: boolean },
@@ -51,14 +52,15 @@ export function transience(
   return isSaving(made) && isTransientName(made.name, kind) ? { isTransient: true } : {};
 }
 
-/** Whether a version is young enough to be a step of a save that is still going on, rather than a stored document. */
+/** Returns whether a version is recent enough to be part of a save that is still in progress. */
 export function isRecent({ createdAtMs }: VersionRecord, atMs: number): boolean {
   return atMs - createdAtMs <= saveDurationMsMax;
 }
 
 /**
- * Whether a writer may delete a version permanently as a side effect of a save. Pass the writer that `withWriterIn`
- * returns. Guests and restricted app passwords may drop only what they wrote themselves within the last hour.
+ * Returns whether a writer may delete a version permanently as a side effect of a save. Pass the writer that
+ * `withWriterIn` returns. Guests and restricted app passwords may delete only versions that they wrote within the last
+ * hour.
  */
 export function mayDrop(
   version: VersionRecord,

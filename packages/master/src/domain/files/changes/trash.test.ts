@@ -52,7 +52,7 @@ test("a folder in the trash is listed in any order, with the time of its deletio
   expect(() => world.ask(asAccount(userId, workId), "listTrash", { folderId })).toThrow("limited to one folder");
 });
 
-test("single files leave a trashed folder for their old path, or permanently, and the totals follow", () => {
+test("files in a trashed folder can be restored or deleted individually, and the totals are updated", () => {
   const { world, userId, tripsId, fileIds, restore } = setUp();
   expect(restore(fileIds[0])).toBe("/Work/Trips/2026/a.pdf");
   world.must({ kind: "purgeEntry", userId, entryId: fileIds[2] });
@@ -63,7 +63,7 @@ test("single files leave a trashed folder for their old path, or permanently, an
   expect(restore(tripsId)).toBe("/Work/Trips");
 });
 
-test("a folder that is restored after some of its files is one folder again, with its id and its stars", () => {
+test("a folder that is restored after some of its files is merged into one folder, and keeps its id and stars", () => {
   const { world, userId, workId, tripsId, yearId, fileIds, restore } = setUp();
   restore(fileIds[0]);
   const remadeId = childNamed(world.tables, workId, "Trips")?.entryId ?? 0;
@@ -85,7 +85,7 @@ test("a folder that is restored after some of its files is one folder again, wit
   ]);
 });
 
-test("a restored folder gets a number beside an unrelated one, if a name is in both, and if too much would move", () => {
+test("a restored folder gets a number if the existing folder is unrelated, has a conflicting name inside, or is too large", () => {
   const unrelated = setUp();
   unrelated.world.folder(unrelated.userId, unrelated.workId, "Trips");
   expect(unrelated.restore(unrelated.tripsId)).toBe("/Work/Trips (2)");
@@ -99,7 +99,7 @@ test("a restored folder gets a number beside an unrelated one, if a name is in b
   }
 });
 
-test.each(["upload", "app password"])("a remade folder that an %s points at is not merged away", (user) => {
+test.each(["upload", "app password"])("a recreated folder that an %s refers to is not merged", (user) => {
   const { world, userId, tripsId, fileIds, restore } = setUp();
   restore(fileIds[0]);
   const folderId = world.tables.get(entryTable, [fileIds[0]])?.parentId ?? 0;
@@ -113,7 +113,7 @@ test.each(["upload", "app password"])("a remade folder that an %s points at is n
   expect(formerPath(world.tables, folderId)).toBe("/Work/Trips/2026");
 });
 
-test("deleting from the trash spares what was restored meanwhile, by itself or with its folder", () => {
+test("deleting from the trash skips items that were restored in the meantime, alone or with their folder", () => {
   const { world, userId, tripsId, fileIds, restore } = setUp();
   const purge = (entryId: number) => world.run({ kind: "purgeEntry", userId, entryId, onlyIfTrashed: true });
   expect(purge(fileIds[0])).toEqual({ entryId: fileIds[0] });
@@ -122,7 +122,7 @@ test("deleting from the trash spares what was restored meanwhile, by itself or w
   expect([fileIds[1], fileIds[2], tripsId].map(purge)).toEqual(Array(3).fill("precondition"));
 });
 
-test("a file in the way of the old path is left alone, and all restores go around it alike", () => {
+test("a file that blocks the original path is kept, and all restores use the same numbered folder instead", () => {
   const { world, userId, workId, yearId, fileIds, restore } = setUp();
   world.file(userId, workId, "Trips");
   expect([fileIds[0], fileIds[1], yearId].map(restore)).toEqual([
@@ -132,7 +132,7 @@ test("a file in the way of the old path is left alone, and all restores go aroun
   ]);
 });
 
-test("the old path leads through other trashed folders, and begins at the root if one is gone", () => {
+test("the original path includes other trashed folders, and starts at the root if one of them was deleted", () => {
   const { world, userId, workId, fileIds, trash, restore } = setUp();
   trash(workId);
   expect(restore(fileIds[0])).toBe("/Work/Trips/2026/a.pdf");
@@ -140,7 +140,7 @@ test("the old path leads through other trashed folders, and begins at the root i
   expect(restore(fileIds[1])).toBe("/Trips/2026/b.jpg");
 });
 
-test("at the limit of entries a restore makes no folders, but works", () => {
+test("at the limit of files and folders, a restore succeeds without recreating folders", () => {
   const { world, userId, fileIds, restore } = setUp();
   world.fold([{ kind: "userLimitsChanged", userId, entriesMax: 1, uploadsMax: 0 }]);
   expect(restore(fileIds[0])).toBe("/Work/a.pdf");

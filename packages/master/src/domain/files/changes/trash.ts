@@ -1,4 +1,4 @@
-import { ok, type AccountPrincipal, type Result } from "@holdfast/base";
+import { ok, phrase, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
@@ -12,27 +12,30 @@ import { holdsAnything } from "../tree/children.ts";
 import { entryTable } from "../tree/entries.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { wayBack } from "../tree/lookup.ts";
+import { originalLocation } from "../tree/lookup.ts";
 import { ownerOf } from "../tree/new-owners.ts";
-import type { SaveContext } from "./commit.ts";
 import { checkSubtreeFits } from "./depth.ts";
 import { checkEtag, chooseName } from "./new-entries.ts";
 import { purgeEvents } from "./purge.ts";
 import { planMerge, remakeFolders } from "./remade-folders.ts";
+import type { SaveContext } from "./save-space.ts";
 import { removalOf, vacating } from "./saves.ts";
 
-/** Into its owner's trash with everything below it, unless that is bypassed. An entry of "Shared with me" is only hidden. */
+/**
+ * Moves an entry to its owner's trash, or deletes it permanently if the command may bypass the trash. An item of
+ * "Shared with me" is hidden instead.
+ */
 export function decideTrashEntry(
   tables: TableReader,
   command: CommandOf<"trashEntry">,
   { writer, atMs, found }: SaveContext & { readonly found: LocatedEntry & { readonly isReceived?: true } },
 ): DecideResult {
   const { entryId, entry, isReceived = false } = found;
-  if (entry.parentId === 0 && !isReceived) return invalid("A user's root folder can't be put into the trash");
+  if (entry.parentId === 0 && !isReceived) return invalid(phrase("The root folder can't be moved to the trash."));
   const unmet = checkEtag(tables, found, command.ifTag);
   if (unmet !== undefined) return unmet;
   if (command.onlyIfEmpty && holdsAnything(entry))
-    return refuse("notEmpty", `The folder "${entry.name}" is not empty.`);
+    return refuse("notEmpty", phrase('The folder "{name}" is not empty.', { name: entry.name }));
   if (command.bypassesTrash === true && mayPurge(tables, writer, entryId))
     return ok({ events: purgeEvents(tables, entryId, entry), outcome: { entryId } });
   const step = { writer, atMs, clientId: command.clientId };
@@ -53,9 +56,9 @@ function mayPurge(tables: TableReader, writer: AccountPrincipal, entryId: number
 }
 
 /**
- * Out of the trash, or out of a folder in it: to `target` if the command names a folder, and otherwise to its former path,
- * for which `target` is what `restoreTargetOf` gave. A folder is merged with one that an earlier restore made for it.
- * Otherwise a taken name gets a number.
+ * Restores an entry from the trash, or from inside a trashed folder. It goes to the folder that the command names, or
+ * else to its original path, in which case `context.target` comes from `restoreTargetOf`. A folder is merged with the
+ * folder that an earlier restore recreated for it. Any other name conflict is resolved by adding a number.
  */
 export function decideRestoreEntry(
   tables: TableReader,
@@ -65,7 +68,9 @@ export function decideRestoreEntry(
   const { entryId, entry, isInTrash } = context.found;
   if (!isInTrash) return notFound("trashedItem");
   if (context.target.folder.ownerId !== context.found.ownerId)
-    return invalid("It can only be restored among its owner's files. Restore it, and then move it");
+    return invalid(
+      phrase("An item can be restored only to one of its owner's folders. Restore it first, and then move it."),
+    );
   const place = restoredPlace(tables, context, { isChosen: targetParentId !== 0 });
   if (!place.ok) return place;
   const { draft, parent } = place.value;
@@ -84,13 +89,16 @@ export function decideRestoreEntry(
   const targetName = merge?.name ?? name.value;
   const events = [...draft.events];
   if (merge !== undefined) events.push(merge.before);
-  // Only what was trashed by itself can be restored, so it leaves its trashed folder that way.
+  // Only an entry that was trashed directly can be restored, so an entry inside a trashed folder is first trashed on
+  // its own.
   if (entry.trashedAtMs === 0) events.push({ kind: "entryTrashed", entryId, sourceParentId: entry.parentId });
   events.push({ kind: "entryRestored", entryId, targetParentId: parent.entryId, targetName }, ...(merge?.after ?? []));
   return ok({ events, outcome: { entryId, name: targetName } });
 }
 
-/** The folder that an entry is restored to. If its former place is too deep by now, that is the owner's root folder. */
+/**
+ * Returns the folder to restore an entry to. If its original location is now too deep, that is the owner's root folder.
+ */
 function restoredPlace(
   tables: TableReader,
   context: RestoreContext,
@@ -98,7 +106,7 @@ function restoredPlace(
 ): Result<{ readonly draft: Draft; readonly parent: LocatedEntry }, Refusal> {
   const { account, found, target } = context;
   const draft = createDraft(tables, context);
-  const parent = remakeFolders(draft, target.folder, isChosen ? [] : wayBack(tables, found.entry).trashed);
+  const parent = remakeFolders(draft, target.folder, isChosen ? [] : originalLocation(tables, found.entry).trashed);
   const tooDeep = checkSubtreeFits(tables, found, parent);
   if (tooDeep === undefined) return ok({ draft, parent });
   const mayGoToRoot = !isChosen && tooDeep.error.kind === "invalidArgument";
@@ -106,10 +114,10 @@ function restoredPlace(
   return root === undefined ? tooDeep : ok({ draft: createDraft(tables, context), parent: root });
 }
 
-/** The folder outside the trash at which the way to an entry's former place begins; else its owner's root. */
+/** Returns the nearest folder outside the trash on an entry's original path, or else its owner's root folder. */
 export function restoreTargetOf(tables: TableReader, entryId: number): number {
   const entry = tables.get(entryTable, [entryId]);
-  return entry === undefined ? 0 : wayBack(tables, entry).folderId || rootIdOf(tables, entry);
+  return entry === undefined ? 0 : originalLocation(tables, entry).folderId || rootIdOf(tables, entry);
 }
 
 function rootIdOf(tables: TableReader, entry: EntryRecord): number {

@@ -8,21 +8,21 @@ import { locate, type LocatedEntry } from "../tree/locate.ts";
 
 /** The longest pause between two steps of a save. davfs2 sends a file 10 s after it was closed. */
 export const savePauseMsMax = 30_000;
-/** Of one account. Programs save a few files at a time. */
+/** The number of vacated names that are kept per account. Apps save only a few files at a time. */
 const namesMax = 16;
 
 interface VacatedName {
   readonly clientId: number;
   readonly entryId: number;
   readonly parentId: number;
-  /** Not the name itself, because the row can outlast a file that is deleted permanently. */
+  /** A checksum is stored instead of the name, because the row can outlive a permanently deleted file. */
   readonly nameCrc32: number;
   readonly atMs: number;
-  /** The file's revision after it left. */
+  /** The file's revision after it left the name. */
   readonly revision: number;
 }
 
-/** The names that an account's clients have vacated last, newest first; key: user id. */
+/** The names from which an account's clients most recently deleted or renamed a file, newest first; key: user id. */
 export const vacatedNamesTable = defineTable({
   name: "vacatedNames",
   tag: 0x45,
@@ -47,7 +47,7 @@ function crc32Of(name: string): number {
   return crc32OfSmall(encodeUtf8(name));
 }
 
-/** Follows the event by which the file left, in the same batch. */
+/** Records a vacated name. The event must follow the one that deleted or renamed the file, in the same batch. */
 export function evolveNameVacated(tables: Tables, event: EventOf<"nameVacated">, { atMs, index }: EvolveContext): void {
   const { userId, clientId, entryId, parentId, name } = event;
   const others = tables.get(vacatedNamesTable, [userId])?.names.slice(0, namesMax - 1) ?? [];
@@ -55,7 +55,7 @@ export function evolveNameVacated(tables: Tables, event: EventOf<"nameVacated">,
   tables.set(vacatedNamesTable, [userId], { names });
 }
 
-/** Deletes the row of an account. Without one it writes nothing, so that old logs keep their state hash. */
+/** Deletes an account's row. It skips an absent row, because deleting one would change the state hash of old logs. */
 export function forgetVacatedNames(tables: Tables, userId: number): void {
   if (tables.get(vacatedNamesTable, [userId]) !== undefined) tables.delete(vacatedNamesTable, [userId]);
 }
@@ -70,7 +70,7 @@ export interface WantedName {
   readonly atMs: number;
 }
 
-/** The file that the same client took away from there moments before, if nothing has happened to it since. */
+/** Returns the file that the same client has just removed from this name, unless that file has changed since. */
 export function formerFile(tables: TableReader, wanted: WantedName): LocatedEntry | undefined {
   const { parent, name, userId, clientId, atMs } = wanted;
   const vacated = tables

@@ -3,7 +3,7 @@ import { chunkTable, type ChunkRow } from "../../cluster/chunks/tables.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { VersionRecord } from "../tree/entry-record.ts";
 
-/** The bytes of a version, without whose they are. */
+/** The fields of a version that describe its content, without the file or the author. */
 export type VersionContent = Pick<
   VersionRecord,
   | "sizeBytes"
@@ -17,7 +17,7 @@ export type VersionContent = Pick<
   | "objectMetadata"
 >;
 
-/** The fields with which a `versionCommitted` event shares the bytes of another version. */
+/** Picks the content fields of a version, so that a `versionCommitted` event can share its content. */
 export function contentOf(version: VersionContent): VersionContent {
   const { sizeBytes, sha256, crc32, chunkIds, offsetBytes, inlineContent, clientChecksums } = version;
   const { objectEtag, objectMetadata } = version;
@@ -34,7 +34,7 @@ export function contentOf(version: VersionContent): VersionContent {
   };
 }
 
-/** A run of bytes in a chunk, with the checksums of just these bytes. */
+/** A range of bytes in a chunk, with the checksums of that range. */
 export interface Extent {
   readonly chunkId: number;
   readonly chunk: ChunkRow;
@@ -44,7 +44,7 @@ export interface Extent {
   readonly crc32: number | undefined;
 }
 
-/** The extents of a version in order; none if its content is inline. */
+/** Returns the extents of a version in order. Inline content has none. */
 export function extentsOf(tables: TableReader, content: VersionContent): readonly Extent[] {
   const { offsetBytes, sizeBytes, sha256, crc32 } = content;
   return content.chunkIds.map((chunkId) => {
@@ -53,7 +53,7 @@ export function extentsOf(tables: TableReader, content: VersionContent): readonl
   });
 }
 
-/** The extent that covers a chunk of a version or of an upload. */
+/** Returns the extent that covers a whole chunk. */
 export function wholeChunk(tables: TableReader, chunkId: number): Extent {
   const chunk = must(tables.get(chunkTable, [chunkId]), "a version's chunks are placed");
   return { chunkId, chunk, offsetBytes: 0, lengthBytes: chunk.lengthBytes, sha256: chunk.sha256, crc32: chunk.crc32 };

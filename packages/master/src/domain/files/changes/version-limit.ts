@@ -1,12 +1,16 @@
+import { phrase } from "@holdfast/base";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isVersioningEnabled } from "../tree/bucket-versioning.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
 
-/** One event moves or deletes a file with all its versions, so their number bounds its work. */
+/**
+ * The most versions that a file can have. One event moves or deletes a file with all its versions, so this bounds its
+ * work.
+ */
 export const fileVersionsMax = 10_000;
 
-/** Returns a refusal if a file cannot get another version. Without versioning, a new version replaces an old one instead. */
+/** Returns a refusal if a file cannot get another version. The limit applies only in versioned buckets. */
 export function checkVersionLimit(
   tables: TableReader,
   { name, parentId, versionCount }: EntryRecord,
@@ -14,6 +18,9 @@ export function checkVersionLimit(
   if (versionCount < fileVersionsMax || !isVersioningEnabled(tables, parentId)) return undefined;
   return refuse(
     "quotaExceeded",
-    `"${name}" has reached the limit of ${fileVersionsMax} versions for one file. Delete some of its older versions.`,
+    phrase('"{name}" has reached the limit of {limit} versions for one file. Delete some of its older versions.', {
+      name,
+      limit: fileVersionsMax,
+    }),
   );
 }

@@ -4,7 +4,7 @@ import { checkChunks } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../../../testing/pack-commands.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
-import { decideContent } from "../changes/commit.ts";
+import { decideFileOfFolderCopy } from "../changes/commit.ts";
 import { holdersOf } from "../changes/holders.ts";
 import { contentOf } from "../changes/version-content.ts";
 import { locateFolder } from "../tree/locate.ts";
@@ -12,7 +12,7 @@ import { readVersion } from "../tree/versions.ts";
 import { planCompaction } from "./compaction.ts";
 import fc from "fast-check";
 
-/** A pack with room for eight files, of which the first ones are committed. */
+/** Creates a pack with space for eight files, and commits the first `fileCount` of them. */
 function packed(fileCount: number) {
   const world = new DomainWorld();
   const { userId, rootId } = world.user();
@@ -23,7 +23,7 @@ function packed(fileCount: number) {
   return { world, commands, purge, compaction };
 }
 
-it("keeps holders and garbage right in any order of deletions, also between plan and commit", () => {
+it("tracks holders and garbage correctly for any order of deletions, including between planning and commit", () => {
   fc.assert(
     fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4, 5, 6, 7], { minLength: 8 }), (order) => {
       const { world, purge, compaction } = packed(8);
@@ -41,7 +41,7 @@ it("keeps holders and garbage right in any order of deletions, also between plan
   );
 });
 
-it("refuses a new pack with other bytes, or with fewer replicas", () => {
+it("refuses a new pack that has different content or fewer replicas", () => {
   const { world, compaction } = packed(2);
   const command = compaction();
   const extents = command.extents.map((extent) => ({ ...extent, sha256: new Uint8Array(32).fill(9) }));
@@ -56,7 +56,7 @@ it("refuses a late file whose pack has become garbage", () => {
   expect(commands.slice(1, 2).map((command) => world.run(command))).toEqual(["precondition"]);
 });
 
-it("keeps a chunk until the last of more holders than its row takes has let go", () => {
+it("keeps a chunk until its last holder is deleted, even if the holders do not all fit into its row", () => {
   const world = new DomainWorld();
   const { userId, rootId: parentId } = world.user();
   const chunks = world.written(5);
@@ -64,7 +64,7 @@ it("keeps a chunk until the last of more holders than its row takes has let go",
   const content = contentOf(must(readVersion(world.tables, first.versionId), "the version"));
   const entryIds = [first.entryId];
   for (let number = 0; number < 140; number++) {
-    const replica = decideContent(
+    const replica = decideFileOfFolderCopy(
       world.tables,
       {
         ...content,
@@ -73,7 +73,7 @@ it("keeps a chunk until the last of more holders than its row takes has let go",
         conflict: 1,
         modifiedAtMs: 0,
       },
-      { writer: asAccount(userId) },
+      asAccount(userId),
     );
     if (replica.ok && world.apply(replica.value) > 0) entryIds.push(replica.value.outcome.entryId ?? 0);
   }

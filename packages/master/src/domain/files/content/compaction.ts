@@ -1,4 +1,5 @@
-import { equalBytes, must, ok, packIndexBytes, refused } from "@holdfast/base";
+/** Compaction copies the files that remain in sparse packs into a new pack, so that the old packs can be deleted. */
+import { equalBytes, must, ok, packIndexBytes } from "@holdfast/base";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import { chunkTable, deadBytesOf, type ChunkRow } from "../../cluster/chunks/tables.ts";
@@ -7,8 +8,8 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { invalid } from "../../kernel/refusals.ts";
-import { clusterTable, nextIds, noteId } from "../../kernel/state.ts";
+import { invalid, refuseVerbatim } from "../../kernel/refusals.ts";
+import { clusterTable, nextId, noteId } from "../../kernel/state.ts";
 import { orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
@@ -19,7 +20,7 @@ import { extentsOf, type Extent } from "../changes/version-content.ts";
 import type { VersionRecord } from "../tree/entry-record.ts";
 import { readVersion, writeVersion, writeVersionCompactly } from "../tree/versions.ts";
 
-/** Limits of one compaction. A single pack is taken even if it has more holders. */
+/** The limits of one compaction. The first pack is always included, even if it alone exceeds `holdersMax`. */
 const packsMax = 64;
 const holdersMax = 256;
 
@@ -30,7 +31,7 @@ export interface HeldExtent extends Extent {
   readonly oldestVersionId: number;
 }
 
-/** The held extents of the next sparse packs, each once, as many packs as fit into one chunk. */
+/** Returns the distinct extents in use in the next sparse packs, for as many packs as fit into one new chunk. */
 export function planCompaction(tables: TableReader, afterChunkId: number): readonly HeldExtent[] {
   const planned: HeldExtent[] = [];
   let leftBytes = tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
@@ -46,7 +47,7 @@ export function planCompaction(tables: TableReader, afterChunkId: number): reado
   return planned;
 }
 
-/** The extents of a pack that versions hold, each once, and the number of these versions. */
+/** Returns the distinct extents of a pack that are in use, and the number of versions that use them. */
 export function heldExtentsOf(
   tables: TableReader,
   packId: number,
@@ -60,13 +61,19 @@ export function heldExtentsOf(
   return { distinct: [...byOffset.values()], holderCount: holderIds.length };
 }
 
-/** Whether a chunk is a pack that can only be read from quarantine. Its intact files are moved as in a compaction. */
+/**
+ * Returns whether a chunk is a pack that has only damaged replicas. Compaction rescues the files in it that are still
+ * intact.
+ */
 export function isDamagedPack(tables: TableReader, chunkId: number, row: ChunkRow): boolean {
   const isPack = row.packedBytes !== undefined;
   return isPack && row.corruptNodeIds.length > 0 && chunkAvailability(tables, chunkId, row) === "lost";
 }
 
-/** Goes by the holders of this moment: files may have been copied or deleted while the bytes were on their way. */
+/**
+ * Moves versions to a newly written pack. It uses the current holders of the old packs, because files may have been
+ * copied or deleted while the new pack was being written.
+ */
 export function decideCompactPacks(
   tables: TableReader,
   { pack, extents: copied, indexBytes }: CommandOf<"compactPacks">,
@@ -74,7 +81,7 @@ export function decideCompactPacks(
 ): DecideResult {
   const sourceIds = new Set(copied.map(({ sourceChunkId }) => sourceChunkId));
   if (pack === undefined || sourceIds.size > packsMax)
-    return invalid(`Compaction makes one pack of at most ${packsMax}`);
+    return invalid(`A compaction must create one pack from at most ${packsMax} packs`);
   const placed = decideChunksWritten(tables, [pack], context);
   if (!placed.ok) return placed;
   const extents = [];
@@ -82,30 +89,32 @@ export function decideCompactPacks(
     const source = tables.get(chunkTable, [sourceId]);
     if (source === undefined || (deadBytesOf(source) === 0 && !isDamagedPack(tables, sourceId, source))) continue;
     if (replicaCount(tables, pack) < replicaCount(tables, source))
-      return refused({ kind: "precondition", message: "The new pack has fewer replicas than a former one." });
+      return refuseVerbatim(
+        "precondition",
+        "The new pack has fewer replicas than one of the packs that it would replace.",
+      );
     for (const versionId of holdersOf(tables, sourceId)) {
       const { offsetBytes, sizeBytes, sha256 } = versionOf(tables, versionId);
-      const replica = copied.find((one) => one.sourceChunkId === sourceId && one.sourceOffsetBytes === offsetBytes);
-      if (replica === undefined) continue;
-      if (!equalBytes(replica.sha256, sha256) || replica.offsetBytes + sizeBytes > pack.lengthBytes)
-        return refused({ kind: "checksumMismatch", message: `The new pack lacks the bytes of version ${versionId}.` });
-      extents.push({ versionId, offsetBytes: replica.offsetBytes });
+      const copy = copied.find((one) => one.sourceChunkId === sourceId && one.sourceOffsetBytes === offsetBytes);
+      if (copy === undefined) continue;
+      if (!equalBytes(copy.sha256, sha256) || copy.offsetBytes + sizeBytes > pack.lengthBytes)
+        return refuseVerbatim("checksumMismatch", `The new pack does not contain the content of version ${versionId}.`);
+      extents.push({ versionId, offsetBytes: copy.offsetBytes });
     }
   }
-  if (extents.length === 0)
-    return refused({ kind: "precondition", message: "These packs need no compaction any more." });
-  const [compactionId = 0] = nextIds(tables, "version");
+  if (extents.length === 0) return refuseVerbatim("precondition", "These packs no longer need compaction.");
+  const compactionId = nextId(tables, "version");
   const moved = { kind: "extentsMoved", chunkId: pack.chunkId, extents, compactionId } as const;
   return ok({ events: [...placed.value, indexBytes > 0 ? { ...moved, indexBytes } : moved], outcome: {} });
 }
 
-/** Replicas that count, up to the wanted number. */
+/** Returns the number of a chunk's usable replicas, capped at the cluster's replication factor. */
 function replicaCount(tables: TableReader, chunk: { readonly confirmedNodeIds: readonly number[] }): number {
   const counted = new Set(chunk.confirmedNodeIds.filter(standingsIn(tables).counts));
   return Math.min(counted.size, tables.get(clusterTable, [])?.replication ?? 1);
 }
 
-/** Points the versions to the new pack. Their ids, and so the ETags of their files, stay. */
+/** Points versions to a new pack. Their ids do not change, and so neither do the ETags of their files. */
 export function evolveExtentsMoved(
   tables: Tables,
   { chunkId, extents, compactionId, indexBytes = 0 }: EventOf<"extentsMoved">,
@@ -121,11 +130,12 @@ export function evolveExtentsMoved(
     releaseForVersions(tables, [{ ...before, versionId }], context);
     holdForVersion(tables, { ...after, versionId });
   }
+  // Packing staged files is not a compaction.
   if (compactionId === 0) return;
   noteId(tables, "version", compactionId);
   tables.set(compactedTable, [compactionId], { chunkId });
   const row = must(tables.get(chunkTable, [chunkId]), "the new pack is placed");
-  // The index counts as held. As dead bytes it would make a full node compact the pack again and again.
+  // The pack's index counts as bytes in use. If it counted as dead bytes, a full node would compact the pack endlessly.
   changeHolders(tables, chunkId, row, { compactionId, packedBytes: (row.packedBytes ?? 0) + indexBytes });
 }
 

@@ -1,14 +1,14 @@
 import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { decideSaveVersionHash, evolveVersionHashed } from "../changes/checksums.ts";
-import { evolveChunksFreed } from "../changes/evolve-versions.ts";
+import { evolveChunksFreed } from "../changes/evolve-purge.ts";
 import { releaseForVersions } from "../changes/holders.ts";
 import { anyEntry, idOrPath, ownView } from "../tree/access.ts";
 import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
 import { countFileReplicas } from "./file-replicas.ts";
 import { fileToRead, getFileLayout } from "./layout.ts";
 
-/** Where the bytes of versions are: in chunks of their own, or in packs that small files share. */
+/** Tracks where the content of each version is stored: in its own chunks, or in a pack that small files share. */
 export const contentFeature = [
   defineCommand("compactPacks", {
     since: "first",
@@ -35,13 +35,13 @@ export const contentFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveExtentsMoved,
-    describe: () => "Extents moved",
+    describe: () => "Files were moved to a new pack",
   }),
   defineEvent("chunksFreed", {
     ...unannounced,
     since: "first",
     evolve: (tables, event, context) => releaseForVersions(tables, evolveChunksFreed(tables, event), context),
-    describe: (event) => `${event.chunkCount} chunks of a deleted file are not needed any more`,
+    describe: (event) => `${event.chunkCount} chunks of a deleted file were released`,
   }),
 
   defineQuery("getFileLayout", {

@@ -12,27 +12,30 @@ import { unreadableToWire } from "../tree/entry-message.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { readVersion } from "../tree/versions.ts";
 
-/** Chunks read before other work gets a turn. */
+/** The query yields to other work after this many chunks. */
 const sliceChunks = 500;
 const listedNodesMax = 64;
-/** Of one node. */
+/** The most chunk ids that are listed for one node. */
 const listedChunksMax = 4096;
 
-interface Holder {
+interface NodeReplicas {
   readonly node: NodeRow;
   chunkCount: number;
-  /** The first `listedChunksMax`. */
+  /** The ids of the first `listedChunksMax` chunks. */
   readonly chunkIds: number[];
 }
 
-/** Counts the replicas of a file's current version. It reads the row of each chunk; the answer's size is limited. */
+/**
+ * Counts the replicas of a file's current version. It reads the row of every chunk, but the size of the answer is
+ * bounded.
+ */
 export function* countFileReplicas(tables: TableReader, entry: EntryRecord): Slices<GetFileReplicasResponse> {
   if (entry.kind !== entryKind.file)
-    throw new HoldfastError("invalidArgument", "A folder has no replicas; its files do.");
+    throw new HoldfastError("invalidArgument", "Only files have replicas. Choose a file instead of a folder.");
   const { chunkIds, offsetBytes } = must(readVersion(tables, entry.versionId), "a file has a version");
   if (chunkIds.length === 0) return messageOf(GetFileReplicasResponseSchema, { replicas: {} });
   const { clusterId, replication } = must(tables.get(clusterTable, []), "a cluster with files is initialised");
-  const holders = new Map<number, Holder>();
+  const holders = new Map<number, NodeReplicas>();
   let replicaCount = Infinity;
   let shortChunkCount = 0;
   let worst: Availability = "readable";
@@ -41,7 +44,7 @@ export function* countFileReplicas(tables: TableReader, entry: EntryRecord): Sli
     const chunk = must(tables.get(chunkTable, [chunkId]), "a version's chunks are placed");
     let count = 0;
     for (const nodeId of chunk.confirmedNodeIds) {
-      const holder = holders.get(nodeId) ?? newHolder(tables, nodeId);
+      const holder = holders.get(nodeId) ?? emptyReplicasOf(tables, nodeId);
       if (holder === undefined) continue;
       holders.set(nodeId, holder);
       if (++holder.chunkCount <= listedChunksMax) holder.chunkIds.push(chunkId);
@@ -76,8 +79,8 @@ export function* countFileReplicas(tables: TableReader, entry: EntryRecord): Sli
   });
 }
 
-/** Undefined for a node that was removed. */
-function newHolder(tables: TableReader, nodeId: number): Holder | undefined {
+/** Returns an empty tally for a node, or undefined if the node was removed. */
+function emptyReplicasOf(tables: TableReader, nodeId: number): NodeReplicas | undefined {
   const node = tables.get(nodeTable, [nodeId]);
   return node === undefined || node.intent === nodeIntent.removed ? undefined : { node, chunkCount: 0, chunkIds: [] };
 }

@@ -9,7 +9,7 @@ import type { TableReader } from "../../store/tables.ts";
 /** A pack that contains bytes of deleted files. */
 export interface PackWithDeadBytes {
   readonly chunkId: number;
-  /** Both count one replica. */
+  /** The bytes in use and the dead bytes, both per replica. */
   readonly heldBytes: number;
   readonly deadBytes: number;
   readonly confirmedNodeIds: readonly number[];
@@ -21,19 +21,22 @@ export interface InPlaceContext extends Pick<DecideContext, "nodes" | "writeCopi
   readonly skippedPackIds: readonly number[];
 }
 
-/** What compaction can do for nodes that are low on space. */
+/** The next step of compaction for nodes that are low on space. */
 export interface InPlacePlan {
-  /** Whether there is such a node. */
+  /** Whether any node is low on space. */
   readonly isLowOnSpace: boolean;
   /** The pack to rewrite next. */
   readonly packId: number | undefined;
-  /** Dead bytes on such nodes in packs that can't be rewritten now, for lack of space or of running nodes. */
+  /**
+   * The dead bytes on these nodes that cannot be freed now, because too little space is left or too few nodes are
+   * online.
+   */
   readonly blockedBytes: number;
 }
 
 /**
- * Chooses the next pack to rewrite on its own nodes, with their reserve (ADR 35). The pack with the fewest held bytes
- * comes first: it needs the least space, and what it frees lets larger ones follow.
+ * Chooses the next pack to rewrite on its own nodes, using their reserved space (ADR 35). The pack with the fewest
+ * bytes in use comes first, because it needs the least space and frees space for larger packs.
  */
 export function planInPlace(tables: TableReader, context: InPlaceContext): InPlacePlan {
   const cluster = tables.get(clusterTable, []);
@@ -61,7 +64,10 @@ function isBefore(left: PackWithDeadBytes, right: PackWithDeadBytes): boolean {
   return (left.heldBytes - right.heldBytes || left.chunkId - right.chunkId) < 0;
 }
 
-/** By node id, without failed disks. Nodes that share a disk each report a part of what is free there. */
+/**
+ * Returns the free space of each node's disk by node id, except failed disks. Nodes that share a disk each report only
+ * a part of its free space, so their reports are added up.
+ */
 function freeBytesOnDisks(nodes: readonly ObservedNode[]): ReadonlyMap<number, number> {
   const working = nodes.filter(({ diskState }) => diskState !== "failed");
   const result = new Map<number, number>();

@@ -1,13 +1,13 @@
-import { HoldfastError, ok } from "@holdfast/base";
+import { HoldfastError, ok, phrase } from "@holdfast/base";
 import type { ChunkLayout, GetFileLayoutRequest, GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
-import { type Slices, type QueryContext, type RankPlaces, type Resource } from "../../kernel/feature.ts";
+import type { QueryContext, RankPlaces, Resource, Slices } from "../../kernel/feature.ts";
 import { absent, notFound } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { extentsOf, type Extent } from "../changes/version-content.ts";
-import { aliveEntry, anyEntry, type EntryRef, mayReadHistory, type View } from "../tree/access.ts";
+import { aliveEntry, anyEntry, mayReadHistory, type EntryRef, type View } from "../tree/access.ts";
 import { entryTable } from "../tree/entries.ts";
 import { unreadableToWire } from "../tree/entry-message.ts";
 import { entryKind } from "../tree/entry-record.ts";
@@ -16,9 +16,9 @@ import { shownEntry, type SeenEntry } from "../tree/shown.ts";
 import { modificationTimeOf, readVersion } from "../tree/versions.ts";
 
 /**
- * As `anyEntry` for reading. Only editors get a version other than the current one, unless a running download continues
- * with it. A download through S3 may have to ask again for the places of a version that is below a delete marker, so an
- * account finds that by its two ids.
+ * Resolves a file for downloading. Only editors may read an older version, unless a running download is continuing with
+ * that version. An account can also resolve a file that a delete marker hides, by its entry id and version id, because
+ * an S3 download may have to ask for its layout again.
  */
 export function fileToRead(
   ref: EntryRef,
@@ -39,10 +39,10 @@ export function fileToRead(
   };
 }
 
-/** Versions that are checked before other work gets a turn. */
+/** The query yields to other work after this many versions. */
 const sliceVersions = 500;
 
-/** See `GetTreeRequest.version_ids`. Errors: `notFound`. */
+/** Checks that the principal may still read these versions. See `GetTreeRequest.version_ids`. Errors: `notFound`. */
 export function* requireReadable(
   tables: TableReader,
   versionIds: readonly bigint[],
@@ -54,12 +54,12 @@ export function* requireReadable(
     if (version === undefined || fileToRead(version.entryId, { versionId })(tables, principal).ok) continue;
     throw new HoldfastError(
       "notFound",
-      "A file in this download has changed or is no longer shared. Start the download again.",
+      phrase("A file in this download has changed or is no longer shared. Start the download again."),
     );
   }
 }
 
-/** Where a version's bytes are. */
+/** Returns the chunks of a version and the nodes that store them. */
 export function getFileLayout(
   tables: TableReader,
   request: Pick<GetFileLayoutRequest, "versionId" | "readsExtents">,
@@ -71,13 +71,13 @@ export function getFileLayout(
   const versionId = wanted === 0 ? entry.versionId : wanted;
   const version = readVersion(tables, versionId);
   if (version === undefined || version.entryId !== entryId) throw absent("version");
-  // A gateway from before packs would send the wrong bytes without noticing.
+  // A gateway that does not know about packs would send the wrong bytes without noticing.
   if (version.offsetBytes !== undefined && !request.readsExtents)
     throw new HoldfastError(
       "unavailable",
       "This gateway is too old to read the file. The file is safe; upgrade the gateway.",
     );
-  // Not by `create`, which takes several times as long. Every download asks for this.
+  // Every download runs this, and an object literal is several times faster than `create`.
   return {
     $typeName: "holdfast.master.v1.GetFileLayoutResponse",
     entry: shownEntry(tables, options.view, options.found),
@@ -91,7 +91,7 @@ export function getFileLayout(
   };
 }
 
-/** An extent with the nodes to read it from. */
+/** Returns the message for an extent, with the nodes to read it from. */
 export function extentLayout(
   tables: TableReader,
   { chunkId, chunk, offsetBytes, lengthBytes, sha256, crc32 }: Extent,

@@ -4,10 +4,10 @@ import type { TableReader } from "../../store/tables.ts";
 import { unreadableToWire } from "../tree/entry-message.ts";
 import { readVersion } from "../tree/versions.ts";
 
-/** Chunks read before other work gets a turn. */
+/** The query yields to other work after this many chunks. */
 const sliceChunks = 200;
 
-/** Sets `unreadable` in the messages of an answer. It reads the row of every chunk, so it runs in slices. */
+/** Sets `unreadable` in the messages of an answer. It reads every chunk's row, so it regularly yields to other work. */
 export function* markUnreadable(
   tables: TableReader,
   messages: readonly (FileMessage | undefined)[],

@@ -1,19 +1,21 @@
-import { must, ok, refused, type Result } from "@holdfast/base";
+import { asAccount, must, ok, phrase, refused, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { ControllerContext, MayDraft } from "../../kernel/feature.ts";
-import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
+import { invalid, refuse } from "../../kernel/refusals.ts";
 import { isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { ContentContext, SaveContext } from "../changes/commit.ts";
+import { decideContent, type Content, type ContentContext } from "../changes/commit.ts";
 import { checkDepth } from "../changes/depth.ts";
 import { judgeMetadata } from "../changes/judge-metadata.ts";
 import { checkNotLost } from "../changes/lost-content.ts";
-import { changedMeanwhile, checkEtag } from "../changes/new-entries.ts";
-import { fitsQuota, quotaRefusal } from "../changes/quota.ts";
+import { checkMovable } from "../changes/move.ts";
+import { checkEtag } from "../changes/new-entries.ts";
+import { checkQuota } from "../changes/quota.ts";
 import { runningCopies } from "../changes/running-copies.ts";
+import type { SaveContext } from "../changes/save-space.ts";
 import { starHandedOver } from "../changes/stars.ts";
 import { findFor } from "../tree/access.ts";
 import { checkEntryLimit } from "../tree/account-limits.ts";
@@ -21,19 +23,20 @@ import { entryKind } from "../tree/entries.ts";
 import { heightOf } from "../tree/heights.ts";
 import { locate, trashing, type LocatedEntry } from "../tree/locate.ts";
 import { sumsOf } from "../tree/sums.ts";
+import { copyEnded, type CopyFailure } from "./failures.ts";
 import { copyStep, decideCopyOne, firstCursor, keepingEtag, mayFill, predates, sourceIdOf } from "./step.ts";
 
-/** Copies of large folders that one account may have running. */
+/** The most folder copies that one account may have running at the same time. */
 const runningCopiesMax = 16;
 
 interface Copy {
   readonly source: LocatedEntry;
   readonly parent: LocatedEntry;
-  /** A folder goes to the trash when its copy is complete. */
+  /** Set for a move: the source folder goes to the trash when the copy is complete. */
   readonly trashesSource?: true;
 }
 
-/** Copies a file or a small folder at once. The rest of a large folder follows in steps of `decideContinueCopy`. */
+/** Copies a file or a small folder immediately. `decideContinueCopy` copies the rest of a large folder in steps. */
 export function decideCopyEntry(
   tables: TableReader,
   command: CommandOf<"copyEntry" | "moveEntry">,
@@ -43,16 +46,17 @@ export function decideCopyEntry(
   const { targetName, conflict, ifTag, ifVersionId, clientId } = command;
   const { entryId, entry } = source;
   const isShallow = command.kind === "copyEntry" && command.isShallow === true;
-  if (entry.name === "") return invalid("A user's root folder can't be copied");
+  if (entry.name === "") return invalid(phrase("The root folder can't be copied."));
   if (isWithin(tables, parent.entryId, entryId))
-    return refuse("wouldCycle", "A folder can't be copied into itself or into a folder inside it.");
+    return refuse("wouldCycle", phrase("A folder can't be copied into itself or into one of its subfolders."));
   const name = targetName === "" ? entry.name : targetName;
+  const storeFile = (file: Content) => decideContent(tables, file, context);
   const top =
     checkEtag(tables, source, ifTag) ??
     checkNotLost(tables, entry) ??
-    decideCopyOne(tables, { ...entry, entryId }, { parent, name, conflict, ifVersionId, clientId }, context);
+    decideCopyOne(tables, { ...entry, entryId }, { parent, name, conflict, ifVersionId, clientId }, storeFile);
   if (!top.ok) return top;
-  if (top.value.outcome.entryId === entryId) return invalid("A file can't be copied onto itself");
+  if (top.value.outcome.entryId === entryId) return invalid(phrase("A file can't be copied onto itself."));
   if (entry.kind === entryKind.file) return trashesSource === true ? ok(keepingEtag(tables, top.value, entry)) : top;
   if (isShallow) return top;
   const unmet = checkFolder(tables, { source, parent }, context.writer.userId);
@@ -60,8 +64,8 @@ export function decideCopyEntry(
 }
 
 /**
- * A move to another owner by someone who may not give the entry away. It makes a copy and puts the original into its
- * owner's trash, where older versions, shares and links stay with it.
+ * Decides a move to another owner by somebody who may not give the entry away. It creates a copy and moves the original
+ * to its owner's trash, together with its older versions, shares and links.
  */
 export function decideMoveByCopy(
   tables: TableReader,
@@ -70,8 +74,8 @@ export function decideMoveByCopy(
   context: ContentContext & MayDraft,
 ): DecideResult {
   const { entryId, entry } = source;
-  if (entry.parentId === 0) return invalid("A user's root folder can't be moved or renamed");
-  if (move.ifRevision !== 0 && move.ifRevision !== entry.revision) return changedMeanwhile();
+  const unmovable = checkMovable(entry, move);
+  if (unmovable !== undefined) return unmovable;
   const copied = decideCopyEntry(tables, move, { source, parent, trashesSource: true }, context);
   if (!copied.ok || copied.value.outcome.comparison !== undefined) return copied;
   const { events, outcome } = copied.value;
@@ -86,14 +90,28 @@ function checkFolder(tables: TableReader, { source, parent }: Copy, userId: numb
   const { ownerId } = parent;
   const running = runningCopies(tables);
   if (running.some(({ cursors }) => cursors.some(({ targetId }) => overlap(tables, entryId, targetId))))
-    return notYet(`A copy is still filling "${entry.name}"`);
+    return refuse(
+      "precondition",
+      phrase(
+        'Files are still being copied into "{name}". Wait until that copy is complete, or delete the copy to stop it.',
+        { name: entry.name },
+      ),
+    );
   if (running.filter((copy) => copy.userId === userId).length >= runningCopiesMax)
-    return notYet(`${runningCopiesMax} folders of this account are being copied`);
-  const { bytes: moreBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
-  if (!fitsQuota(tables, ownerId, moreBytes)) return quotaRefusal(tables, { ownerId, moreBytes });
-  // While the height is unknown, the copy ends at the first folder that would be too deep.
+    return refuse(
+      "precondition",
+      phrase(
+        "This account is already copying {limit} folders. Wait until one copy is complete, or delete a copy to stop it.",
+        { limit: runningCopiesMax },
+      ),
+    );
+  const { bytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
+  // If the folder's height is not known yet, the copy starts and then stops at the first folder that would be too deep.
+  const height = heightOf(tables, entryId) ?? 1;
   return (
-    checkEntryLimit(tables, ownerId, fileCount + folderCount) ?? checkDepth(parent, heightOf(tables, entryId) ?? 1)
+    checkQuota(tables, ownerId, bytes) ??
+    checkEntryLimit(tables, ownerId, fileCount + folderCount) ??
+    checkDepth(parent, height)
   );
 }
 
@@ -117,57 +135,44 @@ function decideFirstStep(
   return ok({ events: draft.events, outcome: { ...top.outcome, isCopying } });
 }
 
-/** The next step of one running copy. No events: none is running. */
+/** Decides the controller's next step for one running copy. The decision has no events if no copy is running. */
 export function decideContinueCopy(tables: TableReader, context: Omit<ControllerContext, "atMs">): Decision {
   const [copy] = runningCopies(tables);
   if (copy === undefined) return { events: [], outcome: {} };
-  const { entryId } = copy;
-  // Waiting for room would keep people from deleting the source.
-  if (context.isDiskLow)
-    return {
-      events: [{ kind: "copyEnded", entryId, failure: "the leading master's disk is nearly full" }],
-      outcome: {},
-    };
-  if (!isEnabledPerson(tables, copy.userId))
-    return {
-      events: [{ kind: "copyEnded", entryId, failure: "the account that started it was disabled or removed" }],
-      outcome: {},
-    };
-  if (findFor(tables, { userId: copy.userId, folderId: 0 }, "read", sourceIdOf(copy)) === undefined)
-    return {
-      events: [{ kind: "copyEnded", entryId, failure: "the original is no longer shared with you" }],
-      outcome: {},
-    };
+  const stopped = (failure: CopyFailure): Decision => ({ events: [copyEnded(copy, failure)], outcome: {} });
+  // The copy does not wait for free space, because a running copy keeps its owner from deleting the source.
+  if (context.isDiskLow) return stopped("diskFull");
+  if (!isEnabledPerson(tables, copy.userId)) return stopped("accountDisabled");
+  if (findFor(tables, asAccount(copy.userId), "read", sourceIdOf(copy)) === undefined) return stopped("sourceUnshared");
+  if (!mayFill(tables, copy, copy.entryId)) return stopped("copyDeleted");
   const draft = createDraft(tables, context);
-  const refusal = mayFill(tables, copy, entryId) ? copyStep(draft, copy) : notFound("copy").error;
-  if (judgeMetadata(tables, draft.events, context) !== undefined)
-    return {
-      events: [{ kind: "copyEnded", entryId, failure: "the account has reached its limit of metadata" }],
-      outcome: {},
-    };
-  if (refusal !== undefined) draft.add([{ kind: "copyEnded", entryId, failure: failureOf(refusal) }]);
+  const refusal = copyStep(draft, copy);
+  if (judgeMetadata(tables, draft.events, context) !== undefined) return stopped("metadataLimit");
+  if (refusal !== undefined) draft.add([copyEnded(copy, failureOf(refusal))]);
   return { events: draft.events, outcome: {} };
 }
 
-/** A refusal's own message says that nothing was changed, which is not true of a copy that has begun. */
-function failureOf({ kind }: Refusal): string {
-  if (kind === "quotaExceeded") return "the account's quota is used up, or its limit of files and folders";
-  if (kind === "tooBusy") return "too many new files wait for the nodes";
-  return kind === "notFound" ? "it was deleted meanwhile" : "its folders would be nested too deeply";
+/** A refusal's own message cannot be used, because it says that nothing was changed. */
+function failureOf({ kind }: Refusal): CopyFailure {
+  if (kind === "quotaExceeded") return "quota";
+  if (kind === "tooBusy") return "tooBusy";
+  return kind === "notFound" ? "copyDeleted" : "tooDeep";
 }
 
 /**
- * What has to follow when an entry is moved or deleted while copies read it, which would miss it unnoticed. A guest's copy
- * ends, so that no viewer can hold up the owner. The owner's copy goes first: the change is refused.
+ * Handles the copies that are reading an entry which is about to be moved or deleted, since they would silently miss it. A
+ * guest's copy is stopped, so that no viewer can block the owner. If the owner is copying, the change is refused instead.
  */
 export function decideLeaving(tables: TableReader, entryId: number): Result<readonly EventOf<"copyEnded">[], Refusal> {
   const affected = runningCopies(tables).filter(
     (copy) => predates(entryId, copy) && overlap(tables, entryId, sourceIdOf(copy)),
   );
   if (affected.some((copy) => locate(tables, sourceIdOf(copy))?.ownerId === copy.userId))
-    return notYet("This is being copied right now");
-  const failure = "something in the original was moved or deleted meanwhile";
-  return ok(affected.map((copy) => ({ kind: "copyEnded", entryId: copy.entryId, failure })));
+    return refuse(
+      "precondition",
+      phrase("This item is being copied. Wait until the copy is complete, or delete the copy to stop it."),
+    );
+  return ok(affected.map((copy) => copyEnded(copy, "sourceChanged")));
 }
 
 function isWithin(tables: TableReader, entryId: number, folderId: number): boolean {
@@ -177,9 +182,4 @@ function isWithin(tables: TableReader, entryId: number, folderId: number): boole
 
 function overlap(tables: TableReader, oneId: number, otherId: number): boolean {
   return isWithin(tables, oneId, otherId) || isWithin(tables, otherId, oneId);
-}
-
-function notYet(reason: string): Refused {
-  const message = `${reason}. Nothing was changed; wait until the copy is complete, or delete the copy to stop it.`;
-  return refused({ kind: "precondition", message });
 }

@@ -7,24 +7,25 @@ import { defineCommand, defineController, defineEvent, defineQuery, unannounced 
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { decideTransfer } from "../changes/move.ts";
-import { identifyTransfer } from "../changes/request-identity.ts";
+import { decideMoveOrCopy } from "../changes/move.ts";
+import { identifyMoveOrCopy } from "../changes/request-identity.ts";
 import { folderCopyTable, forgetCopy, runningSet } from "../changes/running-copies.ts";
-import { accessToTransfer, anyEntry, idOrPath } from "../tree/access.ts";
+import { accessToMoveOrCopy, anyEntry, idOrPath } from "../tree/access.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { entryName } from "../tree/lookup.ts";
 import { sumsOf } from "../tree/sums.ts";
 import { decideContinueCopy, decideCopyEntry } from "./decide.ts";
+import { explainFailure } from "./failures.ts";
 
-/** Copies of files and folders, which share the content of their originals. */
+/** Copies files and folders. A copy shares the chunks of its original. */
 export const copyFeature = [
   defineCommand("copyEntry", {
     since: "first",
     onFullDisk: "refuse",
-    identify: identifyTransfer,
-    access: (copy) => accessToTransfer("read", copy),
+    identify: identifyMoveOrCopy,
+    access: (copy) => accessToMoveOrCopy("read", copy),
     decide: (tables, copy, context) =>
-      decideTransfer(tables, copy, context, (now, rest, parent) =>
+      decideMoveOrCopy(tables, copy, context, (now, rest, parent) =>
         decideCopyEntry(now, rest, { source: context.source, parent }, context),
       ),
   }),
@@ -39,7 +40,7 @@ export const copyFeature = [
       tables.set(folderCopyTable, [entryId], { userId, cursors, stepCount, failure: "", trashesSource, startIndex });
       orderedInsert(tables, runningSet, idKey(entryId));
     },
-    describe: (event, tables) => `The copy ${entryName(tables, event.entryId)} goes on`,
+    describe: (event, tables) => `Copying of ${entryName(tables, event.entryId)} continues`,
   }),
   defineEvent("copyEnded", {
     ...unannounced,
@@ -66,7 +67,10 @@ export const copyFeature = [
   }),
 ];
 
-/** The user who began the copy that an action belongs to. A move that copies ends by trashing its source. */
+/**
+ * Returns the user who started the copy that an action belongs to. That includes trashing the source at the end of a
+ * move.
+ */
 function requesterOf(tables: TableReader, event: DomainEvent, { ownerId, folder }: Action): number | undefined {
   if (event.kind === "entryTrashed") return event.guestId ?? ownerId;
   for (const folderId of folder === undefined ? [] : [folder.entryId, ...folder.ancestorIds]) {
@@ -76,14 +80,11 @@ function requesterOf(tables: TableReader, event: DomainEvent, { ownerId, folder 
   return undefined;
 }
 
-/** How far the copy is that made a folder. */
+/** Returns the progress of the copy that created a folder. Errors: `precondition` if the copy stopped early. */
 function getCopy(tables: TableReader, { entryId, entry }: LocatedEntry): GetCopyResponse {
   const copy = tables.get(folderCopyTable, [entryId]);
   if (copy !== undefined && copy.failure !== "")
-    throw new HoldfastError(
-      "precondition",
-      `The copy "${entry.name}" is incomplete, because ${copy.failure}. The original is unchanged.`,
-    );
+    throw new HoldfastError("precondition", explainFailure(entry.name, copy.failure));
   const { fileCount } = sumsOf(tables, entryId, entry);
   return messageOf(GetCopyResponseSchema, { isCopying: copy !== undefined, fileCount });
 }

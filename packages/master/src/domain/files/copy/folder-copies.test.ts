@@ -59,7 +59,7 @@ function treeOf(folderId: number): unknown[] {
   });
 }
 
-test("a large folder is copied in small batches, and the copy outlives it", () => {
+test("a large folder is copied in small batches, and the copy survives the deletion of the original", () => {
   const tree = treeOf(sourceId);
   world.largestBatchRows = 0;
   const { entryId, isCopying } = world.must(copy);
@@ -70,7 +70,7 @@ test("a large folder is copied in small batches, and the copy outlives it", () =
   expect(world.view.rowsOf(garbageTable.tag)).toEqual([]);
 });
 
-test("nothing leaves the source meanwhile, and what is new in it is left out, even the copy itself", () => {
+test("nothing can leave the source during a copy, and new items in it are skipped, including the copy itself", () => {
   const tree = treeOf(sourceId);
   const { entryId } = world.must(copy);
   for (const id of [aboveId, sourceId, innerId]) {
@@ -83,7 +83,7 @@ test("nothing leaves the source meanwhile, and what is new in it is left out, ev
   expect(treeOf(entryId)).toEqual(tree);
 });
 
-test("a folder is not copied into itself, nor while a copy fills it", () => {
+test("a folder cannot be copied into itself, or while another copy is filling it", () => {
   for (const targetParentId of [sourceId, innerId]) expect(world.run({ ...copy, targetParentId })).toBe("wouldCycle");
   expect(world.run({ ...copy, entryId: world.must(copy).entryId })).toBe("precondition");
 });
@@ -98,7 +98,7 @@ test("deleting the copy stops it", () => {
   expect(world.view.rowsOf(folderCopyTable.tag)).toEqual([]);
 });
 
-test("it goes on around what is deleted from the copy or put into it", () => {
+test("a copy continues when items are deleted from it or added to it", () => {
   const { entryId } = world.must(copy);
   purge(must(childNamed(world.tables, entryId, "inner"), "the first step made it").entryId);
   world.file(userId, entryId, "small 7");
@@ -106,7 +106,7 @@ test("it goes on around what is deleted from the copy or put into it", () => {
   expect([failureOf(entryId), treeOf(entryId).length]).toEqual([undefined, stepEntriesMax + 1]);
 });
 
-test("the quota refuses a copy at its start, and stops it when the room is taken meanwhile", () => {
+test("the quota can refuse a copy at the start, or stop it if the space is used up in the meantime", () => {
   const user = must(world.tables.get(usersTable, [userId]), "the account");
   const quotaBytes = 2 * usedBytes(world.tables, userId);
   world.tables.set(usersTable, [userId], { ...user, quotaBytes: quotaBytes - 1 });

@@ -7,12 +7,12 @@ import { hasLevel } from "../../kernel/feature-level.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { decideContent, type Content, type ContentContext, type SaveContext } from "../changes/commit.ts";
+import { decideFileOfFolderCopy, type Content } from "../changes/commit.ts";
 import { chooseName, decideCreateFolder } from "../changes/new-entries.ts";
 import type { CopyCursor, RunningCopy } from "../changes/running-copies.ts";
 import { withAttributesOf } from "../changes/set-attributes.ts";
 import { contentOf } from "../changes/version-content.ts";
-import { skippingRecent } from "../recent/feature.ts";
+import { skippingRecent } from "../recent/list.ts";
 import { findFor } from "../tree/access.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
@@ -20,24 +20,27 @@ import { etagVersionOf } from "../tree/etags.ts";
 import { locateFolder, trashing } from "../tree/locate.ts";
 import { hasLocksWithin } from "../tree/locks.ts";
 import type { NumberedEntry } from "../tree/lookup.ts";
-import { modificationTimeOf, readVersion } from "../tree/versions.ts";
+import { currentVersionOf, modificationTimeOf } from "../tree/versions.ts";
+import { copyEnded } from "./failures.ts";
 
-/** Entries that one step looks at. Each may bring 32 KiB of content into the log entry. */
+/** The most entries that one step examines. Each can add up to 32 KiB of inline content to the log entry. */
 export const stepEntriesMax = 100;
-/** A step ends with the entry that takes it beyond this number of changed rows. */
+/** A step ends as soon as it has changed this many rows. */
 const stepRowsMax = 800;
 
-/** Copies a file, or a folder without its children, by the same rules as if it were uploaded. `context`: see `decideContent`. */
+/**
+ * Copies a file by calling `storeFile`, or copies a folder without its children. The same rules apply as for an upload.
+ */
 export function decideCopyOne(
   tables: TableReader,
   source: NumberedEntry,
   target: Pick<Content, "parent" | "name" | "conflict" | "ifVersionId" | "clientId">,
-  context: ContentContext | Pick<SaveContext, "writer">,
+  storeFile: (file: Content) => DecideResult,
 ): DecideResult {
   if (source.kind === entryKind.file) {
-    const version = must(readVersion(tables, source.versionId), "a file has a version");
+    const version = currentVersionOf(tables, source);
     const content = { ...contentOf(version), modifiedAtMs: modificationTimeOf(version), sourceId: source.entryId };
-    return withAttributesOf(tables, decideContent(tables, { ...target, ...content }, context), source);
+    return withAttributesOf(tables, storeFile({ ...target, ...content }), source);
   }
   const name = chooseName(tables, { ...target, parentId: target.parent.entryId, isFolder: true });
   if (!name.ok) return name;
@@ -46,8 +49,8 @@ export function decideCopyOne(
 }
 
 /**
- * Gives the new file that a move has copied the ETag of its original. A sync client expects a moved file to keep its ETag.
- * Otherwise it downloads the file again, and turns changes that it has not uploaded yet into a conflicted copy.
+ * Gives a file that was moved by copying the ETag of its original. Sync clients expect a moved file to keep its ETag.
+ * Otherwise they download it again, and turn any local changes that they have not uploaded yet into a conflicted copy.
  */
 export function keepingEtag(tables: TableReader, copied: Decision, original: EntryRecord): Decision {
   if (copied.outcome.isReplaced === true || !hasLevel(tables, featureLevels.isolation)) return copied;
@@ -58,27 +61,34 @@ export function keepingEtag(tables: TableReader, copied: Decision, original: Ent
   return { ...copied, events };
 }
 
-/** The cursor before the first child. */
+/** Returns a cursor that points before the first child of the source folder. */
 export function firstCursor(sourceId: number, targetId: number): CopyCursor {
   return { sourceId, targetId, afterKey: new Uint8Array(0) };
 }
 
-/** Whether an entry is older than a copy. Newer ones are left out, so every copy ends, even if it is moved into its source. */
+/**
+ * Returns whether an entry is older than a copy. Newer entries are skipped, so every copy finishes, even one that is
+ * moved into its own source.
+ */
 export function predates(entryId: number, copy: RunningCopy): boolean {
   return entryId < copy.entryId;
 }
 
-/** Whether a folder of a copy is still there for whoever began it. */
+/** Returns whether the user who started a copy may still add to one of its new folders. */
 export function mayFill(tables: TableReader, { userId }: RunningCopy, folderId: number): boolean {
-  return findFor(tables, { userId, folderId: 0 }, "add", folderId)?.isInTrash === false;
+  return findFor(tables, asAccount(userId), "add", folderId)?.isInTrash === false;
 }
 
-/** Adds the next entries of a copy to the draft, depth first, and then how far it is. Returns the refusal that stops it. */
+/**
+ * Adds the next entries of a copy to the draft, depth first, followed by its progress. Returns a refusal if the copy
+ * must stop.
+ */
 export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   const { tables } = draft;
   const { entryId, userId, trashesSource } = copy;
-  // What was deleted from the copy meanwhile is not filled any further.
+  // New folders that have been deleted in the meantime are skipped.
   const cursors = copy.cursors.filter(({ targetId }) => mayFill(tables, copy, targetId));
+  const storeFile = (file: Content) => decideFileOfFolderCopy(tables, file, asAccount(userId));
   for (let count = 0; count < stepEntriesMax && draft.rowCount() < stepRowsMax; count++) {
     const cursor = cursors.pop();
     if (cursor === undefined) break;
@@ -87,13 +97,13 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
     cursors.push({ ...cursor, afterKey });
     const childId = idAtEnd(afterKey);
     if (!predates(childId, copy)) continue;
-    const child = must(tables.get(entryTable, [childId]), "what lies in a folder is there");
+    const child = must(tables.get(entryTable, [childId]), "a folder's child exists");
     const target = {
       parent: locateFolder(tables, cursor.targetId),
       name: child.name,
       conflict: ConflictPolicy.KEEP_BOTH,
     };
-    const copied = decideCopyOne(tables, { ...child, entryId: childId }, target, { writer: asAccount(userId) });
+    const copied = decideCopyOne(tables, { ...child, entryId: childId }, target, storeFile);
     if (!copied.ok) return copied.error;
     const { events } = trashesSource === true ? keepingEtag(tables, copied.value, child) : copied.value;
     draft.add(skippingRecent(events));
@@ -106,22 +116,21 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   return undefined;
 }
 
-/** The folder that a copy reads. */
+/** Returns the id of the folder that is being copied. */
 export function sourceIdOf({ cursors }: RunningCopy): number {
   return must(cursors[0], "a running copy has a cursor").sourceId;
 }
 
-/** A move puts the original into the trash, unless that has something now which the copy may lack. */
+/** Returns the events that finish a copy. A move also trashes the original, unless it may have changes that the copy lacks. */
 function ending(tables: TableReader, copy: RunningCopy): readonly DomainEvent[] {
-  const { entryId, userId, trashesSource, startIndex = Infinity } = copy;
-  const ended = (failure: string) => ({ kind: "copyEnded", entryId, failure }) as const;
-  if (trashesSource !== true) return [ended("")];
-  const source = findFor(tables, { userId, folderId: 0 }, "change", sourceIdOf(copy));
-  if (source?.isInTrash !== false) return [ended("you may no longer delete the original")];
-  if ((source.entry.treeRevision ?? 0) > startIndex)
-    return [ended("the original got new content while it was being moved")];
-  // The command that began the move has ended the locks that there were.
-  if (startIndex !== Infinity && hasLocksWithin(tables, source.entryId))
-    return [ended("something in the original was locked while it was being moved")];
-  return [ended(""), trashing(source, userId)];
+  const { userId, trashesSource, startIndex } = copy;
+  if (trashesSource !== true) return [copyEnded(copy)];
+  const source = findFor(tables, asAccount(userId), "change", sourceIdOf(copy));
+  if (source?.isInTrash !== false) return [copyEnded(copy, "sourceNotDeletable")];
+  // A move that finishes in its first step has seen no changes, and its own command removes the existing locks.
+  if (startIndex !== undefined) {
+    if ((source.entry.treeRevision ?? 0) > startIndex) return [copyEnded(copy, "sourceEdited")];
+    if (hasLocksWithin(tables, source.entryId)) return [copyEnded(copy, "sourceLocked")];
+  }
+  return [copyEnded(copy), trashing(source, userId)];
 }

@@ -34,13 +34,16 @@ const renamed: ActivityKind = {
   },
 };
 
-/** A move is recorded as one of three kinds. */
+/** Records a move as an addition, a rename or a move to another folder. */
 export const moveActivity = [added, renamed, moved].map((kind): ActivityRule<EventOf<"entryMoved">> => ({
   kind,
   action: (event, tables) => (kindOfMove(tables, event) === kind ? actionOfMove(tables, event, kind) : undefined),
 }));
 
-/** An entry that was transient, or was inside a transient folder, is new to users. */
+/**
+ * Classifies a move. An entry that was transient, or was inside a transient folder, counts as added, because users
+ * never saw it.
+ */
 function kindOfMove(tables: TableReader, { entryId, sourceParentId, targetParentId }: EventOf<"entryMoved">) {
   if ([entryId, sourceParentId].some((id) => tables.get(entryTable, [id])?.isTransient === true)) return added;
   return sourceParentId === targetParentId ? renamed : moved;

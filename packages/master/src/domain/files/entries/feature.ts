@@ -13,21 +13,21 @@ import { requestInteger } from "../../kernel/request.ts";
 import { optional, ownAccount, ownWriter, purgingAccount, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { decideCommitFile } from "../changes/commit.ts";
+import { evolveEntryPurged, evolveTrashEmptied } from "../changes/evolve-purge.ts";
 import { retainArrived } from "../changes/evolve-versioning.ts";
-import { evolveEntryPurged, evolveTrashEmptied } from "../changes/evolve-versions.ts";
 import { releaseForVersions } from "../changes/holders.ts";
-import { decideMoveEntry, decideTransfer } from "../changes/move.ts";
+import { decideMoveEntry, decideMoveOrCopy } from "../changes/move.ts";
 import { decideCreateFolder, decideIn, named } from "../changes/new-entries.ts";
 import { accessToPut } from "../changes/object-access.ts";
 import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "../changes/purge.ts";
-import { identifyContent, identifyPlace, identifyTransfer } from "../changes/request-identity.ts";
+import { identifyContent, identifyMoveOrCopy, identifyPlace } from "../changes/request-identity.ts";
 import { decideStoreObject } from "../changes/store-object.ts";
 import { isTransfer } from "../changes/transferring-move.ts";
 import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "../changes/trash.ts";
 import { decideMoveByCopy } from "../copy/decide.ts";
 import {
+  accessToMoveOrCopy,
   accessToStore,
-  accessToTransfer,
   anyEntry,
   destination,
   idOrPath,
@@ -60,7 +60,7 @@ import { listTrash } from "./list-trash.ts";
 import { listingPage } from "./listing.ts";
 import { getEntry, listFolder } from "./queries.ts";
 
-/** Files and folders: making, moving, trashing, deleting and listing them. */
+/** Creates, moves, trashes, restores, deletes and lists files and folders. */
 export const entriesFeature = [
   defineCommand("createFolder", {
     since: "first",
@@ -90,13 +90,13 @@ export const entriesFeature = [
   defineCommand("moveEntry", {
     since: "first",
     onFullDisk: ({ createParents }) => (createParents === true ? "refuse" : "allow"),
-    identify: (move) => [move.ifRevision, ...identifyTransfer(move)],
-    access: (move) => accessToTransfer("change", move),
+    identify: (move) => [move.ifRevision, ...identifyMoveOrCopy(move)],
+    access: (move) => accessToMoveOrCopy("change", move),
     decide: (tables, move, context) =>
-      decideTransfer(tables, move, context, (now, rest, parent) => {
+      decideMoveOrCopy(tables, move, context, (now, rest, parent) => {
         const ends = { source: context.source, parent };
-        const isKept = ends.source.ownerId === parent.ownerId || isTransfer(now, ends, context.writer);
-        return (isKept ? decideMoveEntry : decideMoveByCopy)(now, rest, ends, context);
+        const keepsId = ends.source.ownerId === parent.ownerId || isTransfer(now, ends, context.writer);
+        return (keepsId ? decideMoveEntry : decideMoveByCopy)(now, rest, ends, context);
       }),
   }),
   defineCommand("trashEntry", {
@@ -136,17 +136,17 @@ export const entriesFeature = [
     ...aboutFiles,
     since: "first",
     evolve: evolveFolderCreated,
-    describe: (event) => `Folder "${event.name}" made`,
+    describe: (event) => `Folder "${event.name}" created`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: ({ entryId }) => ({ entryId }),
     activity: [creationActivity],
   }),
-  // Machines find new files by their version ids.
+  // This event is not journalled, because machines find new files by their version ids.
   defineEvent("fileCreated", {
     ...aboutFiles,
     since: "first",
     evolve: evolveFileCreated,
-    describe: (event) => `File "${event.name}" made`,
+    describe: (event) => `File "${event.name}" created`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: "none",
     activity: [creationActivity],
@@ -175,7 +175,7 @@ export const entriesFeature = [
     ...aboutFiles,
     since: "first",
     evolve: evolveEntryTrashed,
-    describe: (event, tables) => `${entryName(tables, event.entryId)} put into the trash`,
+    describe: (event, tables) => `${entryName(tables, event.entryId)} moved to the trash`,
     changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
     journal: ({ entryId }) => ({ entryId }),
     activity: [trashActivity],
@@ -188,18 +188,19 @@ export const entriesFeature = [
       evolveEntryRestored(tables, event, context);
       retainArrived(tables, event.entryId, originParentId, context);
     },
-    describe: (event) => `"${event.targetName}" taken out of the trash`,
+    describe: (event) => `"${event.targetName}" restored from the trash`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: ({ entryId }) => ({ entryId }),
     activity: [restoreActivity],
     changesAccess: true,
   }),
-  // Without an owner it is a step below a deleted folder or in an emptied trash, of which everybody has heard already.
+  // An event without an owner is background cleanup inside a deleted folder or an emptied trash, which was already
+  // announced.
   defineEvent("entryPurged", {
     ...aboutFiles,
     since: "first",
     evolve: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event, context), context),
-    describe: (event) => `Entry ${event.entryId} deleted permanently`,
+    describe: (event) => `Item ${event.entryId} deleted permanently`,
     changes: ({ entryId, ownerId }) => (ownerId === 0 ? [] : [{ kind: "entryGone", entryId, ownerId }]),
     journal: ({ entryId, ownerId }) => ({ entryId: ownerId === 0 ? 0 : entryId }),
     activity: [purgeActivity],

@@ -20,12 +20,11 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { trashCount } from "../changes/purge.ts";
 import { findFor, type View } from "../tree/access.ts";
-import { childrenSet, entryKind, entryTable, trashSet } from "../tree/entries.ts";
+import { childrenSet, entryKind, entryTable, trashedByGuestSet, trashSet } from "../tree/entries.ts";
 import { readWireEntry } from "../tree/entry-message.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { wayBack } from "../tree/lookup.ts";
-import { trashedByGuestSet } from "../tree/shares.ts";
+import { originalLocation } from "../tree/lookup.ts";
 import { entryWithAncestors, shownFormerPath } from "../tree/shown.ts";
 import { sumsOf } from "../tree/sums.ts";
 import { readPage } from "./queries.ts";
@@ -33,19 +32,19 @@ import { sortedPage, type SortedRow } from "./sorted-page.ts";
 import { expiryOf } from "./trash-expiry.ts";
 
 const pageLimits = { whenZero: 200, max: 1000 } as const;
-/** Entries and versions that are read before other work gets a turn. */
+/** The query yields to other work after this many entries and versions. */
 const sliceRows = 1000;
 
 interface TrashContext extends QueryContext {
   readonly account: AccountPrincipal;
-  /** The account itself, or a team folder. */
+  /** The owner of the trash: the account itself, or a team folder. */
   readonly ownerId: number;
   readonly view: View;
-  /** The folder that the request names, if the account has it. */
+  /** The folder that the request names, if the account may read it. */
   readonly folder: LocatedEntry | undefined;
 }
 
-/** A page of an account's trash, or of a folder in it. */
+/** Returns a page of a trash, or of a trashed folder. */
 export function* listTrash(
   tables: TableReader,
   request: ListTrashRequest,
@@ -63,7 +62,7 @@ export function* listTrash(
   const retention = readTrashRetention(tables, nowMs);
   const answer = create(ListTrashResponseSchema, { cursor: page.cursor, folders, totalCount, index });
   answer.retentionDays = retention.days;
-  // Most entries of a page come from few folders.
+  // Origins are cached, because most entries of a page come from a few folders.
   const origins = new Map<number, Pick<TrashOrigin, "path" | "isThere">>();
   let rowCount = 0;
   for (const message of page.entries) {
@@ -87,15 +86,18 @@ export function* listTrash(
   return answer;
 }
 
-/** A folder that was transferred since counts as gone, because nothing is restored to another owner. */
+/**
+ * Returns an entry's original folder. A folder that now has another owner counts as deleted, because entries are never
+ * restored to another owner.
+ */
 function originOf(tables: TableReader, view: View, entry: EntryRecord): Pick<TrashOrigin, "path" | "isThere"> {
   const folderId = entry.originParentId || entry.parentId;
-  const formerId = wayBack(tables, { originParentId: folderId, parentId: 0 }).folderId;
-  if (wayBack(tables, entry).folderId !== formerId) return { path: "", isThere: false };
+  const formerId = originalLocation(tables, { originParentId: folderId, parentId: 0 }).folderId;
+  if (originalLocation(tables, entry).folderId !== formerId) return { path: "", isThere: false };
   return { path: shownFormerPath(tables, view, folderId), isThere: view.find(folderId) !== undefined };
 }
 
-/** What an account has put into the trash of others, and may still restore. */
+/** Returns the entries that an account has moved to other owners' trashes and may still restore. */
 function* trashedAsGuest(tables: TableReader, account: AccountPrincipal): Slices<readonly number[]> {
   const entryIds: number[] = [];
   for (const [position, entryId] of idsIn(tables, trashedByGuestSet(account.userId)).entries()) {
@@ -106,7 +108,10 @@ function* trashedAsGuest(tables: TableReader, account: AccountPrincipal): Slices
   return entryIds;
 }
 
-/** The first `keyCount` keys of a set (in a trash, the others are of what was emptied), and further entries. */
+/**
+ * The entries to list: the first `keyCount` keys of a set, and the entries trashed as a guest. In a trash, the keys
+ * after `keyCount` belong to entries that have been emptied.
+ */
 interface Listed {
   readonly set: OrderedSet;
   readonly keyCount: number;
@@ -144,5 +149,5 @@ function sortedRow(tables: TableReader, entryId: number): SortedRow {
 }
 
 function rowOf(tables: TableReader, entryId: number): EntryRecord {
-  return must(tables.get(entryTable, [entryId]), "what lies in the trash is there");
+  return must(tables.get(entryTable, [entryId]), "a listed entry exists");
 }

@@ -21,12 +21,12 @@ import { showChildren, shownEntry } from "../tree/shown.ts";
 import { getEntry, listFolder, sliceEntries, type Listed, type Place } from "./queries.ts";
 
 const pageLimits = { whenZero: 16_000, max: 16_000 } as const;
-/** A page ends with the entry that takes it beyond this size. */
+/** A page ends as soon as it exceeds this size. */
 const pageBytesMax = 512 * 1024;
-/** What a packed entry takes, with a usual name and a checksum. */
+/** The typical size of a packed entry with an average name and a checksum. */
 const usualEntryBytes = 160;
 
-/** The entries of a page, and their dead properties if these are wanted. */
+/** Collects the packed entries of a page, and their dead properties if the request asks for them. */
 class PackedPage {
   readonly properties: { readonly entryId: bigint; readonly properties: DeadProperty[] }[] = [];
   readonly writer: ByteWriter;
@@ -35,7 +35,7 @@ class PackedPage {
   #propertyBytes = 0;
 
   constructor(tables: TableReader, { withProperties = false }: ListFolderRequest, expectedCount: number) {
-    // With room for the entry that fills it, so that it need not grow.
+    // The extra 1 kB holds the entry that fills the page, so that the buffer does not have to grow.
     this.writer = new ByteWriter(Math.min(expectedCount * usualEntryBytes, pageBytesMax) + 1024);
     this.#tables = tables;
     this.#withProperties = withProperties;
@@ -67,7 +67,7 @@ class PackedPage {
   }
 }
 
-/** A page of a whole listing; see `ListFolderRequest.is_listing`. */
+/** Returns a page of a complete folder listing. See `ListFolderRequest.is_listing`. */
 export function* listingPage(
   tables: TableReader,
   request: ListFolderRequest,
@@ -78,7 +78,7 @@ export function* listingPage(
   if ("kind" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("folder");
-  // What is read before the first turn is read again from a snapshot.
+  // A large folder yields early, because all work before the first yield is repeated on a snapshot.
   if (entry.childCount > sliceEntries) yield;
   const place: Place =
     request.omitsAncestors === true && entry.parentId !== 0
@@ -92,13 +92,13 @@ export function* listingPage(
   if (request.cursor.length === 0) {
     page.addPropertiesOf(folder);
     const isListed = sharedFolder !== undefined && (sharedFolder.childCount > 0 || request.keepsSharedFolder === true);
-    // A folder that had this name before there were shares keeps it.
+    // A real folder that was named "Shared with me" before sharing existed takes precedence.
     if (isListed && childNamed(tables, entryId, sharedWithMeName) === undefined) page.add(sharedFolder);
   }
   const answer = { totalCount: entry.childCount, folder, ancestors, index };
   const inherited = { ownerId: Number(folder.ownerId), role: folder.role, markAbove: found.restoreMark };
   const addChild = (childId: number): void => {
-    const child = must(tables.get(entryTable, [childId]), "what lies in a folder is there");
+    const child = must(tables.get(entryTable, [childId]), "a folder's child exists");
     const file = usualFileFields(tables, childId, child, inherited);
     if (file !== undefined) return page.addFile(file);
     const message = entryToWire(tables, childId, child, found.restoreMark);
@@ -114,13 +114,13 @@ export function* listingPage(
     if (page.isFull || offset === endOffset) break;
     yield;
   }
-  // The key of the last entry is the cursor, if another follows it.
+  // If more entries follow, the key of the last entry becomes the cursor.
   const [last, next] = orderedPage(tables, set, { offset: Math.max(0, offset - 1), limit: 2 });
   const more = last === undefined || next === undefined ? {} : { cursor: last };
   return create(ListFolderResponseSchema, { ...answer, ...page.fields(), ...more });
 }
 
-/** A page of "Shared with me" in the form of a listing. */
+/** Converts a page of "Shared with me" to the packed form of a listing. */
 function packed(tables: TableReader, request: ListFolderRequest, whole: ListFolderResponse): ListFolderResponse {
   const page = new PackedPage(tables, request, whole.entries.length);
   let { cursor } = whole;

@@ -20,14 +20,14 @@ const store = (change: { readonly modifiedAtMs: number; readonly name?: string }
   return world.must(commitFile({ userId, parentId: rootId, conflict: ConflictPolicy.REPLACE, ...content, ...change }));
 };
 
-/** What people see: [modified, arrived]. */
+/** Returns the modification time and the arrival time that users see. */
 const timesOf = (entryId: number): readonly number[] => {
   const entry = readWireEntry(world.tables, entryId);
   return [Number(entry?.modifiedAtMs), Number(entry?.arrivedAtMs)];
 };
 
-describe("when a file was modified", () => {
-  it("is what its owner said, of each version its own, and stays through moves and the trash", () => {
+describe("a file's modification time", () => {
+  it("is the time that the client supplied for each version, and survives moves and the trash", () => {
     const first = store({ modifiedAtMs: 77 });
     expect(timesOf(first.entryId)).toEqual([77, world.atMs]);
     const second = store({ modifiedAtMs: 55 });
@@ -40,14 +40,14 @@ describe("when a file was modified", () => {
     expect(kept).toEqual([77, 55]);
   });
 
-  it("is when it was stored where nobody said, also after a rename", () => {
+  it("defaults to the time at which the content was stored, even after a rename", () => {
     const { entryId } = store({ modifiedAtMs: 0 });
     const storedAtMs = world.atMs;
     world.must(moveEntry({ userId, entryId, targetName: "other" }));
     expect(timesOf(entryId)).toEqual([storedAtMs, storedAtMs]);
   });
 
-  it("comes with folders and with uploads in parts", () => {
+  it("can also be supplied for folders and for uploads in parts", () => {
     const folder = { kind: "createFolder", userId, parentId: rootId, name: "d", keepExisting: false } as const;
     const { entryId } = world.must({ ...folder, modifiedAtMs: 33 });
     expect(timesOf(entryId)).toEqual([33, world.atMs]);
@@ -74,7 +74,7 @@ describe("when a file was modified", () => {
     expect(world.run(startUpload({ userId, parentId: rootId, modifiedAtMs }))).toBe("invalidArgument");
   });
 
-  it("costs rows without it nothing: they are as versions of Holdfast before it wrote them", () => {
+  it("takes no space in rows that have none, so they match the rows of earlier releases", () => {
     const { entryId } = store({ modifiedAtMs: 0 });
     const entry = must(world.tables.get(entryTable, [entryId]), "it was stored");
     const timed = entryTable.value.encode({ ...entry, modifiedAtMs: 1 });

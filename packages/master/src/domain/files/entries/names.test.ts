@@ -40,7 +40,7 @@ describe("order of names", () => {
           expect(nameSortKey(name).includes(0)).toBe(false);
           const key = Uint8Array.of(...nameSortKey(name), 0);
           const longer = Uint8Array.of(...nameSortKey((name + rest).normalize("NFC")), 0);
-          // A combining mark may merge with the last letter, and then `name` is no prefix any more.
+          // A combining mark may merge with the last letter, in which case `name` is no longer a prefix.
           if ((name + rest).normalize("NFC").startsWith(name)) expect(compareBytes(key, longer)).toBeLessThanOrEqual(0);
         },
       ),
@@ -78,7 +78,7 @@ describe("keep both", () => {
     expect(keepBothName("none", { isFolder: false, ...taken() })).toBe("none (2)");
   });
 
-  it("finds a free name in few steps among a hundred thousand", () => {
+  it("finds a free name in a few steps among a hundred thousand names", () => {
     let asked = 0;
     const name = keepBothName("a.txt", {
       isFolder: false,

@@ -19,7 +19,7 @@ function withDocs() {
 }
 
 describe("by path", () => {
-  it("an entry is found in any normal form, with the folders above it", () => {
+  it("an entry and its ancestors are found in any Unicode normal form", () => {
     const { stat, fileId } = withDocs();
     const { entry, ancestors } = stat("//docs/cafe\u0301.txt");
     expect([entry?.entryId, ancestors.map(({ name }) => name)]).toEqual([BigInt(fileId), ["", "docs"]]);
@@ -36,7 +36,7 @@ describe("by path", () => {
     expect(world.run({ kind: "trashEntry", userId, entryId: 0, path, onlyIfEmpty: false })).toBe("invalidArgument");
   });
 
-  it("a move makes the missing folders of its target in the same batch, if it is asked to", () => {
+  it("a move can create the missing folders of its target in the same batch", () => {
     const { world, userId, names } = withDocs();
     const move = { userId, path: "/docs/caf\u00e9.txt", targetParentPath: "/docs/2026/june", targetName: "a.txt" };
     expect(world.run(moveEntry(move))).toBe("notFound");
@@ -50,18 +50,18 @@ describe("by path", () => {
     ["a file on the way", { parentPath: "/docs/caf\u00e9.txt/new" }, "invalidArgument"],
     ["too many levels", { parentPath: "/new".repeat(300) }, "invalidArgument"],
     ["an unmet condition", { parentPath: "/new", ifVersionId: 0 }, "versionConflict"],
-  ])("with %s, no folder is made", (_what, fields, kind) => {
+  ])("with %s, no folder is created", (_what, fields, kind) => {
     const { world, userId, names } = withDocs();
     expect([world.run(commitFile({ userId, createParents: true, ...fields })), names("/")]).toEqual([kind, ["docs"]]);
   });
 
-  it("a folder can't be moved into one that would be made inside it", () => {
+  it("a folder cannot be moved into a folder that would be created inside it", () => {
     const { world, userId } = withDocs();
     const move = moveEntry({ userId, path: "/docs", targetParentPath: "/docs/new", createParents: true });
     expect(world.run(move)).toBe("wouldCycle");
   });
 
-  it("a move, a copy and a deletion happen only at the ETag that they state", () => {
+  it("a move, a copy or a deletion with an ETag succeeds only if the ETag matches", () => {
     const { world, userId, stat } = withDocs();
     const path = "/docs/caf\u00e9.txt";
     const transfer = { userId, entryId: 0, path, targetParentId: 0, targetName: "b", conflict: 1 };
@@ -99,7 +99,7 @@ describe("a move onto a file", () => {
     return { ...docs, saved: save(2000), save, move };
   }
 
-  it("makes a new version of that file, also at a full quota, and leaves nothing behind", () => {
+  it("creates a new version of that file, even at a full quota, and leaves no temporary file", () => {
     const { world, userId, fileId, move, names, trash } = withTemporaryFile();
     world.must({ kind: "changeUser", userId, quotaBytes: 2001 });
     expect(world.must(move).entryId).toBe(fileId);
@@ -129,7 +129,7 @@ describe("a move onto a file", () => {
     expect(docs.trash()).toEqual(["tmp"]);
   });
 
-  it("never replaces a folder, or by a folder", () => {
+  it("never replaces a folder, and never replaces a file with a folder", () => {
     const { world, userId, docsId, move } = withTemporaryFile();
     world.folder(userId, docsId, "folder");
     for (const change of [{ targetName: "folder" }, { path: "/docs/folder" }])

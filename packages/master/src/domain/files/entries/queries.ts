@@ -22,18 +22,21 @@ import { entryWithAncestors, receivedEntry, rootOf, showChildren } from "../tree
 
 const cursorBytesMax = 2048;
 
-/** A folder's page must fit into one message, also with the longest names. */
+/** A page must fit into one message, even if every entry has the longest possible name. */
 const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
-/** Entries read before other work gets a turn. */
+/** A query yields to other work after this many entries. */
 export const sliceEntries = 1000;
 
-/** What `listedEntry` found, and who asks. */
+/** The result of `listedEntry`, and the view of the principal who asks. */
 export interface Listed {
   readonly found: LocatedEntry | AccountPrincipal;
   readonly view: View;
 }
 
-/** `sharedFolder`: "Shared with me", if the entry is the account's root folder and the account has or had a share. */
+/**
+ * An entry and its ancestors. For the root folder of an account that has ever received a share, `sharedFolder` is
+ * "Shared with me".
+ */
 export interface Place {
   readonly entry: Entry;
   readonly ancestors: Entry[];
@@ -41,8 +44,8 @@ export interface Place {
 }
 
 /**
- * An entry with the folders above it. The ETag of an account's root folder covers "Shared with me", so that a sync client
- * which asks only for the root learns of changes there.
+ * Returns an entry and its ancestors. The ETag of an account's root folder also covers "Shared with me", so that a sync
+ * client that polls only the root learns of changes in shared folders.
  */
 export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<Place> {
   if ("kind" in found) {
@@ -60,7 +63,7 @@ export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<
   return { ...place, sharedFolder: shared };
 }
 
-/** A page of a folder, by offset or after a cursor. Costs a few reads, however large the folder is. */
+/** Returns a page of a folder, by offset or after a cursor. The cost does not depend on the size of the folder. */
 export function* listFolder(
   tables: TableReader,
   request: ListFolderRequest,
@@ -82,7 +85,8 @@ function* listReceived(tables: TableReader, userId: number, request: ListFolderR
   const holder = holderOf(tables, userId);
   const all = yield* allReceived(tables, holder);
   const listed = inFolderOrder(all).filter(({ isHidden }) => !isHidden);
-  // A share below another share has no name of its own here, but clients can still reach it.
+  // A share inside another share is not listed here, but it does not count as absent, because clients can still reach
+  // it.
   const reachableIds = all
     .filter(({ found, isHidden }) => !found.isInTrash && !isHidden)
     .map(({ found }) => found.entryId);
@@ -98,7 +102,7 @@ function* listReceived(tables: TableReader, userId: number, request: ListFolderR
   };
 }
 
-/** A page of the entries in a set, by offset or after a cursor. */
+/** Returns a page of the entries in a set, by offset or after a cursor. */
 export function* readPage(
   tables: TableReader,
   set: OrderedSet,
@@ -106,9 +110,9 @@ export function* readPage(
   limit: number,
 ): Slices<{ readonly entries: Entry[]; readonly cursor: Uint8Array }> {
   if (request.cursor.length > cursorBytesMax)
-    throw new HoldfastError("invalidArgument", "The cursor is not one of this list.");
+    throw new HoldfastError("invalidArgument", "The cursor does not belong to this list.");
   const offset = request.cursor.length > 0 ? orderedOffsetAfter(tables, set, request.cursor) : request.offset;
-  // One more than asked for shows whether there is another page.
+  // Reading one extra id shows whether there is another page.
   const ids = orderedIds(tables, set, { offset, limit: limit + 1 });
   const entries: Entry[] = [];
   for (const [position, entryId] of ids.slice(0, limit).entries()) {

@@ -5,7 +5,7 @@ import { oldestFirstKey } from "../../store/time-key.ts";
 import { childSortKey } from "../tree/collation.ts";
 import { entryKind } from "../tree/entries.ts";
 
-/** What an entry of a list is sorted by. */
+/** The values by which a list can be sorted. */
 export interface SortedRow {
   readonly entryId: number;
   readonly name: string;
@@ -24,16 +24,18 @@ export interface SortedPage {
 }
 
 /**
- * A page of a list in an order that has no index. It reads all rows, but keeps only two pages of them. An undefined row
- * gives other work a turn. The cursor is the sort key of the last row, so it outlasts that row; empty on the last page.
+ * Returns a page of a list in an order that has no index. It reads all rows, but keeps at most two pages in memory. An
+ * undefined row makes it yield to other work. The cursor is the sort key of the last row, so it stays valid if that row
+ * is deleted. It is empty on the last page.
  */
 export function* sortedPage(
   rows: Iterable<SortedRow | undefined>,
   { order, cursor, limit }: { readonly order: ListOrder; readonly cursor: Uint8Array; readonly limit: number },
 ): Slices<SortedPage> {
   let best: { readonly key: Uint8Array; readonly entryId: number }[] = [];
-  const cut = () => (best = best.sort((one, other) => compareBytes(one.key, other.key)).slice(0, limit + 1));
-  let beyond: Uint8Array | undefined;
+  // One row more than the page is kept, which shows whether another page follows.
+  const sortedAndCut = () => best.sort((one, other) => compareBytes(one.key, other.key)).slice(0, limit + 1);
+  let lastUsefulKey: Uint8Array | undefined;
   let totalCount = 0;
   for (const row of rows) {
     if (row === undefined) {
@@ -42,16 +44,21 @@ export function* sortedPage(
     }
     totalCount++;
     const key = sortKeyOf(row, order);
-    if (compareBytes(key, cursor) <= 0 || (beyond !== undefined && compareBytes(key, beyond) > 0)) continue;
-    if (best.push({ key, entryId: row.entryId }) > 2 * limit) beyond = cut().at(-1)?.key;
+    const isAfterPage = lastUsefulKey !== undefined && compareBytes(key, lastUsefulKey) > 0;
+    if (isAfterPage || compareBytes(key, cursor) <= 0) continue;
+    best.push({ key, entryId: row.entryId });
+    if (best.length <= 2 * limit) continue;
+    best = sortedAndCut();
+    lastUsefulKey = best.at(-1)?.key;
   }
-  const page = cut().slice(0, limit);
+  best = sortedAndCut();
+  const page = best.slice(0, limit);
   const last = best.length > limit ? page.at(-1) : undefined;
   const keys = page.map(({ key }) => key);
   return { entryIds: page.map(({ entryId }) => entryId), keys, cursor: last?.key ?? new Uint8Array(0), totalCount };
 }
 
-/** Its first byte puts folders before files, in both directions. */
+/** Returns a row's sort key. The first byte is never inverted, so folders come before files in both directions. */
 function sortKeyOf(row: SortedRow, { by, isDescending }: ListOrder): Uint8Array {
   const group = Uint8Array.of(row.kind === "folder" ? 0 : 1);
   const value = by === SortKey.DATE ? row.dateMs : by === SortKey.SIZE ? row.sizeBytes : undefined;

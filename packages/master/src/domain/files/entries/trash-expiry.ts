@@ -1,3 +1,4 @@
+import { hourMs } from "@holdfast/base";
 import { dayMs, readTrashRetention, type TrashRetention } from "../../cluster/setup/trash-retention.ts";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -12,13 +13,13 @@ import { locate } from "../tree/locate.ts";
 import { isGone } from "../tree/lookup.ts";
 import { versionsOf } from "../tree/versions.ts";
 
-const noteEveryMs = 3_600_000;
-/** Entries and versions that are read before other work gets a turn. */
+const noteEveryMs = hourMs;
+/** The search yields to other work after this many entries and versions. */
 const sliceRowsMax = 200;
 
 /**
- * When an entry will be deleted automatically, in leader time; undefined = never. `trashedAtMs`: its own, or that of the
- * trashed folder above it.
+ * Returns the leader time at which a trashed entry will be deleted automatically, or undefined if it never will. For an
+ * entry inside a trashed folder, pass that folder's `trashedAtMs`.
  */
 export function expiryOf(
   tables: TableReader,
@@ -34,7 +35,10 @@ function hasPinnedVersion(tables: TableReader, entry: EntryRecord): boolean {
   return entry.onlyVersion === undefined && [...versionsOf(tables, entry)].some(({ isKept }) => isKept);
 }
 
-/** Once an hour, while something has been in this trash for that long: the event which shows that time really passed. */
+/**
+ * Records the passing of time once an hour while a trash holds an entry that is at least an hour old. These events show
+ * that the retention period really passed, and that the clock did not simply jump.
+ */
 export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: number): Decision {
   const retention = readTrashRetention(tables, atMs);
   if (retention.days === 0 || atMs < noteDueAtMs(tables, ownerId, retention)) return { events: [], outcome: {} };
@@ -42,7 +46,9 @@ export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: 
   return { events: [{ kind: "trashTimeNoted", days, sinceMs }], outcome: {} };
 }
 
-/** The leader time at which a trash has work that it has not at `nowMs`: a note of the time, or an entry that expires. */
+/**
+ * Returns the next leader time at which a trash needs work: when the time must be recorded, or when an entry expires.
+ */
 export function trashDueAtMs(tables: TableReader, ownerId: number, nowMs: number): number {
   const retention = readTrashRetention(tables, nowMs);
   if (retention.days === 0) return Infinity;
@@ -57,15 +63,18 @@ function noteDueAtMs(tables: TableReader, ownerId: number, { notedAtMs }: TrashR
   return Math.max(trashedAtMsOf(tables, ownerId, trashCount(tables, ownerId) - 1), notedAtMs) + noteEveryMs;
 }
 
-/** Of the entry at a position of a trash, where the newest comes first. Infinity if there is none. */
+/**
+ * Returns when the entry at an offset in a trash was trashed, counting from the newest. Returns Infinity if there is
+ * none.
+ */
 function trashedAtMsOf(tables: TableReader, ownerId: number, offset: number): number {
   const [key] = offset < 0 ? [] : orderedPage(tables, trashSet(ownerId), { offset, limit: 1 });
   return (key && tables.get(entryTable, [idAtEnd(key)]))?.trashedAtMs ?? Infinity;
 }
 
 /**
- * Yields, in slices that may be empty, the ids for `decideExpireTrash`: the entries of a trash whose time is over, each
- * after the files with pinned versions below it. The tables may change between slices.
+ * Yields batches of ids for `decideExpireTrash`, which may be empty. Each expired entry follows the files inside it
+ * that have pinned versions. The tables may change between batches.
  */
 export function* findExpired(tables: TableReader, ownerId: number, nowMs: number): Generator<readonly number[]> {
   const retention = readTrashRetention(tables, nowMs);
@@ -88,10 +97,10 @@ interface Row {
   readonly entry: EntryRecord;
 }
 
-/** What was trashed up to a time, each after all that is below it. */
+/** Yields the entries that were trashed up to a time, each preceded by everything inside it. */
 function* bottomUp(tables: TableReader, ownerId: number, throughMs: number): Generator<Row> {
   for (const top of rowsAfter(tables, trashSet(ownerId), newestFirstKey(throughMs, 0))) {
-    // The rest is of an emptied trash.
+    // All older entries belong to an emptied trash.
     if (isGone(tables, top.entry)) return;
     const folderIds = top.entry.kind === entryKind.folder ? [top.entryId] : [];
     for (let folderId = folderIds.pop(); folderId !== undefined; folderId = folderIds.pop())
@@ -115,8 +124,9 @@ function* rowsAfter(tables: TableReader, set: OrderedSet, start: Uint8Array): Ge
 }
 
 /**
- * One batch for a slice of `findExpired`; without events when the slice is done. What has expired is deleted permanently.
- * A file with a pinned version is taken out of its folder first, and stays in the trash by itself.
+ * Decides one step for a batch from `findExpired`. The decision has no events once the batch is done. Expired entries
+ * are deleted permanently. A file with a pinned version is first taken out of its folder, so that it stays in the
+ * trash.
  */
 export function decideExpireTrash(tables: TableReader, entryIds: readonly number[], atMs: number): Decision {
   const retention = readTrashRetention(tables, atMs);

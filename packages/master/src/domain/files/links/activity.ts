@@ -1,5 +1,5 @@
 /** The activity and notifications of links. */
-import { phrase, roles } from "@holdfast/base";
+import { minuteMs, phrase, roles } from "@holdfast/base";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { NotificationRule } from "../../kernel/notifications.ts";
@@ -11,7 +11,10 @@ import { ownersOfEntry } from "../notifications/recipients.ts";
 import { linkTable } from "../tree/links.ts";
 import { locate } from "../tree/locate.ts";
 
-/** The rule for a change to a link. Only those who manage the entry see it, because only they know about its links. */
+/**
+ * Returns the activity rule for a change to a link. Only the entry's managers see it, because only they may know its
+ * links.
+ */
 export function linkActivity(name: string, sentence: ActivityKind["sentence"]): ActivityRule<{ entryId: number }> {
   return {
     kind: { name, sentence, grouping: "separate", visibleTo: "managers" },
@@ -25,7 +28,7 @@ export const revokeActivity: ActivityRule<EventOf<"linkRemoved">> = {
   action: ({ entryId, userId }, tables) => (userId === 0 ? undefined : actionOn(tables, entryId)),
 };
 
-/** A link was stopped. That can be part of anybody's command, but it is always attributed to the cluster. */
+/** A link was stopped. Any user's command can cause that, so it is always attributed to the cluster. */
 export const stopActivity: ActivityRule<EventOf<"linkStopped">> = {
   ...linkActivity("linkStopped", ({ items }) =>
     phrase("stopped a link to {items}, because its creator lost access or an app password was revoked", { items }),
@@ -47,7 +50,10 @@ export const stopNotification: NotificationRule<EventOf<"linkStopped">> = {
   notice: ({ entryId }, tables) => ({ recipientIds: ownersOfEntry(tables, entryId), actorId: clusterActorId, entryId }),
 };
 
-/** A visitor added a file or folder. This event records it instead of the one that created it, as it has their name. */
+/**
+ * A visitor added a file or folder. The activity comes from this event rather than from the creation, because only this
+ * event has the visitor's name.
+ */
 export const uploadActivity: ActivityRule<EventOf<"linkUploaded">> = {
   kind: added,
   action: ({ entryId, senderName }, tables) =>
@@ -59,7 +65,7 @@ export const uploadNotification: NotificationRule<EventOf<"linkUploaded">> = {
   kind: {
     name: "filesReceived",
     roleMin: roles.manager,
-    emailDelayMs: 5 * 60_000,
+    emailDelayMs: 5 * minuteMs,
     sentence: ({ item, count }) =>
       phrase("sent {count, plural, one {# file} other {# files}} to {item} through a link", { item, count }),
   },
@@ -70,7 +76,7 @@ export const uploadNotification: NotificationRule<EventOf<"linkUploaded">> = {
   },
 };
 
-/** Who is notified of files that come through a link: its creator, and the folder's owner if that is a person. */
+/** Returns who is notified of uploads through a link: its creator, and the folder's owner if that is a person. */
 export function uploadRecipients(tables: TableReader, linkId: number): readonly number[] {
   const link = tables.get(linkTable, [linkId]);
   const userIds = link === undefined ? [] : [locate(tables, link.entryId)?.ownerId ?? 0, link.userId];

@@ -10,6 +10,7 @@ import { idKey } from "../../store/time-key.ts";
 import { entryTable } from "../tree/entries.ts";
 import { entryOf } from "../tree/evolve-entries.ts";
 import {
+  allLinksSet,
   goneLinkedEntriesSet,
   linksSet,
   linkTable,
@@ -46,7 +47,7 @@ export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">,
     accessEpoch: currentEpoch(tables),
   });
   noteId(tables, "user", linkId);
-  for (const group of [event.entryId, 0]) orderedInsert(tables, linksSet(group), idKey(linkId));
+  for (const set of [linksSet(event.entryId), allLinksSet]) orderedInsert(tables, set, idKey(linkId));
   orderedInsert(tables, linkTokensSet, tokenKey(event.tokenSha256, linkId));
   countSharing(tables, event.entryId, { links: 1 }, context);
 }
@@ -67,14 +68,17 @@ export function evolveLinkUpdated(tables: Tables, event: EventOf<"linkUpdated">,
 export function evolveLinkRemoved(tables: Tables, event: EventOf<"linkRemoved">, context: EvolveContext): void {
   const { linkId, entryId } = event;
   orderedRemove(tables, linkTokensSet, tokenKey(linkOf(tables, linkId).tokenSha256, linkId));
-  for (const group of [entryId, 0]) orderedRemove(tables, linksSet(group), idKey(linkId));
+  for (const set of [linksSet(entryId), allLinksSet]) orderedRemove(tables, set, idKey(linkId));
   tables.delete(linkTable, [linkId]);
   if (visitsOf(tables, linkId).length > 0) tables.delete(linkVisitsTable, [linkId]);
   if (!orderedHas(tables, goneLinkedEntriesSet, idKey(entryId))) countSharing(tables, entryId, { links: -1 }, context);
   else if (orderedCount(tables, linksSet(entryId)) === 0) orderedRemove(tables, goneLinkedEntriesSet, idKey(entryId));
 }
 
-/** Puts a visit first in the list, and counts the visitor against the link's limit if the event says so. */
+/**
+ * Moves a visit to the top of the link's list, and gives the visitor a slot in the visitor limit if the event assigns
+ * one.
+ */
 export function evolveLinkVisited(tables: Tables, event: EventOf<"linkVisited">, { atMs }: EvolveContext): void {
   const { linkId, visitorId, ip, client, senderName, hasDownloaded, originId, placeUntilMs: untilMs } = event;
   const visits = visitsOf(tables, linkId);
@@ -92,7 +96,10 @@ export function evolveLinkVisited(tables: Tables, event: EventOf<"linkVisited">,
   }));
 }
 
-/** Counts what a visitor has sent. A folder stores which visitor created it, because only they may add to it. */
+/**
+ * Adds a visitor's upload to the link's totals. A new folder records its visitor, because only that visitor may add to
+ * it.
+ */
 export function evolveLinkUploaded(tables: Tables, event: EventOf<"linkUploaded">): void {
   const { linkId, visitorId, senderName, entryId, sizeBytes, sentName } = event;
   if (event.isFolder) {
@@ -119,13 +126,13 @@ export function evolveLinkStopped(tables: Tables, { linkId, isAppPasswordRevoked
   changeLink(tables, linkId, () => ({ stopReason: reason }));
 }
 
-/** Gives a link another creator, and starts it again. */
+/** Gives a link a new creator, and makes it work again. */
 export function evolveLinkTakenOver(tables: Tables, event: EventOf<"linkTakenOver">): void {
   const { linkId, userId, appPasswordSha256 } = event;
   changeLink(tables, linkId, () => ({ userId, appPasswordSha256, stopReason: undefined }));
 }
 
-/** Stores the link's token as it is encrypted with the newest key. */
+/** Stores a link's token after it has been encrypted with the newest key. */
 export function evolveLinkResealed(tables: Tables, { linkId, sealedToken }: EventOf<"linkResealed">): void {
   changeLink(tables, linkId, () => ({ sealedToken }));
 }
@@ -136,5 +143,5 @@ function changeLink(tables: Tables, linkId: number, changesOf: (link: LinkRecord
 }
 
 function linkOf(tables: Tables, linkId: number): LinkRecord {
-  return must(tables.get(linkTable, [linkId]), "the link of an event is there");
+  return must(tables.get(linkTable, [linkId]), "the link of an event exists");
 }

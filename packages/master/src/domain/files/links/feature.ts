@@ -29,7 +29,6 @@ import {
 } from "./activity.ts";
 import {
   decideCreateLink,
-  decideRecordLinkVisit,
   decideRemoveLink,
   decideRemoveOrphanedLinks,
   decideSetLinkPolicy,
@@ -50,15 +49,16 @@ import { findShare } from "./find-share.ts";
 import { getLink, listAllLinks, listLinks, resolveLink } from "./queries.ts";
 import { reviewAccess } from "./review-access.ts";
 import { decideReviewLinks, evolveLinkReviewAdvanced } from "./review.ts";
+import { decideRecordLinkVisit } from "./visits.ts";
 
 /** Removing a link changes more rows than most events do. */
 const removedAtOnceMax = batchCostMax / 2;
 
 const aboutLink = { ...aboutEntry, since: "first", passesLocks: true } as const;
 
-/** Links for people without an account (ADR 47). */
+/** Public links, which give access to people without an account (ADR 47). */
 export const linksFeature = [
-  // `identify` leaves out the token and the password's hash, because they differ in a retry.
+  // `identify` omits the token and the password hash, because a retry generates new values for both.
   defineCommand("createLink", {
     since: "first",
     onFullDisk: "refuse",
@@ -109,7 +109,7 @@ export const linksFeature = [
     access: permittedByGateway,
     decide: (_tables, command) => decideSetLinkPolicy(command),
   }),
-  // Downloads need this command, and must continue when the disk is full.
+  // Downloads need this command, and they must keep working when the disk is full.
   defineCommand("recordLinkVisit", {
     since: "first",
     onFullDisk: "allow",
@@ -129,7 +129,7 @@ export const linksFeature = [
   defineEvent("linkCreated", {
     ...aboutLink,
     evolve: evolveLinkCreated,
-    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} made`,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} created`,
     activity: [linkActivity("linkCreated", ({ items }) => phrase("created a link to {items}", { items }))],
     addsMetadata: true,
   }),
@@ -142,7 +142,7 @@ export const linksFeature = [
   defineEvent("linkRemoved", {
     ...aboutLink,
     evolve: evolveLinkRemoved,
-    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} removed`,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} revoked`,
     activity: [revokeActivity],
   }),
   defineEvent("linkStopped", {
@@ -184,7 +184,7 @@ export const linksFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveLinkUploaded,
-    describe: ({ linkId, entryId }, tables) => `${entryName(tables, entryId)} came through link ${linkId}`,
+    describe: ({ linkId, entryId }, tables) => `${entryName(tables, entryId)} uploaded through link ${linkId}`,
     changes: ({ linkId }, tables) => uploadRecipients(tables, linkId).map(inboxChanged),
     activity: [uploadActivity],
     notifications: [uploadNotification],
@@ -236,8 +236,10 @@ function limitsOf(link: Omit<CommandOf<"updateLink">, "kind" | "linkId">): reado
 }
 
 function describePolicy({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {
-  if (isForbidden) return "Links are turned off";
-  const expiry = expiryDaysMax === 0 ? "an end date" : `an end date within ${expiryDaysMax} days`;
-  const demands = [requiresPassword && "a password", requiresExpiry && expiry].filter(Boolean);
-  return demands.length === 0 ? "Links are allowed without conditions" : `Links need ${demands.join(" and ")}`;
+  if (isForbidden) return "Public links are turned off";
+  const expiry = expiryDaysMax === 0 ? "an expiry date" : `an expiry date within ${expiryDaysMax} days`;
+  const required = [requiresPassword && "a password", requiresExpiry && expiry].filter(Boolean);
+  return required.length === 0
+    ? "Public links are allowed without conditions"
+    : `Public links require ${required.join(" and ")}`;
 }

@@ -17,14 +17,14 @@ import { granteesSet, sharedBySet } from "../tree/shares.ts";
 /** The query yields to other work after this many entries. */
 const sliceEntries = 200;
 
-/** A link's number (see `shareNumberOf`). It stays the same when the link becomes upload-only. */
+/** Returns a link's number (see `shareNumberOf`). The number stays the same when the link becomes upload-only. */
 export function numberOfLink({ entryId, tokenSha256 }: LinkRecord): number {
   return shareNumberOf(entryId, toHex(tokenSha256));
 }
 
 /**
- * The share or link with a number. Numbers are not stored, so this reads every entry that the account might manage.
- * Errors: `notFound`, and `precondition` if two have the same number.
+ * Finds the share or link with a number. Numbers are not stored, so this reads every shared entry that the account
+ * might manage. Errors: `notFound`, and `precondition` if the number is ambiguous.
  */
 export function* findShare(
   tables: TableReader,
@@ -52,6 +52,9 @@ export function* findShare(
   const [match] = matches;
   if (match === undefined) throw absent("share");
   if (matches.length > 1)
-    throw new HoldfastError("precondition", "Two shares have this number. Change this one in the browser.");
+    throw new HoldfastError(
+      "precondition",
+      "Two shares have the same number. Change this share in the web app instead.",
+    );
   return messageOf(FindShareResponseSchema, match);
 }

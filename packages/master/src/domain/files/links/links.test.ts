@@ -7,7 +7,7 @@ import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { goneLinkedEntriesSet, linksSet, linkTokensSet, visitsOf } from "../tree/links.ts";
 import { unfinishedTable } from "../tree/upload-tables.ts";
-import { decideExpireUploads } from "../uploads/decide.ts";
+import { decideExpireUploads } from "../uploads/discard.ts";
 import { archivesMax, linkArchivesMax } from "../zip/feature.ts";
 import { archivesSet } from "../zip/state.ts";
 import { decideRemoveOrphanedLinks } from "./decide.ts";
@@ -15,7 +15,7 @@ import { idleUploadMs } from "./visitor-uploads.ts";
 
 const visit = { kind: "recordLinkVisit", isTransfer: true, ip: "", client: "", originId: 0 } as const;
 
-/** An account with a folder, and a link to that. */
+/** Creates an account with a folder and a link to the folder. */
 function linked(settings: Partial<CommandOf<"createLink">> = {}) {
   const world = new DomainWorld();
   const { userId, rootId } = world.user();
@@ -25,7 +25,7 @@ function linked(settings: Partial<CommandOf<"createLink">> = {}) {
   const another = () => ({ kind: "createLink", userId, entryId, ...plain, ...tokens(), ...settings }) as const;
   const { linkId = 0 } = world.must(another());
   const role = settings.isUploadOnly === true ? "uploader" : "viewer";
-  /** The number of events, or the kind of the refusal. */
+  /** Runs a command as a visitor, and returns the number of events or the kind of the refusal. */
   const asVisitor = (visitorId: number, command: DomainCommand, through = linkId): number | string => {
     const who: LinkPrincipal = {
       kind: "link",
@@ -42,7 +42,7 @@ function linked(settings: Partial<CommandOf<"createLink">> = {}) {
   return { world, userId, entryId, linkId, another, asVisitor };
 }
 
-test("line 13: a place lasts for 12 hours", () => {
+test("ADR 46 rule 13: a visitor keeps their slot for 12 hours", () => {
   const { world, asVisitor } = linked({ visitorsMax: 1 });
   expect([asVisitor(1, visit), asVisitor(2, visit)]).toEqual([1, "notFound"]);
   world.atMs += 11.9 * 3_600_000;
@@ -51,7 +51,7 @@ test("line 13: a place lasts for 12 hours", () => {
   expect(asVisitor(1, visit)).toBe("notFound");
 });
 
-test("a crowd is let in, and fills neither the log nor the list of visits", () => {
+test("many visitors are admitted without flooding the log or the list of visits", () => {
   const { world, linkId, asVisitor } = linked();
   const eventCounts = Array.from({ length: 60 }, (_, position) => asVisitor(position + 1, visit));
   expect(eventCounts.join("")).toBe("1".repeat(50) + "0".repeat(10));
@@ -59,7 +59,7 @@ test("a crowd is let in, and fills neither the log nor the list of visits", () =
   expect([asVisitor(61, visit), visitsOf(world.tables, linkId).length]).toEqual([1, 50]);
 });
 
-test("line 18: visitors leave the owner half of the files and folders that the account may have", () => {
+test("ADR 46 rule 18: visitors can use only half of the owner's limit of files and folders", () => {
   const { world, userId, entryId, asVisitor } = linked({ isUploadOnly: true });
   world.must({ kind: "changeUser", userId, entriesMax: 6 });
   const folder = {
@@ -73,7 +73,7 @@ test("line 18: visitors leave the owner half of the files and folders that the a
   expect([1, 2, 3, 4].map((visitorId) => asVisitor(visitorId, folder))).toEqual([2, 2, 2, "quotaExceeded"]);
 });
 
-test("an entry has at most 20 links, which go in steps when it is deleted permanently", () => {
+test("an entry can have at most 20 links, which are removed in steps when it is deleted permanently", () => {
   const { world, userId, entryId, linkId, another, asVisitor } = linked();
   for (let count = 1; count < 20; count++) world.must(another());
   expect(world.run(another())).toBe("precondition");
@@ -120,7 +120,7 @@ test("a visitor who fills one link with unfinished uploads does not block the ow
   expect(listedFor()).toEqual([1, 2, 3, 5]);
 });
 
-test("on a full link, the visitor who holds the most gives way to another visitor", () => {
+test("on a full link, an upload of the visitor who uses the most is cancelled for another visitor", () => {
   const { uploadOf, listedFor } = inboxes();
   for (const number of [1, 2, 3]) uploadOf(number).start();
   uploadOf(1).store(0, 90);
@@ -130,7 +130,7 @@ test("on a full link, the visitor who holds the most gives way to another visito
   expect(uploadOf(3).store(0, 81)).toBe("quotaExceeded");
 });
 
-test("on a full link, an upload without a new part for an hour gives way", () => {
+test("on a full link, an upload that has been idle for an hour is cancelled", () => {
   const { world, uploadOf, listedFor } = inboxes();
   for (const number of [1, 2, 3]) uploadOf(number, { visitorId: number }).start();
   expect(uploadOf(4, { visitorId: 4 }).start()).toBe("quotaExceeded");
@@ -139,7 +139,7 @@ test("on a full link, an upload without a new part for an hour gives way", () =>
   expect([uploadOf(4, { visitorId: 4 }).start(), listedFor()]).toEqual(["ok", [1, 3, 4]]);
 });
 
-test("all links of an owner hold as much as four full links, and the fullest link gives way", () => {
+test("all links of an owner share four times one link's limit, and uploads on the fullest link are cancelled first", () => {
   const { uploadOf, listedFor } = inboxes();
   const filling = [0, 1, 2, 3].map((link) => uploadOf(link + 1, { link }));
   expect(filling.flatMap((upload) => [upload.start(), upload.store(0, 100)])).not.toContain("quotaExceeded");
@@ -178,7 +178,7 @@ test("a visitor's upload passes to the folder's new owner with its next part", (
   expect([listedFor(), listedFor(asAccount(heirId))]).toEqual([[], [1]]);
 });
 
-test("all links of an owner share a limit of zip downloads, and the link with the most gives way", () => {
+test("all links of an owner share a limit of zip downloads, and the link with the most loses its oldest", () => {
   const { world, linkId, another, asVisitor } = linked();
   let count = 0;
   const keep = (through: number) => {
@@ -191,17 +191,20 @@ test("all links of an owner share a limit of zip downloads, and the link with th
   expect([0, linkId].map((id) => orderedCount(world.tables, archivesSet(id)))).toEqual([linkArchivesMax, 1]);
 });
 
-test.each(["purgeEntry", "endAccountShares"] as const)("links that end by %s free their unfinished uploads", (kind) => {
-  const { world, userId, entryId, uploadOf } = inboxes();
-  expect([uploadOf(1).start(), uploadOf(1).store(0, 60)]).toEqual(["ok", "ok"]);
-  expect(world.tables.get(unfinishedTable, [userId])).toMatchObject({ linkBytes: 60, linkUploadCount: 1 });
-  world.must(kind === "purgeEntry" ? { kind, userId, entryId } : { kind, accountId: userId });
-  world.apply(decideRemoveOrphanedLinks(world.tables, 15));
-  world.apply(decideExpireUploads(world.tables, { atMs: world.atMs, costMax: 15 }));
-  expect(world.tables.get(unfinishedTable, [userId])).toBeUndefined();
-});
+test.each(["purgeEntry", "endAccountShares"] as const)(
+  "links that are revoked by %s free their unfinished uploads",
+  (kind) => {
+    const { world, userId, entryId, uploadOf } = inboxes();
+    expect([uploadOf(1).start(), uploadOf(1).store(0, 60)]).toEqual(["ok", "ok"]);
+    expect(world.tables.get(unfinishedTable, [userId])).toMatchObject({ linkBytes: 60, linkUploadCount: 1 });
+    world.must(kind === "purgeEntry" ? { kind, userId, entryId } : { kind, accountId: userId });
+    world.apply(decideRemoveOrphanedLinks(world.tables, 15));
+    world.apply(decideExpireUploads(world.tables, { atMs: world.atMs, costMax: 15 }));
+    expect(world.tables.get(unfinishedTable, [userId])).toBeUndefined();
+  },
+);
 
-test("a request with other limits is no retry", () => {
+test("a request with different limits does not count as a retry", () => {
   const { linkId, another } = linked();
   const sameness = (first: CommandOf<"createLink" | "updateLink">) =>
     [{}, { expiresAtMs: 1 }, { visitorsMax: 1 }, { uploadBytesMax: 1 }].map((change) =>

@@ -34,16 +34,19 @@ import {
 } from "../changes/link-access.ts";
 import { aliveEntry, viewOf } from "../tree/access.ts";
 import { entryKind } from "../tree/entries.ts";
-import { linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "../tree/links.ts";
+import { allLinksSet, linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "../tree/links.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { shownEntry, type SeenEntry } from "../tree/shown.ts";
-import { isRecorded } from "./decide.ts";
 import { numberOfLink } from "./find-share.ts";
+import { isRecorded } from "./visits.ts";
 
 /** A query yields to other work after this many links. */
 const sliceLinks = 200;
 
-/** What a gateway needs to serve a visitor's request. Errors: `notFound` if the link does not work for them. */
+/**
+ * Returns what a gateway needs to serve a visitor's request. Errors: `notFound` if the link does not work for the
+ * visitor.
+ */
 export function resolveLink(
   tables: TableReader,
   request: ResolveLinkRequest,
@@ -80,18 +83,19 @@ function entryForVisitor(tables: TableReader, link: FoundLink, found: LocatedEnt
   return shownEntry(tables, viewOf(tables, principal), found);
 }
 
-/** A link with its visits. */
+/** Returns a link with its recent visits. */
 export function getLink(tables: TableReader, link: FoundLink, nowMs: number): GetLinkResponse {
-  const [described] = describeLink(tables, link.linkId, nowMs);
+  const described = describeLink(tables, link.linkId, nowMs);
   return messageOf(GetLinkResponseSchema, { link: described, visits: visitsOf(tables, link.linkId) });
 }
 
 /**
- * Lists an entry's links, and the viewing links of the folders above it that the principal may share. An editor gets only
- * the links that they created.
+ * Lists an entry's links, and the viewing links of the folders above it that the principal may share. An editor sees
+ * only the links that they created.
  */
 export function listLinks(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListLinksResponse {
-  const linksOf = (entryId: number) => linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs));
+  const linksOf = (entryId: number) =>
+    linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs) ?? []);
   const inheritedLinks = found.ancestorIds
     .filter((id) => orderedCount(tables, linksSet(id)) > 0 && aliveEntry("share", id)(tables, view.principal).ok)
     .flatMap(linksOf)
@@ -101,35 +105,37 @@ export function listLinks(tables: TableReader, { found, view, nowMs }: QueryCont
   return messageOf(ListLinksResponseSchema, { links, inheritedLinks, policy });
 }
 
-/** A page of all links, newest first. */
+/** Returns a page of all links in the cluster, newest first. */
 export function* listAllLinks(
   tables: TableReader,
   request: ListAllLinksRequest,
   { nowMs }: QueryContext,
 ): Slices<ListAllLinksResponse> {
   const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
-  const totalCount = orderedCount(tables, linksSet(0));
+  const totalCount = orderedCount(tables, allLinksSet);
   const always = { totalCount, policy: readLinkPolicy(tables) };
   if (request.tokenSha256.length > 0) {
-    const links = describeLink(tables, linkByToken(tables, request.tokenSha256)?.linkId ?? 0, nowMs);
-    return messageOf(ListAllLinksResponseSchema, { ...always, links });
+    const link = linkByToken(tables, request.tokenSha256);
+    const described = link && describeLink(tables, link.linkId, nowMs);
+    return messageOf(ListAllLinksResponseSchema, { ...always, links: described === undefined ? [] : [described] });
   }
-  const end = request.cursor.length === 0 ? totalCount : orderedRank(tables, linksSet(0), request.cursor);
+  const end = request.cursor.length === 0 ? totalCount : orderedRank(tables, allLinksSet, request.cursor);
   const offset = Math.max(0, end - limit);
-  const keys = orderedPage(tables, linksSet(0), { offset, limit: end - offset });
+  const keys = orderedPage(tables, allLinksSet, { offset, limit: end - offset });
   const links = [];
   for (const [position, key] of keys.toReversed().entries()) {
     if (position > 0 && position % sliceLinks === 0) yield;
-    links.push(...describeLink(tables, idAtEnd(key), nowMs));
+    const described = describeLink(tables, idAtEnd(key), nowMs);
+    if (described !== undefined) links.push(described);
   }
   return messageOf(ListAllLinksResponseSchema, { ...always, links, cursor: offset === 0 ? undefined : keys[0] });
 }
 
-/** A list with the link as a plain `SealedLink`. The list is empty if the link or its entry was deleted. */
+/** Returns a link as a plain `SealedLink`, or undefined if the link or its entry was deleted. */
 export function describeLink(tables: TableReader, linkId: number, nowMs: number) {
   const link = readLink(tables, linkId);
   const found = link && locate(tables, link.entryId);
-  if (link === undefined || found === undefined) return [];
+  if (link === undefined || found === undefined) return undefined;
   const facts = {
     entryName: found.entry.name,
     isFolder: found.entry.kind === entryKind.folder,
@@ -138,5 +144,5 @@ export function describeLink(tables: TableReader, linkId: number, nowMs: number)
     creator: profileOf(tables, link.userId),
     owner: profileOf(tables, found.ownerId),
   };
-  return [{ link: { ...link, ...facts }, sealedToken: link.sealedToken, shareNumber: numberOfLink(link) }];
+  return { link: { ...link, ...facts }, sealedToken: link.sealedToken, shareNumber: numberOfLink(link) };
 }

@@ -1,11 +1,12 @@
-/** Lists what remains after somebody loses access: links, the shares that they added, and their other shares. */
+/** Lists the links and shares that a manager should review after somebody has lost access to an entry. */
 import type { AccountPrincipal } from "@holdfast/base";
 import {
   ReviewAccessResponseSchema,
   type ReviewAccessRequest,
   type ReviewAccessResponse,
 } from "@holdfast/proto/master/v1/links";
-import { messageOf } from "@holdfast/proto/plain";
+import type { Share } from "@holdfast/proto/master/v1/shares";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { idsIn, peopleOf } from "../../kernel/groups.ts";
 import { queryError } from "../../kernel/refusals.ts";
@@ -13,45 +14,55 @@ import { requestInteger } from "../../kernel/request.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isStopped } from "../changes/link-access.ts";
 import { findGrantee } from "../changes/sharing.ts";
-import { sharesOn } from "../shares/queries.ts";
+import { shareOrigin, sharesOn } from "../shares/queries.ts";
 import { holderOf, needsReview } from "../tree/held-shares.ts";
 import { linkIdsOf } from "../tree/links.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { sharedBySet } from "../tree/shares.ts";
-import { shownEntry, type SeenEntry } from "../tree/shown.ts";
+import type { SeenEntry } from "../tree/shown.ts";
 import { describeLink } from "./queries.ts";
 
 const listedMax = 200;
 /** The query yields to other work after this many rows. */
 const sliceRows = 200;
 
-/** The links and shares on and below an entry that a manager should review. Errors: `notFound` (the grantee). */
+type ReviewContext = QueryContext & SeenEntry & { readonly account: AccountPrincipal };
+
+/** An entry with shares or links that affect the reviewed entry. */
+interface RelatedEntry {
+  readonly located: LocatedEntry;
+  /** True for a folder above the reviewed entry. False for the reviewed entry itself and for everything below it. */
+  readonly isInherited: boolean;
+  /** How the reviewer sees the entry. The id is 0 and the name is empty if they may not read it. */
+  readonly origin: Pick<PlainOf<Share>, "entryId" | "entryName">;
+}
+
+/**
+ * Lists the links and shares to review on, above and below an entry. If the request names a person or group that is no
+ * longer a manager, it also lists the shares that still give them access. Errors: `notFound` (the person or group).
+ */
 export function* reviewAccess(
   tables: TableReader,
   request: ReviewAccessRequest,
-  { account, found, view, nowMs }: QueryContext & SeenEntry & { readonly account: AccountPrincipal },
+  context: ReviewContext,
 ): Slices<ReviewAccessResponse> {
-  const reachingIds = granteesReaching(tables, requestInteger(request.granteeId, "grantee_id") || request.granteeName);
-  const links = [];
-  const addedShares = [];
-  const remainingShares = [];
+  const formerManagerIds = granteesOfFormerManager(tables, request);
+  const links: ReturnType<typeof linksToReview> = [];
+  const addedShares: PlainOf<Share>[] = [];
+  const remainingShares: PlainOf<Share>[] = [];
   let rowCount = 0;
-  for (const entryId of entriesToReview(tables, found)) {
+  for (const entryId of candidateIds(tables, context.found)) {
     if (++rowCount % sliceRows === 0) yield;
-    const located = locate(tables, entryId);
-    const isInherited = entryId !== found.entryId && found.sharedIds.includes(entryId);
-    const isWithin = entryId === found.entryId || located?.ancestorIds.includes(found.entryId) === true;
-    if (located === undefined || !(isWithin || isInherited)) continue;
-    const seen = view.find(entryId);
-    const origin = { isInherited, entryId: seen?.entryId ?? 0, entryName: seen && shownEntry(tables, view, seen).name };
-    for (const { link } of isWithin ? linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs)) : [])
-      if (reachingIds.size > 0 || isStopped(link.state)) links.push({ ...link, entryName: origin.entryName });
-    for (const share of sharesOn(tables, entryId, Infinity)) {
+    const related = relatedEntry(tables, entryId, context);
+    if (related === undefined) continue;
+    // A former manager may know the URL of any link, so all links then need a review, and not only stopped links.
+    for (const link of linksToReview(tables, related, context.nowMs))
+      if (formerManagerIds !== undefined || isStopped(link.state)) links.push(link);
+    for (const share of sharesToReview(tables, related, context.account)) {
       if (++rowCount % sliceRows === 0) yield;
-      const isSharerGone = isWithin && needsReview(tables, account.userId, located, share.grantee?.id);
-      if (reachingIds.has(share.grantee?.id ?? 0)) remainingShares.push({ ...share, ...origin, isSharerGone });
-      else if (isSharerGone) addedShares.push({ ...share, ...origin, isSharerGone });
+      if (share.grantee !== undefined && formerManagerIds?.has(share.grantee.id) === true) remainingShares.push(share);
+      else if (share.isSharerGone) addedShares.push(share);
     }
   }
   return messageOf(ReviewAccessResponseSchema, {
@@ -62,20 +73,50 @@ export function* reviewAccess(
   });
 }
 
-/** The grantees whose shares reach a person or the members of a group. There are none for the empty name. */
-function granteesReaching(tables: TableReader, idOrName: number | string): ReadonlySet<number> {
-  if (idOrName === "") return new Set();
-  const grantee = findGrantee(tables, idOrName);
+/**
+ * Returns the grantees whose shares apply to the person, or to the members of the group, that the request names. Returns
+ * undefined if the request names nobody.
+ */
+function granteesOfFormerManager(tables: TableReader, request: ReviewAccessRequest): ReadonlySet<number> | undefined {
+  const hasId = request.granteeId !== 0n;
+  if (!hasId && request.granteeName === "") return undefined;
+  const grantee = findGrantee(tables, hasId ? requestInteger(request.granteeId, "grantee_id") : request.granteeName);
   if (!grantee.ok) throw queryError(grantee.error);
-  const reaching = peopleOf(tables, grantee.value).flatMap((userId) => holderOf(tables, userId).grantees);
-  return new Set([grantee.value, ...reaching.map(({ granteeId }) => granteeId)]);
+  const grantees = peopleOf(tables, grantee.value).flatMap((userId) => holderOf(tables, userId).grantees);
+  return new Set([grantee.value, ...grantees.map(({ granteeId }) => granteeId)]);
 }
 
-/** The candidates for the review: the entry, the shared folders above it and, if it has children, all its owner shares. */
-function entriesToReview(
-  tables: TableReader,
-  { entryId, entry, ownerId, sharedIds }: LocatedEntry,
-): ReadonlySet<number> {
+/**
+ * Returns the entry and the shared folders above it. No index lists the shared entries below a folder, so for a folder with
+ * children it adds every shared entry of the same owner, and `relatedEntry` filters them.
+ */
+function candidateIds(tables: TableReader, { entryId, entry, ownerId, sharedIds }: LocatedEntry): ReadonlySet<number> {
   const ownerIds = entry.childCount === 0 ? [] : [...ownersOf(tables, ownerId)];
   return new Set([entryId, ...sharedIds, ...ownerIds.flatMap((id) => idsIn(tables, sharedBySet(id)))]);
+}
+
+function relatedEntry(tables: TableReader, entryId: number, { found, view }: SeenEntry): RelatedEntry | undefined {
+  const located = locate(tables, entryId);
+  if (located === undefined) return undefined;
+  const isWithin = entryId === found.entryId || located.ancestorIds.includes(found.entryId);
+  if (!isWithin && !found.sharedIds.includes(entryId)) return undefined;
+  return { located, isInherited: !isWithin, origin: shareOrigin(tables, view, view.find(entryId)) };
+}
+
+function linksToReview(tables: TableReader, { located, isInherited, origin }: RelatedEntry, nowMs: number) {
+  if (isInherited) return [];
+  return linkIdsOf(tables, located.entryId)
+    .flatMap((linkId) => describeLink(tables, linkId, nowMs) ?? [])
+    .map(({ link }) => ({ ...link, entryName: origin.entryName }));
+}
+
+function* sharesToReview(
+  tables: TableReader,
+  { located, isInherited, origin }: RelatedEntry,
+  reviewer: AccountPrincipal,
+): Generator<PlainOf<Share>> {
+  for (const share of sharesOn(tables, located.entryId)) {
+    const isSharerGone = !isInherited && needsReview(tables, reviewer.userId, located, share.grantee?.id);
+    yield { ...share, ...origin, isInherited, isSharerGone };
+  }
 }

@@ -116,7 +116,7 @@ test.each(Object.entries(losses))("a manager's link stops when %s, until it is t
   }
 });
 
-test("a link keeps working while its creator is a manager by another route, and after a time in the trash", () => {
+test("a link keeps working if its creator is still a manager through another share, and after a restore from the trash", () => {
   const { run, ann, bob, entryId, share, unshare, works, review } = managed();
   run(share(roles.manager, bob.userId));
   run({ kind: "trashEntry", userId: ann.userId, entryId, onlyIfEmpty: false });
@@ -127,7 +127,7 @@ test("a link keeps working while its creator is a manager by another route, and 
   expect(works()).toBe(true);
 });
 
-test("a transfer stops the former owner's links and tells the new owner, and a disabled account's offer is void", () => {
+test("a transfer stops the former owner's links and notifies the new owner, and a disabled account's offer is invalid", () => {
   const { world, run, ann, bob, clientsId, entryId, link, works, review } = managed();
   const ownId = link(ann.userId);
   run({
@@ -172,7 +172,7 @@ test("a link stops with the app password that created it, also after it has beco
   expect([works(viewId), sealed?.link?.state]).toEqual([false, LinkState.APP_PASSWORD_REVOKED]);
 });
 
-test("stopping a link gives up its visitors' uploads", () => {
+test("stopping a link cancels its visitors' uploads", () => {
   const { world, run, entryId, linkId, visitor, unshare, review } = managed({ isUploadOnly: true });
   const started = decide(world.tables, startUpload({ parentId: entryId }), visitor, world.context);
   expect(started.ok && world.apply(started.value)).toBe(1);
@@ -181,7 +181,7 @@ test("stopping a link gives up its visitors' uploads", () => {
   expect(orderedCount(world.tables, uploadsOfUserSet(linkId))).toBe(0);
 });
 
-test("the upgrade records the stops of earlier losses, in several steps, while access keeps changing", () => {
+test("the upgrade stops links that had lost access earlier, in several steps, while access keeps changing", () => {
   const { world, run, ann, bob, clientsId, share, unshare, link } = managed({ level: featureLevels.isolation - 1 });
   for (let count = 0; count < 60; count++)
     link(bob.userId, { entryId: world.folder(ann.userId, clientsId, `${count}`) });
@@ -196,7 +196,7 @@ test("the upgrade records the stops of earlier losses, in several steps, while a
   expect(world.history.filter(({ kind }) => kind === "linkStopped")).toHaveLength(61);
 });
 
-test("the review names a former manager's links, the shares that they added, and their other ways in", () => {
+test("the review lists a former manager's links, the shares that they granted, and their remaining access", () => {
   const { world, run, ann, bob, clientsId, entryId, share, unshare, link } = managed();
   const cy = world.user("cy@example.org");
   link(ann.userId);

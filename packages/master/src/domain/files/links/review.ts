@@ -6,41 +6,45 @@ import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
-import { counterTable, readCounter } from "../../kernel/state.ts";
+import { readCounter, setCounter } from "../../kernel/state.ts";
 import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { readLink, reasonToStop } from "../changes/link-access.ts";
-import { linksSet, stopReason } from "../tree/links.ts";
+import { allLinksSet, stopReason } from "../tree/links.ts";
 import { locate } from "../tree/locate.ts";
 import { givingUpUploads } from "./decide.ts";
 
-/** The link at which the review continues; 0 = no review is running. */
+/** The id of the link at which the review continues, or 0 if no review is running. */
 const nextLinkCounter = "links:review";
-/** 1 if access has changed again since the running review passed its first links. */
+/** Set to 1 if access has changed again during the running review, which must then be repeated. */
 const repeatCounter = "links:reviewAgain";
-/** Links that one step checks. */
+/** The most links that one step checks. */
 const stepLinksMax = 200;
-/** A step has few events, because each stop also writes activity and notifications. */
+/** A step has few events, because stopping a link also writes activity and notifications. */
 const stepEventsMax = batchCostMax / 8;
 
 /** Starts a review because of an event that changes access. Call it before the event is applied. */
 export function scheduleLinkReview(tables: Tables, event: DomainEvent): void {
-  if (orderedCount(tables, linksSet(0)) === 0) return;
+  if (orderedCount(tables, allLinksSet) === 0) return;
   const isUpgrade = event.kind === "featureLevelRaised" && event.level >= featureLevels.isolation;
   if (!isUpgrade && !hasLevel(tables, featureLevels.isolation)) return;
-  // A running review is never set back, so frequent changes can't keep it from reaching the last link.
-  tables.set(counterTable, [readCounter(tables, nextLinkCounter) > 1 ? repeatCounter : nextLinkCounter], { value: 1 });
+  // A running review is never restarted, so frequent changes cannot keep it from reaching the last link.
+  const isUnderWay = readCounter(tables, nextLinkCounter) > 1;
+  setCounter(tables, isUnderWay ? repeatCounter : nextLinkCounter, 1);
 }
 
-/** The controller's next step of the review. It has no events if no review is running. */
+/** Decides the controller's next step of the review. The decision has no events if no review is running. */
 export function decideReviewLinks(tables: TableReader, atMs: number): Decision {
   if (readCounter(tables, nextLinkCounter) === 0) return { events: [], outcome: {} };
   const { stops, nextLinkId } = reviewStep(tables, atMs);
   return { events: [...stops, { kind: "linkReviewAdvanced", nextLinkId }], outcome: {} };
 }
 
-/** Adds the stops that are due to a decision that could give access back before the controller has recorded them. */
+/**
+ * Adds the pending link stops to a decision that changes access. Otherwise that decision could restore a creator's
+ * access before the controller has recorded that their link stopped.
+ */
 export function withDueStops(
   tables: TableReader,
   decision: Decision,
@@ -49,7 +53,7 @@ export function withDueStops(
 ): Decision {
   if (readCounter(tables, nextLinkCounter) === 0 || !decision.events.some((event) => changesAccess(tables, event)))
     return decision;
-  // A stop must not name a link or an upload that this decision removes.
+  // The stop events must not refer to a link or an upload that this decision removes.
   if (decision.events.some(({ kind }) => kind === "linkRemoved" || kind === "uploadGivenUp")) return decision;
   // The stops come last, because the change feed reads an entry's former folder from its first event.
   return { ...decision, events: [...decision.events, ...reviewStep(tables, atMs).stops] };
@@ -58,7 +62,7 @@ export function withDueStops(
 function reviewStep(tables: TableReader, atMs: number) {
   const page = { key: idKey(readCounter(tables, nextLinkCounter) - 1), limit: stepLinksMax + 1 };
   const stops: DomainEvent[] = [];
-  for (const [position, linkId] of orderedPageAfter(tables, linksSet(0), page).map(idAtEnd).entries()) {
+  for (const [position, linkId] of orderedPageAfter(tables, allLinksSet, page).map(idAtEnd).entries()) {
     if (position === stepLinksMax || stops.length >= stepEventsMax) return { stops, nextLinkId: linkId };
     const link = readLink(tables, linkId);
     const found = link && locate(tables, link.entryId);
@@ -73,9 +77,9 @@ function reviewStep(tables: TableReader, atMs: number) {
   return { stops, nextLinkId: 0 };
 }
 
-/** Stores how far the review is. After the last link it starts again if access has changed in the meantime. */
+/** Stores the progress of the review. After the last link, it starts again if access has changed in the meantime. */
 export function evolveLinkReviewAdvanced(tables: Tables, { nextLinkId }: EventOf<"linkReviewAdvanced">): void {
   const isRepeated = nextLinkId === 0 && readCounter(tables, repeatCounter) !== 0;
-  if (isRepeated) tables.set(counterTable, [repeatCounter], { value: 0 });
-  tables.set(counterTable, [nextLinkCounter], { value: isRepeated ? 1 : nextLinkId });
+  if (isRepeated) setCounter(tables, repeatCounter, 0);
+  setCounter(tables, nextLinkCounter, isRepeated ? 1 : nextLinkId);
 }

@@ -1,8 +1,8 @@
 /**
- * Limits for the unfinished uploads of visitors. Each link has its own, and all links of an owner share a larger one. When
- * a limit is reached, uploads that are idle or take more than their share are cancelled to make room.
+ * Limits the unfinished uploads of visitors. Each link has its own limit, and all links of an owner share a larger
+ * limit. When a limit is reached, uploads that are idle or use more than their fair share are cancelled.
  */
-import { must, toHex } from "@holdfast/base";
+import { hourMs, must, toHex } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { UserRecord } from "../../kernel/users.ts";
 import { orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
@@ -22,10 +22,10 @@ import { partMetadataBytes, uploadMetadataBytes } from "../uploads/totals.ts";
 
 /** The most unfinished uploads of one link. Revoking the link cancels them all in one batch. */
 const uploadsOfLinkMax = 100;
-/** All links of an owner may hold as much as this many full links. */
+/** The combined limit for all links of an owner, as a multiple of the limit for one link. */
 const fullLinksMax = 4;
 /** An upload that has not received a part for this long is the first to be cancelled. */
-export const idleUploadMs = 3_600_000;
+export const idleUploadMs = hourMs;
 
 const measures = ["count", "bytes", "metadataBytes"] as const;
 type Amounts = Readonly<Record<(typeof measures)[number], number>>;
@@ -46,7 +46,10 @@ export interface UploadGrowth {
   readonly atMs: number;
 }
 
-/** The ids of the uploads that must be cancelled to make room; undefined if that is not possible. */
+/**
+ * Returns the ids of the uploads to cancel so that a visitor's upload can grow, or undefined if it cannot be made to
+ * fit.
+ */
 export function uploadsToCancel(tables: TableReader, growth: UploadGrowth): readonly string[] | undefined {
   const { link, owner, atMs } = growth;
   const growing = afterEvent(tables, growth);
@@ -93,15 +96,17 @@ function makeRoom(others: readonly HeldUpload[], growing: HeldUpload, pool: Pool
         ofLargestHolder(holding, growing, { by: pool.by, measure });
       if (cancelled === undefined) return undefined;
       left.splice(left.indexOf(cancelled), 1);
-      // An earlier release or a lower limit may have left too many for one batch. The pool still shrinks.
+      // An earlier release or a lowered limit may have left more uploads than one batch can cancel. The pool still
+      // shrinks.
       if (cancelledIds.push(cancelled.uploadId) === uploadsOfLinkMax && measure === "count") break;
     }
   return cancelledIds;
 }
 
 /**
- * The least recently active upload of whoever holds the most, if that is more than twice what the asker would hold. The
- * margin keeps two visitors with similar uploads from cancelling each other's.
+ * Returns the least recently active upload of the visitor or link that uses the most, provided that it uses more than
+ * twice as much as the requester would. The margin keeps two visitors with similar uploads from cancelling each
+ * other's.
  */
 function ofLargestHolder(
   uploads: readonly HeldUpload[],
@@ -125,7 +130,7 @@ function total(uploads: readonly HeldUpload[], measure: keyof Amounts): number {
 function heldIn(tables: TableReader, set: OrderedSet): readonly HeldUpload[] {
   return orderedPage(tables, set, { offset: 0, limit: Infinity }).map((key) => {
     const uploadId = toHex(restOfTimeKey(key));
-    return asHeld(tables, uploadId, must(tables.get(uploadTable, [uploadId]), "a listed upload is there"));
+    return asHeld(tables, uploadId, must(tables.get(uploadTable, [uploadId]), "a listed upload exists"));
   });
 }
 
@@ -141,14 +146,14 @@ function asHeld(tables: TableReader, uploadId: string, upload: UploadRecord): He
   };
 }
 
-/** The visitor's upload as it will be after the event. */
+/** Returns the visitor's upload as it will be after the event. */
 function afterEvent(tables: TableReader, { event, atMs }: UploadGrowth): HeldUpload {
   const { uploadId } = event;
   if (event.kind === "uploadStarted") {
     const { ownerId: linkId, appPasswordId: visitorId = 0 } = event;
     return { uploadId, linkId, visitorId, activeAtMs: atMs, count: 1, bytes: 0, metadataBytes: partMetadataBytes };
   }
-  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
+  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that exists");
   const former = tables.get(uploadPartTable, [uploadId, event.part]);
   return asHeld(tables, uploadId, {
     ...upload,

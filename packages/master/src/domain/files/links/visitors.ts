@@ -1,13 +1,13 @@
 /**
- * Which requests the visitors of links may send, and how their uploads differ from those of an account. The dispatchers
- * pass every request of a visitor through this file, which wraps the same decisions that accounts use.
+ * Defines which requests link visitors may send, and how their uploads differ from those of an account. The dispatchers
+ * pass every visitor request through this file, which wraps the same decisions that accounts use.
  */
-import { checkName, formatBytes, must, ok, refused, type LinkPrincipal } from "@holdfast/base";
+import { checkName, formatBytes, must, ok, phrase, type LinkPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { workingLink, type FoundLink } from "../changes/link-access.ts";
@@ -42,12 +42,16 @@ const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string
     "abortUpload",
   ]),
 };
-const notAllowed = refuse("denied", "This can't be done through this link.");
+const notAllowed = refuse("denied", phrase("This link does not allow that action."));
+const linkIsFull = refuseVerbatim(
+  "quotaExceeded",
+  phrase("The file was not stored because this link has reached its size limit. Ask the person who sent you the link."),
+);
 
 /** The most files and folders that a link accepts. It also accepts no more than half of its owner's limit. */
 const entriesMax = 100_000;
 
-/** The refusal if a visitor may not ask this query now; otherwise undefined. */
+/** Returns a refusal if a visitor may not run this query now. */
 export function checkVisitorQuery(
   tables: TableReader,
   method: string,
@@ -84,13 +88,16 @@ function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId
   return { ...command, conflict: ConflictPolicy.KEEP_BOTH, ifVersionId: undefined };
 }
 
-/** The first name that is free, or that of the folder which this visitor has sent under the same name before. */
+/**
+ * Returns the name for a visitor's folder: that of the folder which they sent under this name before, or else a free
+ * name.
+ */
 function folderNameFor(tables: TableReader, { parentId, name }: CommandOf<"createFolder">, visitorId: number): string {
   const isTaken = (one: string): boolean => {
     const child = childNamed(tables, parentId, one);
     return child !== undefined && (child.entry.visitorId !== visitorId || child.entry.sentName !== name);
   };
-  // The decision refuses a malformed name, and the empty one.
+  // A malformed name is passed on for the decision to refuse. If no name is free, the empty name has the same effect.
   if (checkName(name) !== undefined || !isTaken(name)) return name;
   return keepBothName(name, { isFolder: true, isTaken }) ?? "";
 }
@@ -100,7 +107,10 @@ function nameAsSent(tables: TableReader, command: DomainCommand): string {
   return ("name" in command ? command.name : undefined) ?? "";
 }
 
-/** Adds the events that record the sender, and makes the outcome show the name that was sent, not the one stored. */
+/**
+ * Adds the events that record the sender, and makes the outcome report the name that was sent instead of the stored
+ * name.
+ */
 function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, name: string): Decision {
   const { linkId, visitorId, senderName } = principal;
   const uploaded = { kind: "linkUploaded", linkId, visitorId, senderName, sentName: name } as const;
@@ -117,26 +127,38 @@ function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, nam
   return { events: noted, outcome: outcome.name === undefined ? outcome : { ...outcome, name } };
 }
 
-/** The refusal if an event would take a link beyond its limits; otherwise undefined. */
+/** Returns a refusal if an event would take a link beyond its limits. */
 function checkLimits(tables: TableReader, link: FoundLink, event: DomainEvent): Refused | undefined {
   if (event.kind === "versionCommitted" || event.kind === "uploadStarted")
     return checkSize(event.sizeBytes, link.uploadBytesMax - link.uploadedBytes);
   if (event.kind !== "fileCreated" && event.kind !== "folderCreated") return undefined;
   const countMax = Math.min(entriesMax, entriesMaxOf(ownerOfLink(tables, link)) / 2);
   return link.uploadedFileCount + link.uploadedFolderCount >= countMax
-    ? limitReached("It accepts no more files.")
+    ? refuseVerbatim(
+        "quotaExceeded",
+        phrase(
+          "The item was not stored because this link accepts no more files. Ask the person who sent you the link.",
+        ),
+      )
     : undefined;
 }
 
-/** If a decision starts an upload or stores a part, this adds the cancellations of other uploads that make room. */
+/**
+ * If a decision starts an upload or stores a part, cancels other uploads as needed to stay within the link's limits.
+ */
 function withRoomForUpload(tables: TableReader, decision: Decision, link: FoundLink, atMs: number): DecideResult {
   const event = decision.events.find((one) => one.kind === "uploadStarted" || one.kind === "uploadPartStored");
   if (event === undefined) return ok(decision);
   const uploadIds = uploadsToCancel(tables, { event, link, owner: ownerOfLink(tables, link), atMs });
   if (uploadIds === undefined)
-    return limitReached(
-      event.kind === "uploadStarted" ? "It has too many unfinished uploads." : "It has no room for more.",
-    );
+    return event.kind === "uploadStarted"
+      ? refuseVerbatim(
+          "quotaExceeded",
+          phrase(
+            "The file was not stored because this link has too many unfinished uploads. Try again later, or ask the person who sent you the link.",
+          ),
+        )
+      : linkIsFull;
   const cancelled = uploadIds.map((uploadId): DomainEvent => ({ kind: "uploadGivenUp", uploadId }));
   return ok({ ...decision, events: [...cancelled, ...decision.events] });
 }
@@ -148,12 +170,12 @@ function ownerOfLink(tables: TableReader, { entryId }: FoundLink): UploadGrowth[
 
 function checkSize(sizeBytes: number, leftBytes: number): Refused | undefined {
   if (sizeBytes <= leftBytes) return undefined;
-  return limitReached(leftBytes <= 0 ? "It has no room for more." : `It accepts only ${formatBytes(leftBytes)} more.`);
-}
-
-function limitReached(why: string): Refused {
-  return refused({
-    kind: "quotaExceeded",
-    message: `This was not stored, because of the link's limit. ${why} Ask the person who sent you the link.`,
-  });
+  if (leftBytes <= 0) return linkIsFull;
+  return refuseVerbatim(
+    "quotaExceeded",
+    phrase(
+      "The file was not stored because this link accepts only {size} more. Ask the person who sent you the link.",
+      { size: formatBytes(leftBytes) },
+    ),
+  );
 }

@@ -1,48 +1,51 @@
-/** Taking, refreshing and ending locks. `judge.ts` says what they refuse. */
-import { fromHex, lockOwnerBytesMax, must, normaliseName, ok, utf8Length, type AccountPrincipal } from "@holdfast/base";
+/** The decisions that take, refresh and release WebDAV locks. `judge.ts` enforces the locks. */
+import {
+  fromHex,
+  lockOwnerBytesMax,
+  must,
+  normaliseName,
+  ok,
+  phrase,
+  secondMs,
+  utf8Length,
+  type AccountPrincipal,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
-import type { Resource } from "../../kernel/feature.ts";
-import type { MayDraft } from "../../kernel/feature.ts";
+import type { MayDraft, Resource } from "../../kernel/feature.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { checkPlannedQuota, decideCommitFile } from "../changes/commit.ts";
+import { malformedSha256, sha256Bytes } from "../changes/checksums.ts";
+import { decideCommitFile } from "../changes/commit.ts";
 import type { MayBeSaving } from "../changes/transient-entries.ts";
+import { checkPlannedQuota } from "../changes/upload-quota.ts";
 import { aliveEntry, destination, idOrPath } from "../tree/access.ts";
 import { entryKind } from "../tree/entries.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { deepLocks, lockCountsOf, ownLocks, shownLock, type PlacedLock } from "../tree/locks.ts";
-import {
-  checkAllSeen,
-  endEvents,
-  hasAccess,
-  isActive,
-  isPresented,
-  lockedBelow,
-  lockedRefusal,
-  locksCovering,
-  mayBreak,
-  type Asker,
-} from "./judge.ts";
+import { checkAllSeen, endEvents, hasAccess, isActive, isPresented, lockedBelow, locksCovering } from "./judge.ts";
+import { lockedRefusal, mayBreak, type Asker } from "./refusal.ts";
 
-/** Locks of one account. davfs2 holds one for each file that waits for its upload. */
+/** The most locks that one account can hold. davfs2 holds a lock for every file that is waiting to be uploaded. */
 export const locksOfAccountMax = 10_000;
-/** Shared locks of one entry. */
+/** The most shared locks on one entry. */
 export const locksOfEntryMax = 20;
-/** What a client may ask for. It gets half as much again, because some refresh at the last moment. */
+/** The longest timeout that a client may request. */
 const askedSecondsMax = 3600;
+/** A lock lasts longer than requested, because some clients refresh it at the last moment. */
+const timeoutGraceFactor = 1.5;
 
 const sha256OfNothing = must(fromHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"), "it is hex");
 
-/** Who asks about which entry. */
+/** The account that makes a request, and the entry that the request is about. */
 interface Request extends DecideContext {
   readonly account: AccountPrincipal;
   readonly found: LocatedEntry;
 }
 
-/** The entry to lock; with `missingName`, the folder in which that file has to be made. */
+/** Resolves the entry to lock. If the path does not exist, it resolves the parent folder and sets `missingName`. */
 export function lockTarget({
   entryId,
   path,
@@ -57,27 +60,27 @@ export function lockTarget({
   };
 }
 
-/** A new lock, on a new empty file if the name is free. */
+/** Takes a new lock. If the name is free, it first creates an empty file. */
 export function decideLockEntry(
   tables: TableReader,
   { token, isShared, isDeep, ownerXml, timeoutSeconds, appPasswordSha256, clientId }: CommandOf<"lockEntry">,
   context: Request & MayDraft & { readonly found: { readonly missingName?: string } },
 ): DecideResult {
   const { account, found, atMs } = context;
-  if (!/^[\x21-\x7e]{1,100}$/.test(token)) return invalid("A lock token is a URI of at most 100 characters");
+  if (!/^[\x21-\x7e]{1,100}$/.test(token)) return invalid("A lock token must be a URI of at most 100 characters");
   if (utf8Length(ownerXml) > lockOwnerBytesMax)
-    return invalid(`The owner of a lock is described in at most ${lockOwnerBytesMax} bytes`);
-  if (appPasswordSha256.length !== 0 && appPasswordSha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
+    return invalid(`The description of a lock's owner can have at most ${lockOwnerBytesMax} bytes`);
+  if (appPasswordSha256.length !== 0 && appPasswordSha256.length !== sha256Bytes) return malformedSha256;
   const password = appPasswordSha256.length === 0 ? undefined : tables.get(appPasswordTable, [appPasswordSha256]);
   if (appPasswordSha256.length > 0 && password?.userId !== account.userId)
-    return refuse("unauthenticated", "This app password has ended.");
-  const made =
+    return refuse("unauthenticated", "This app password has been revoked.");
+  const created =
     found.missingName === undefined
       ? undefined
       : decideEmptyFile(tables, { name: found.missingName, clientId }, context);
-  if (made?.ok === false) return made;
+  if (created?.ok === false) return created;
   const lock = {
-    entryId: made?.value.outcome.entryId ?? found.entryId,
+    entryId: created?.value.outcome.entryId ?? found.entryId,
     token,
     isShared,
     isDeep,
@@ -89,16 +92,19 @@ export function decideLockEntry(
     expiresAtMs: expiryOf(timeoutSeconds, atMs),
     isLapsed: false,
   };
-  const aboveIds = made === undefined ? found.ancestorIds : [found.entryId, ...found.ancestorIds];
+  const aboveIds = created === undefined ? found.ancestorIds : [found.entryId, ...found.ancestorIds];
   const set = decideSet(tables, lock, aboveIds, { principal: account, atMs });
-  if (!set.ok || made === undefined) return set;
+  if (!set.ok || created === undefined) return set;
   return ok({
-    events: [...made.value.events, ...set.value.events],
-    outcome: { ...made.value.outcome, ...set.value.outcome },
+    events: [...created.value.events, ...set.value.events],
+    outcome: { ...created.value.outcome, ...set.value.outcome },
   });
 }
 
-/** It needs room for one byte: some clients tell their user of a full quota now or never. */
+/**
+ * Creates the empty file for a lock. It requires one free byte, because some clients report a full quota only at this
+ * point.
+ */
 function decideEmptyFile(
   tables: TableReader,
   wanted: MayBeSaving & { readonly name: string },
@@ -114,7 +120,7 @@ function decideEmptyFile(
   );
 }
 
-/** More time for a lock, also for a lapsed one. */
+/** Extends a lock, even if it has already expired. */
 export function decideRefreshLock(
   tables: TableReader,
   { timeoutSeconds }: CommandOf<"refreshLock">,
@@ -129,15 +135,16 @@ export function decideRefreshLock(
 
 const noSuchLock = refuse(
   "precondition",
-  "No lock with this token covers the file or folder. It may have ended.",
+  "No lock with this token covers the file or folder. The lock may have expired or been released.",
   "NoSuchLock",
 );
 
 function expiryOf(askedSeconds: number, atMs: number): number {
-  return atMs + 1000 * Math.ceil(1.5 * Math.min(askedSeconds || Infinity, askedSecondsMax));
+  const seconds = askedSeconds === 0 ? askedSecondsMax : Math.min(askedSeconds, askedSecondsMax);
+  return atMs + secondMs * Math.ceil(timeoutGraceFactor * seconds);
 }
 
-/** Stores a lock unless another one is in its way, and ends those that cover the same entry and protect nothing any more. */
+/** Stores a lock unless another lock conflicts with it. Inactive locks that cover the same entry are removed. */
 function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly number[], asker: Asker): DecideResult {
   const { entryId, holderId } = lock;
   const stored = [...ownLocks(tables, entryId), ...deepLocks(tables, aboveIds)];
@@ -146,14 +153,14 @@ function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly num
   const isFolder = locate(tables, entryId)?.entry.kind === entryKind.folder;
   const belowIds = lock.isDeep && isFolder ? lockedBelow(tables, entryId) : [];
   const conflicts = (other: PlacedLock) => !lock.isShared || !other.isShared;
-  const inTheWay =
+  const conflicting =
     active.find(conflicts) ??
     belowIds.flatMap((id) => ownLocks(tables, id)).find((one) => conflicts(one) && isActive(tables, one, asker.atMs));
-  if (inTheWay !== undefined) {
-    const coveredId = belowIds.includes(inTheWay.entryId) ? inTheWay.entryId : entryId;
-    // A new file is not there yet.
+  if (conflicting !== undefined) {
+    const coveredId = belowIds.includes(conflicting.entryId) ? conflicting.entryId : entryId;
+    // If the file is only about to be created, the refusal names its folder.
     const seenId = locate(tables, coveredId) === undefined ? (aboveIds[0] ?? 0) : coveredId;
-    return lockedRefusal(tables, inTheWay, { ...asker, entryId: seenId });
+    return lockedRefusal(tables, conflicting, { ...asker, entryId: seenId });
   }
   const isCounted = stored.some(({ token, isLapsed }) => token === lock.token && !isLapsed);
   const ownCount = active.filter((other) => other.entryId === entryId).length;
@@ -168,12 +175,15 @@ function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly num
 
 function checkLimits(tables: TableReader, holderId: number, ownCount: number): Refused | undefined {
   if (ownCount >= locksOfEntryMax)
-    return refuse("locked", `A file or folder has at most ${locksOfEntryMax} shared locks. Wait until one ends.`);
+    return refuse(
+      "locked",
+      `A file or folder can have at most ${locksOfEntryMax} shared locks. Wait until one is released.`,
+    );
   if (lockCountsOf(tables, holderId).activeCount < locksOfAccountMax) return undefined;
-  return refuse("tooBusy", `An account holds at most ${locksOfAccountMax} locks. Close some files first.`);
+  return refuse("tooBusy", `An account can hold at most ${locksOfAccountMax} locks. Close some files first.`);
 }
 
-/** The end of a lock, by its holder. */
+/** Releases a lock on behalf of its holder. */
 export function decideUnlockEntry(
   tables: TableReader,
   { token }: CommandOf<"unlockEntry">,
@@ -181,23 +191,25 @@ export function decideUnlockEntry(
 ): DecideResult {
   const lock = locksCovering(tables, found).find((one) => one.token === token && hasAccess(tables, one, atMs));
   if (lock === undefined) return noSuchLock;
-  if (lock.holderId !== account.userId) return refuse("denied", "This lock is somebody else's.");
+  if (lock.holderId !== account.userId) return refuse("denied", "This lock belongs to another user.");
   return ok({ events: endEvents([lock]), outcome: {} });
 }
 
-/** The locks that cover an entry, if the principal may break all of them. Errors: `notFound`, `denied`. */
+/**
+ * Resolves the locks that cover an entry, provided that the principal may break them all. Errors: `notFound`, `denied`.
+ */
 export function breakableLocks(entryId: number): Resource<readonly PlacedLock[]> {
   return (tables, principal) => {
     const found = aliveEntry("read", entryId)(tables, principal);
     if (!found.ok) return found;
-    // Regardless of the time, so that whatever is still shown can be broken.
+    // The time 0 ignores expiry, so that every lock that is still shown can be broken.
     const locks = locksCovering(tables, found.value).filter((lock) => isActive(tables, lock, 0));
     if (locks.every((lock) => mayBreak(tables, lock, principal))) return ok(locks);
-    return refuse("denied", "Only its holder, the owner and managers can break a lock.");
+    return refuse("denied", phrase("Only the person who holds a lock, the owner and managers can break it."));
   };
 }
 
-/** The end of locks, after which their tokens don't count either. */
+/** Removes locks without their holders' consent. Unlike expiry, this also invalidates their tokens. */
 export function decideBreakLocks(entryId: number, locks: readonly PlacedLock[]): Decision {
   const events = endEvents(locks).map((event) => ({
     ...event,

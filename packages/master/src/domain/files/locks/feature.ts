@@ -28,11 +28,12 @@ import {
 } from "./decide.ts";
 import { lockedBelow } from "./judge.ts";
 import { decideExpireLocks, decideReviewLocks, evolveLockReviewAdvanced } from "./upkeep.ts";
+const listedLockedMax = 200;
 
 /** A lock changes neither the ETag of its entry nor its revision. */
 const aboutLocks = { ...aboutEntry, since: "first", passesLocks: true } as const;
 
-/** Write locks, as WebDAV has them (ADR 58). */
+/** WebDAV write locks (ADR 58). */
 export const locksFeature = [
   defineCommand("lockEntry", {
     since: "first",
@@ -41,7 +42,7 @@ export const locksFeature = [
     access: (lock) => ({ account: ownAccount, found: lockTarget(lock) }),
     decide: decideLockEntry,
   }),
-  // LibreOffice never refreshes a lock again after one refusal.
+  // This is allowed on a full disk, because LibreOffice stops refreshing a lock after a single refusal.
   defineCommand("refreshLock", {
     since: "first",
     onFullDisk: "allow",
@@ -93,7 +94,7 @@ export const locksFeature = [
       writeLocks(tables, entryId, locks);
     },
     describe: ({ entryId, brokenHolderId }, tables) =>
-      `Lock on ${entryName(tables, entryId)} ${brokenHolderId === undefined ? "ended" : "broken"}`,
+      `Lock on ${entryName(tables, entryId)} ${brokenHolderId === undefined ? "released" : "broken"}`,
     activity: [
       {
         kind: {
@@ -118,7 +119,7 @@ export const locksFeature = [
     answer: (tables, _request, { view, found }) =>
       create(ListLockedResponseSchema, {
         entries: lockedBelow(tables, found.entryId)
-          .slice(0, 200)
+          .slice(0, listedLockedMax)
           .flatMap((entryId) => entryWithFolderPath(tables, view, entryId) ?? []),
         totalCount: orderedCount(tables, lockedBelowSet(found.entryId)),
       }),

@@ -52,7 +52,7 @@ function attempt(who: number | Principal, command: DomainCommand, ...lockTokens:
   return result;
 }
 
-/** "done", or the kind of the refusal. */
+/** Runs a request, and returns "done" or the kind of the refusal. */
 function run(...request: Parameters<typeof attempt>): string {
   const result = attempt(...request);
   return result.ok ? "done" : result.error.kind;
@@ -88,7 +88,7 @@ function tokensOn(entryId: number, userId: number = ann): string[] {
 }
 
 describe("a locked file", () => {
-  /** Each gives a command of Ann's, after what has to be done before the file is locked. */
+  /** Each function prepares a test before the file is locked, and returns the command that Ann then sends. */
   const ways: Record<string, [keepsLock: boolean, prepare: () => DomainCommand]> = {
     saving: [true, saving],
     "saving the same content": [
@@ -128,7 +128,7 @@ describe("a locked file", () => {
     if (keepsLock) expect(tokensOn(fileId)).toEqual([token]);
   });
 
-  test("can be copied, shared and pinned, keeps its ETag, and leaves its neighbours free", () => {
+  test("can be copied, shared and pinned, keeps its ETag, and does not affect other files", () => {
     const tags = () =>
       [fileId, ann].map((id) => world.ask(asAccount(ann), "getEntry", { entryId: BigInt(id) }).entry?.tag);
     const before = tags();
@@ -144,7 +144,7 @@ describe("a locked file", () => {
     ]).toEqual(Array(5).fill("done"));
   });
 
-  test("takes times and the attributes of Windows without a token, but no other property, not even the same again", () => {
+  test("accepts times and Windows attributes without a token, but no other property, even with an unchanged value", () => {
     const token = lock(ann, fileId);
     const setting = (namespace: string, name: string) =>
       ({
@@ -162,13 +162,14 @@ describe("a locked file", () => {
     expect([run(ann, other), run(ann, other, token), run(ann, other)]).toEqual(["locked", "done", "locked"]);
   });
 
-  test("takes its token only from its holder, and says who that is", () => {
+  test("accepts its token only from the lock's holder, and names the holder in refusals", () => {
     const tokenSha256 = world.token();
     const password = { userId: bob, name: "Laptop", isReadOnly: false, folderId: 0, lifetimeMs: 0 };
     world.must({ kind: "createAppPassword", tokenSha256, ...password });
     const token = lock(bob, fileId, { appPasswordSha256: tokenSha256 });
     world.atMs += 120_000;
-    const said = '"plan.odt" was locked by bob@example.org on "Laptop" 2 minutes ago. Wait until it is closed, or';
+    const said =
+      '"plan.odt" was locked by bob@example.org on "Laptop". The lock is 2 minutes old. Wait until it is closed, or';
     expect([messageOf(ann, saving(), token), messageOf(cy, saving(), token)]).toEqual([
       `${said} break the lock. Nothing was changed.`,
       `${said} ask the owner to break the lock. Nothing was changed.`,
@@ -231,7 +232,7 @@ describe("a locked folder", () => {
       expect(messageOf(ann, command, token)).toBe("");
   });
 
-  test("takes nothing from the trash or through a link, whose visitors see no lock", () => {
+  test("accepts nothing from the trash or through a link, and link visitors do not see the lock", () => {
     const plain = {
       passwordHash: "",
       expiresAtMs: 0,
@@ -259,7 +260,7 @@ describe("a locked folder", () => {
     expect(world.ask(visitor("viewer"), "getEntry", { entryId: BigInt(docsId) }).entry?.locks).toEqual([]);
   });
 
-  test("shows its lock below a share without its own name or id, and is refreshed and unlocked from below", () => {
+  test("hides its name and id from guests of a subfolder, who still see the lock and can refresh or release it", () => {
     const token = lock(ann, aboveId, { isDeep: true });
     lock(bob, bob, { isDeep: true });
     expect([tokensOn(fileId, bob), tokensOn(fileId), tokensOn(spareId)]).toEqual([[token], [token], []]);
@@ -274,7 +275,7 @@ describe("a locked folder", () => {
   });
 });
 
-test("an exclusive lock is alone; of shared ones each token is enough", () => {
+test("an exclusive lock allows no other lock, and the token of any one shared lock is enough", () => {
   const shared = { isShared: true };
   const tokens = [lock(bob, fileId, shared), lock(cy, fileId, shared), lock(ann, aboveId, { ...shared, isDeep: true })];
   expect([run(ann, locking(fileId)), run(ann, locking(docsId)), run(ann, locking(ann, { isDeep: true }))]).toEqual(
@@ -287,7 +288,7 @@ test("an exclusive lock is alone; of shared ones each token is enough", () => {
   expect([run(ann, locking(spareId, shared)), run(ann, locking(ann))]).toEqual(["locked", "done"]);
 });
 
-test("locking a free name makes an empty file in the same step, if there is room for a byte", () => {
+test("locking a free name creates an empty file in the same step, if at least one byte is free", () => {
   const free = (name: string) => locking(0, { path: `/Shared with me/Docs/${name}` });
   const made = attempt(bob, free("new"));
   expect(made.ok && made.value.events.map(({ kind }) => kind)).toEqual(["fileCreated", "versionCommitted", "lockSet"]);
@@ -317,7 +318,7 @@ describe("time", () => {
     expect(checkDeadline("lock-expiry", world.tables)).toBe(atMs + 1000 * grantedSeconds);
   });
 
-  test("a lapsed token counts until somebody else changes or locks the file", () => {
+  test("an expired token stays valid until somebody else changes or locks the file", () => {
     const lapse = () => ((world.atMs += 271_000), settle());
     const token = lock(bob, fileId);
     lapse();
@@ -332,13 +333,13 @@ describe("time", () => {
     expect([run(bob, saving(), second), run(bob, refreshing(), second)]).toEqual(["locked", "precondition"]);
   });
 
-  test("many locks end in small steps, and only some are kept", () => {
+  test("many locks expire in small steps, and only a limited number of expired locks is kept", () => {
     world.folder(ann, docsId, "Inner");
     for (let at = 0; at <= lapsedOfAccountMax; at++)
       lock(bob, 0, { path: `/Shared with me/Docs/${at % 2 === 0 ? "" : "Inner/"}${at}` });
     expect(world.ask(asAccount(ann), "listLocked", { folderId: BigInt(ann) }).totalCount).toBe(lapsedOfAccountMax + 1);
     world.atMs += 300_000;
-    // They don't all fit into one command.
+    // One command cannot check all these locks.
     expect(run(ann, trashing(aboveId))).toBe("locked");
     world.largestBatchRows = 0;
     settle();
@@ -352,7 +353,7 @@ test.each<[string, (tokenSha256: Uint8Array) => unknown]>([
   ["role", () => share(bob, roles.viewer)],
   ["account", () => world.must({ kind: "changeUser", userId: bob, isDisabled: true } as DomainCommand)],
   ["app password", (tokenSha256) => world.must({ kind: "endAppPassword", userId: bob, tokenSha256 })],
-])("a lock ends with its holder's %s", (_name, takeAway) => {
+])("a lock is removed when its holder loses their %s", (_name, takeAway) => {
   const tokenSha256 = world.token();
   const password = { userId: bob, name: "Laptop", isReadOnly: false, folderId: 0, lifetimeMs: 0 };
   world.must({ kind: "createAppPassword", tokenSha256, ...password });
@@ -364,14 +365,14 @@ test.each<[string, (tokenSha256: Uint8Array) => unknown]>([
   expect([tokensOn(fileId), tokensOn(spareId)]).toEqual([[], [kept]]);
 });
 
-test("a share that comes back at once does not bring its locks back", () => {
+test("removing a share and immediately granting it again does not restore its locks", () => {
   lock(bob, fileId);
   share(bob, roles.viewer);
   share(bob, roles.editor);
   expect(tokensOn(fileId)).toEqual([]);
 });
 
-test("the holder, the owner and managers break a lock, whose token then counts no more", () => {
+test("the holder, the owner and managers can break a lock, which invalidates its token", () => {
   const breaking = { kind: "breakLocks", entryId: fileId } as const;
   const outcomes = [cy, bob, ann].map((userId) => {
     if (tokensOn(fileId).length === 0) lock(bob, docsId, { isDeep: true });

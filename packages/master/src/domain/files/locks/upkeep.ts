@@ -1,19 +1,20 @@
-/** The leader's work on locks: they lapse at their time, and end when their holders have lost access. */
+/**
+ * The leader's background work on locks. It marks them as expired, and removes those whose holders have lost access.
+ */
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { counterTable } from "../../kernel/state.ts";
-import { orderedPage } from "../../store/ordered-index.ts";
+import { setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
+import { firstIds } from "../tree/ids.ts";
 import { dueAtMsOf, lockCountsOf, lockExpirySet, ownLocks, reviewCounter, type PlacedLock } from "../tree/locks.ts";
 import { endEvents, reviewStep } from "./judge.ts";
 
-/** Entries of one step. Each changes its rows, and the index of every folder above it. */
+/** The most entries that one step handles. Each changes its own rows and the index of every folder above it. */
 const stepEntriesMax = 100;
-/** Further locks of an account end when they expire. */
+/** The most expired locks that are kept for an account. Additional locks are removed as soon as they expire. */
 export const lapsedOfAccountMax = 1000;
 
-/** The next step of expiry. No events: nothing is due. */
+/** Decides the controller's next step in expiring locks. The decision has no events if nothing is due. */
 export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
   const events: DomainEvent[] = [];
   const lapsedCounts = new Map<number, number>();
@@ -23,7 +24,7 @@ export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
     lapsedCounts.set(lock.holderId, count + 1);
     return true;
   };
-  for (const entryId of orderedPage(tables, lockExpirySet, { offset: 0, limit: stepEntriesMax }).map(idAtEnd)) {
+  for (const entryId of firstIds(tables, lockExpirySet, stepEntriesMax)) {
     const due = ownLocks(tables, entryId).filter((lock) => dueAtMsOf(lock) <= atMs);
     if (due.length === 0) break;
     const kept = due.filter(isKept);
@@ -33,7 +34,10 @@ export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
   return { events, outcome: {} };
 }
 
-/** The next step of looking through all locks after a change of access. No events: there was none. */
+/**
+ * Decides the next step in reviewing all locks after a change of access. The decision has no events if no review is
+ * running.
+ */
 export function decideReviewLocks(tables: TableReader, atMs: number): Decision {
   const step = reviewStep(tables, atMs);
   if (step === undefined) return { events: [], outcome: {} };
@@ -43,7 +47,7 @@ export function decideReviewLocks(tables: TableReader, atMs: number): Decision {
   };
 }
 
-/** Stores how far the review is. */
+/** Stores the progress of the review. */
 export function evolveLockReviewAdvanced(tables: Tables, { nextEntryId }: EventOf<"lockReviewAdvanced">): void {
-  tables.set(counterTable, [reviewCounter], { value: nextEntryId });
+  setCounter(tables, reviewCounter, nextEntryId);
 }

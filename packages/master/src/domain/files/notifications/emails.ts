@@ -1,8 +1,8 @@
 /**
- * Notifications by e-mail. A recipient is queued with the time at which their next e-mail may be sent. The leader then
- * marks the e-mail as due, and the first gateway that claims it sends it.
+ * Sends notifications by e-mail. A recipient is queued with the time at which their next e-mail may be sent. The leader
+ * then marks the e-mail as due, and the first gateway that claims it sends it.
  */
-import { ok } from "@holdfast/base";
+import { dayMs, minuteMs, ok } from "@holdfast/base";
 import { ListDueEmailsResponseSchema, type ListDueEmailsResponse } from "@holdfast/proto/master/v1/activity";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -15,9 +15,10 @@ import type { NotificationKinds } from "../../kernel/notifications.ts";
 import { invalid, unchanged } from "../../kernel/refusals.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { languagesOf, usersTable } from "../../kernel/users.ts";
-import { orderedHas, orderedInsert, orderedPage, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
+import { orderedHas, orderedInsert, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { firstIds } from "../tree/ids.ts";
 import {
   changeRecipient,
   dueEmailsSet,
@@ -25,13 +26,12 @@ import {
   recipientOf,
   waitingEmailsSet,
 } from "../tree/notifications.ts";
-import { notificationsFor, receivedBy } from "./inbox.ts";
+import { notificationsFor, newestNumberOf } from "./inbox.ts";
 
 /** The shortest time between two e-mails to one person. Each e-mail reports everything that is new. */
-export const emailPauseMs = 10 * 60_000;
+export const emailPauseMs = 10 * minuteMs;
 /** The most e-mails that one person gets in any 24 hours. */
 export const dailyEmailsMax = 10;
-const dayMs = 86_400_000;
 const claimedAtOnceMax = 20;
 
 /** Queues an e-mail for a person or a group. It is due at the leader time `fromMs`, or later if their limits require. */
@@ -45,11 +45,12 @@ export function queueEmail(tables: Tables, recipientId: number, fromMs: number):
   if (dueAtMs === 0 || allowedAtMs < dueAtMs) changeRecipient(tables, recipientId, { dueAtMs: allowedAtMs });
 }
 
-/** The controller's next step: it queues the next members of a group that is due, or marks people's e-mails as due. */
+/**
+ * Decides the controller's next step. It queues the next members of a group that is due, or marks people's e-mails as
+ * due.
+ */
 export function decideDueEmails(tables: TableReader, atMs: number): Decision {
-  const ids = orderedPage(tables, waitingEmailsSet, { offset: 0, limit: batchCostMax })
-    .map(idAtEnd)
-    .filter((id) => recipientOf(tables, id).dueAtMs <= atMs);
+  const ids = firstIds(tables, waitingEmailsSet, batchCostMax).filter((id) => recipientOf(tables, id).dueAtMs <= atMs);
   const [groupId] = ids.filter((id) => tables.get(groupTable, [id]) !== undefined);
   const events: DomainEvent[] = [];
   if (groupId !== undefined) {
@@ -80,17 +81,19 @@ export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emails
   }
 }
 
-/** The notifications that a person has neither read nor been sent. There are none if the person gets no e-mails. */
+/**
+ * Returns the notifications that a person has neither read nor been e-mailed, or none if the person gets no e-mails.
+ */
 function unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number) {
   const { refusesEmails, readThroughNumber, emailedThroughNumber } = recipientOf(tables, userId);
   if (refusesEmails || tables.get(usersTable, [userId])?.isDisabled !== false) return [];
   return notificationsFor(tables, kinds, userId, Math.max(readThroughNumber, emailedThroughNumber));
 }
 
-/** The next e-mails that a gateway may claim. */
+/** Lists the next e-mails that a gateway may claim. */
 export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): Slices<ListDueEmailsResponse> {
   const emails = [];
-  for (const userId of orderedPage(tables, dueEmailsSet, { offset: 0, limit: claimedAtOnceMax }).map(idAtEnd)) {
+  for (const userId of firstIds(tables, dueEmailsSet, claimedAtOnceMax)) {
     const notifications = unsentFor(tables, kinds, userId);
     emails.push({
       userId,
@@ -109,7 +112,8 @@ export function decideClaimEmails(
   kinds: NotificationKinds,
   command: CommandOf<"claimEmails">,
 ): DecideResult {
-  if (command.userIds.length > claimedAtOnceMax) return invalid(`Claim at most ${claimedAtOnceMax} e-mails at once`);
+  if (command.userIds.length > claimedAtOnceMax)
+    return invalid(`At most ${claimedAtOnceMax} e-mails can be claimed in one request`);
   const throughNumber = Math.min(command.throughNumber, readCounter(tables, notificationCounter));
   const dueIds = [...new Set(command.userIds)].filter((id) => orderedHas(tables, dueEmailsSet, idKey(id)));
   if (dueIds.length === 0) return unchanged;
@@ -133,6 +137,6 @@ export function evolveEmailsClaimed(
   }
   for (const userId of [...userIds, ...skippedUserIds]) {
     orderedRemove(tables, dueEmailsSet, idKey(userId));
-    if ((receivedBy(tables, kinds, userId)[0]?.number ?? 0) > throughNumber) queueEmail(tables, userId, atMs);
+    if (newestNumberOf(tables, kinds, userId) > throughNumber) queueEmail(tables, userId, atMs);
   }
 }

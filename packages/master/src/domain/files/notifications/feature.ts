@@ -17,10 +17,10 @@ import {
   evolveGroupEmailsQueued,
   listDueEmails,
 } from "./emails.ts";
-import { notificationsFor, receivedBy } from "./inbox.ts";
+import { notificationsFor, newestNumberOf } from "./inbox.ts";
 import { inboxChanged } from "./recipients.ts";
 
-/** The notifications in the web app (ADR 49). `kinds` are those that the other features' events declare. */
+/** The notifications in the web app (ADR 49). `kinds` are the kinds of notification that the other features declare. */
 export const notificationsFeature = (kinds: NotificationKinds) => [
   defineCommand("markNotificationsRead", {
     since: "first",
@@ -29,7 +29,7 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
     access: () => ({ account: wholeAccount }),
     decide(tables, command, { account: { userId } }) {
       // The number is capped so that future notifications arrive unread.
-      const throughNumber = Math.min(command.throughNumber, receivedBy(tables, kinds, userId)[0]?.number ?? 0);
+      const throughNumber = Math.min(command.throughNumber, newestNumberOf(tables, kinds, userId));
       if (throughNumber <= recipientOf(tables, userId).readThroughNumber) return unchanged;
       return decided({ kind: "notificationsRead", userId, throughNumber });
     },
@@ -95,14 +95,14 @@ export const notificationEmailsFeature = (kinds: NotificationKinds) => [
     ...unannounced,
     since: "first",
     evolve: evolveEmailsFellDue,
-    describe: ({ userIds }) => `${counted(userIds.length, "e-mail")} with notifications fell due`,
+    describe: ({ userIds }) => `${counted(userIds.length, "e-mail")} with notifications became due`,
     changes: () => [{ kind: "personalList", userId: 0, list: "dueEmails" }],
   }),
   defineEvent("emailsClaimed", {
     ...unannounced,
     since: "first",
     evolve: (tables, event, context) => evolveEmailsClaimed(tables, kinds, event, context),
-    describe: ({ userIds }) => `A gateway took ${counted(userIds.length, "e-mail")} with notifications for sending`,
+    describe: ({ userIds }) => `A gateway claimed ${counted(userIds.length, "e-mail")} with notifications for sending`,
   }),
 
   defineQuery("listDueEmails", {

@@ -1,5 +1,5 @@
 /** Reads a person's notifications, and puts them into words. */
-import { asAccount, must, phrase, roleOf } from "@holdfast/base";
+import { asAccount, must, phrase, roleOf, type Phrase } from "@holdfast/base";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -16,74 +16,115 @@ import { entryWithFolderPath } from "../tree/shown.ts";
 /** The inbox of a person or a group keeps this many notifications, and a person is shown this many. */
 export const inboxMax = 100;
 
-/** A notification that has reached a person, directly or through a group. */
+/** The unset fields of a message that does not lead to a file or folder. */
+const noPlace = { entryId: 0, folderId: 0, path: "" };
+
+/** A notification from an inbox that has reached a person, directly or through a group. */
 type Received = Omit<StoredNotification, "kind"> & AddressedNotice & { readonly kind: NotificationKind };
 
-/** Every account gets this notification after a restore, so it is derived from the suspension and is in no inbox. */
-const accessSuspended: NotificationKind = {
-  name: "accessSuspended",
-  target: () => ({ item: "", ownerId: 0, place: { entryId: 0, folderId: 0, path: "" } }),
-  sentence: () =>
-    phrase(
-      "was restored from an earlier state. Confirm your suspended links, shares, app passwords and S3 keys on the Security page",
-    ),
-};
+/** The facts that every notification has, whether or not it comes from an inbox. */
+type Header = Pick<StoredNotification, "number" | "datedAtMs" | "actorId" | "sender">;
 
-/** A person's own notifications, and those of their groups since they joined, newest first. */
-export function receivedBy(tables: TableReader, kinds: NotificationKinds, readerId: number): readonly Received[] {
-  const received: Received[] = [];
-  for (const { granteeId: recipientId, sinceMs } of holderOf(tables, readerId).grantees)
-    for (const stored of tables.get(inboxTable, [recipientId])?.notifications ?? []) {
-      const kind = must(kinds.get(stored.kind), "every stored kind of notification is declared");
-      if (stored.atMs >= sinceMs && (stored.actorId !== readerId || kind.notifiesActor === true))
-        received.push({ ...stored, kind, readerId, recipientId });
-    }
-  return [...received, ...aboutSuspension(tables, readerId)].toSorted((one, other) => other.number - one.number);
+/** A notification in words, before it is converted to a message. */
+interface Worded extends Header {
+  readonly kindName: string;
+  readonly sentence: Phrase;
+  /** Where the notification leads. Undefined if it is not about a file or folder. */
+  readonly place?: NoticeTarget["place"];
 }
 
-function aboutSuspension(tables: TableReader, readerId: number): readonly Received[] {
-  const suspension = tables.get(suspensionTable, []);
-  if (suspension?.reason === undefined || readerId > suspension.throughUserId) return [];
-  const { notificationNumber: number, sinceMs: atMs } = suspension;
-  const details = { actorId: clusterActorId, sender: "", entryId: 0, role: 0, count: 1 };
-  return [{ ...details, number, kind: accessSuspended, atMs, datedAtMs: atMs, readerId, recipientId: readerId }];
+/** Returns the sequence number of the newest notification that a person has received, or 0 if there is none. */
+export function newestNumberOf(tables: TableReader, kinds: NotificationKinds, readerId: number): number {
+  const [newest] = receivedBy(tables, kinds, readerId);
+  return Math.max(newest?.number ?? 0, suspensionNotice(tables, readerId)?.number ?? 0);
 }
 
-/** A person's notifications with a number above `afterNumber`, without those about entries that they can't reach now. */
+/**
+ * Returns a person's notifications with a sequence number above `afterNumber`, newest first. Notifications about entries
+ * that the person can no longer access are skipped.
+ */
 export function notificationsFor(
   tables: TableReader,
   kinds: NotificationKinds,
-  userId: number,
+  readerId: number,
   afterNumber = 0,
 ): readonly PlainOf<Notification>[] {
-  const { readThroughNumber } = recipientOf(tables, userId);
-  const shown: PlainOf<Notification>[] = [];
-  for (const received of receivedBy(tables, kinds, userId)) {
-    const { number, kind } = received;
-    if (number <= afterNumber || shown.length === inboxMax) break;
-    const target = kind.target === undefined ? readableTarget(tables, received) : kind.target(tables, received);
-    const english = target && kind.sentence({ ...received, ...target }, tables);
-    if (target === undefined || english === undefined) continue;
-    shown.push({
-      number,
-      kind: kind.name,
-      atMs: received.datedAtMs,
-      actor: profileOf(tables, received.actorId),
-      ...sentenceFields(tables, received, { readerId: userId, english }),
-      isUnread: number > readThroughNumber,
-      ...target.place,
-    });
+  const all: Worded[] = [];
+  for (const received of receivedBy(tables, kinds, readerId)) {
+    if (received.number <= afterNumber || all.length === inboxMax) break;
+    const worded = putIntoWords(tables, received);
+    if (worded !== undefined) all.push(worded);
   }
-  return shown;
+  const suspension = suspensionNotice(tables, readerId);
+  if (suspension !== undefined && suspension.number > afterNumber) all.push(suspension);
+  return all
+    .sort(newestFirst)
+    .slice(0, inboxMax)
+    .map((worded) => toMessage(tables, worded, readerId));
 }
 
-/** The entry of a notification as the reader sees it, or undefined if they no longer have the role that it requires. */
+/** Returns a person's own notifications, and those that their groups have received since they joined, newest first. */
+function receivedBy(tables: TableReader, kinds: NotificationKinds, readerId: number): readonly Received[] {
+  const received: Received[] = [];
+  for (const { granteeId: recipientId, sinceMs: joinedAtMs } of holderOf(tables, readerId).grantees)
+    for (const stored of tables.get(inboxTable, [recipientId])?.notifications ?? []) {
+      const kind = must(kinds.get(stored.kind), "every stored kind of notification is declared");
+      const isOwnAction = stored.actorId === readerId && kind.notifiesActor !== true;
+      if (stored.atMs >= joinedAtMs && !isOwnAction) received.push({ ...stored, kind, readerId, recipientId });
+    }
+  return received.sort(newestFirst);
+}
+
+function newestFirst(one: Header, other: Header): number {
+  return other.number - one.number;
+}
+
+/** Every existing account is notified after a restore, so this notification is derived instead of stored in each inbox. */
+function suspensionNotice(tables: TableReader, readerId: number): Worded | undefined {
+  const suspension = tables.get(suspensionTable, []);
+  if (suspension?.reason === undefined || readerId > suspension.throughUserId) return undefined;
+  return {
+    kindName: "accessSuspended",
+    number: suspension.notificationNumber,
+    datedAtMs: suspension.sinceMs,
+    actorId: clusterActorId,
+    sender: "",
+    sentence: phrase(
+      "was restored from an earlier state. Confirm your suspended links, shares, app passwords and S3 keys on the Security page",
+    ),
+  };
+}
+
+/** Returns undefined if the reader may no longer see the notification. */
+function putIntoWords(tables: TableReader, received: Received): Worded | undefined {
+  const { kind } = received;
+  const target = kind.target === undefined ? readableTarget(tables, received) : kind.target(tables, received);
+  if (target === undefined) return undefined;
+  const sentence = kind.sentence({ ...received, ...target }, tables);
+  return sentence && { ...received, kindName: kind.name, sentence, place: target.place };
+}
+
+function toMessage(tables: TableReader, worded: Worded, readerId: number): PlainOf<Notification> {
+  const { number, kindName, datedAtMs, actorId, sentence, place = noPlace } = worded;
+  return {
+    number,
+    kind: kindName,
+    atMs: datedAtMs,
+    actor: profileOf(tables, actorId),
+    ...sentenceFields(tables, worded, { readerId, english: sentence }),
+    isUnread: number > recipientOf(tables, readerId).readThroughNumber,
+    ...place,
+  };
+}
+
+/** Describes a notification's entry as the reader sees it. Returns undefined if they no longer have the required role. */
 function readableTarget(tables: TableReader, { kind, readerId, entryId }: Received): NoticeTarget | undefined {
   const view = viewOf(tables, asAccount(readerId));
   const found = view.find(entryId);
   const { entry, folderPath } = entryWithFolderPath(tables, view, entryId) ?? {};
   if (entry === undefined || found === undefined || roleOf(readerId, found) < (kind.roleMin ?? 0)) return undefined;
   const folderId = entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId);
+  // Team folders are the only root folders that notifications refer to.
   const isTeamFolder = found.entry.parentId === 0;
   const name = `“${entry.name}”`;
   return {

@@ -36,7 +36,7 @@ function setUp() {
   return { world, ann, bob, share, listDue, send, told };
 }
 
-it("a person is told of a share, reads it, and is not told of what they have lost", () => {
+it("a person is notified of a share and can mark it as read, and sees no notification after losing the share", () => {
   const { world, ann, bob, share, told, send } = setUp();
   share("Plans");
   world.must({ kind: "markNotificationsRead", userId: bob, throughNumber: 999 });
@@ -47,7 +47,7 @@ it("a person is told of a share, reads it, and is not told of what they have los
   expect(send()).toEqual([]);
 });
 
-it("only the first gateway gets an e-mail, and none is due for who has turned them off", () => {
+it("only the first gateway claims an e-mail, and people who have turned e-mails off get none", () => {
   const { world, bob, share, listDue, send } = setUp();
   share("Plans");
   const claim = listDue();
@@ -58,7 +58,7 @@ it("only the first gateway gets an e-mail, and none is due for who has turned th
   expect(send()).toEqual([]);
 });
 
-it("nobody can flood another with e-mails, or push the shares of others out of the inbox", () => {
+it("nobody can flood another user with e-mails, or displace other people's notifications", () => {
   const { world, bob, share, send, told } = setUp();
   share("From Eve", bob, world.user("eve@example.org"));
   const sentCounts = Array.from({ length: inboxMax + 20 }, (_, number) => {
@@ -88,7 +88,7 @@ it("a share with a large group is one small batch, and each member gets one e-ma
   expect(send()).toEqual(userIds);
 });
 
-it("an offer is told while it holds, and both owners have the transfer in their activity", () => {
+it("an offer is shown while it is valid, and both owners see the transfer in their activity", () => {
   const { world, ann, bob, told } = setUp();
   const entryId = world.folder(ann.userId, ann.rootId, "Plans");
   const receiverName = "bob@example.org";

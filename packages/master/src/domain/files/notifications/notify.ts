@@ -27,7 +27,10 @@ export function notifyOfEvent(
   }
 }
 
-/** A notification replaces an earlier one of the same kind, actor and entry. If that was unread, their counts add up. */
+/**
+ * Adds a notification to an inbox. It replaces an earlier notification with the same kind, actor and entry. If that one
+ * was unread, their counts are added.
+ */
 function deliver(
   tables: Tables,
   recipientId: number,
@@ -53,7 +56,9 @@ function deliver(
   queueEmail(tables, recipientId, atMs + emailDelayMs);
 }
 
-/** A full inbox drops this one, so that somebody who floods it pushes out only their own notifications. */
+/**
+ * Chooses the notification to drop from a full inbox, so that an actor who floods the inbox displaces only their own.
+ */
 function oldestOfBusiestActor(notifications: readonly StoredNotification[]): StoredNotification | undefined {
   const byActor = [...Map.groupBy(notifications, ({ actorId }) => actorId).values()];
   return byActor.reduce((most, own) => (own.length >= most.length ? own : most)).at(-1);

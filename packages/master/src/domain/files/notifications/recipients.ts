@@ -1,4 +1,4 @@
-/** What features use to choose the recipients of a notification. */
+/** Helpers with which features choose the recipients of a notification. */
 import { roles } from "@holdfast/base";
 import type { FeedChange } from "../../kernel/feature.ts";
 import { idsIn } from "../../kernel/groups.ts";
@@ -10,7 +10,7 @@ import { granteesSet, shareTable } from "../tree/shares.ts";
 /** One notification goes to at most this many people and groups, which limits the size of its batch. */
 export const recipientsMax = 20;
 
-/** Who is notified on behalf of an owner: the person, or the first people and groups that manage the team folder. */
+/** Returns who is notified on behalf of an owner: the person themselves, or the first managers of a team folder. */
 export function representativesOf(tables: TableReader, ownerId: number): readonly number[] {
   const rootId = teamOf(tables, ownerId)?.rootEntryId;
   if (rootId === undefined) return [ownerId];
@@ -18,13 +18,13 @@ export function representativesOf(tables: TableReader, ownerId: number): readonl
   return idsIn(tables, granteesSet(rootId)).filter(isManager).slice(0, recipientsMax);
 }
 
-/** The representatives of an entry's owner. There are none if the entry is deleted or hidden. */
+/** Returns who is notified on behalf of an entry's owner. The list is empty if the entry is deleted or hidden. */
 export function ownersOfEntry(tables: TableReader, entryId: number): readonly number[] {
   const ownerId = locate(tables, entryId)?.ownerId;
   return ownerId === undefined ? [] : representativesOf(tables, ownerId);
 }
 
-/** The change that makes a person's open pages reload their notifications. */
+/** Returns the feed change that makes the web app reload a person's notifications. */
 export function inboxChanged(userId: number): FeedChange {
   return { kind: "personalList", userId, list: "notifications" };
 }

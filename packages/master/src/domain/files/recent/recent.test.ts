@@ -2,7 +2,7 @@ import { asAccount } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
-import { recentFilesMax, recentTable } from "./feature.ts";
+import { recentFilesMax, recentTable } from "./list.ts";
 
 function setUp() {
   const world = new DomainWorld();
@@ -15,7 +15,7 @@ function setUp() {
   return { world, userId, rootId, open, listed };
 }
 
-test("Recent goes by what the person did, within their reach and outside the trash", () => {
+test("Recent lists the files that the person worked on, if they are still accessible and not in the trash", () => {
   const { world, userId, rootId, open, listed } = setUp();
   const folderId = world.folder(userId, rootId, "Trips");
   const entryId = world.file(userId, folderId, "a");
@@ -27,7 +27,7 @@ test("Recent goes by what the person did, within their reach and outside the tra
   expect(listed()).toEqual(["b changed", "c uploaded"]);
 });
 
-test("the files of a copied folder are left out", () => {
+test("the files of a copied folder are not listed", () => {
   const { world, userId, rootId, listed } = setUp();
   const folderId = world.folder(userId, rootId, "Trips");
   const entryId = world.file(userId, folderId, "a");
@@ -37,7 +37,7 @@ test("the files of a copied folder are left out", () => {
   expect(listed()).toEqual(["b uploaded", "a uploaded"]);
 });
 
-test("a file that was just opened is not written again", () => {
+test("opening a file again immediately writes no event", () => {
   const { world, userId, rootId, open } = setUp();
   const entryIds = ["a", "b"].map((name) => world.file(userId, rootId, name));
   const countAfterOpening = () => {
@@ -49,7 +49,7 @@ test("a file that was just opened is not written again", () => {
   expect(countAfterOpening()).toBe(4);
 });
 
-test("a large folder that was uploaded and deleted leaves the earlier files, and gives its places back", () => {
+test("uploading and deleting a large folder keeps the earlier files listed, and frees its slots", () => {
   const { world, userId, rootId, listed } = setUp();
   const upload = (parentId: number, count: number, prefix: string) => {
     for (let number = 0; number < count; number++) world.file(userId, parentId, `${prefix}${number}`);
@@ -65,7 +65,7 @@ test("a large folder that was uploaded and deleted leaves the earlier files, and
   expect(listed()).toHaveLength(recentFilesMax);
 });
 
-test("the list is bounded, and goes with its account", () => {
+test("the list is bounded, and is deleted with its account", () => {
   const { world, userId, rootId, listed } = setUp();
   for (let count = 0; count <= recentFilesMax; count++) world.file(userId, rootId, `${count}`);
   expect([listed().length, listed().at(-1)]).toEqual([recentFilesMax, "0 uploaded"]);

@@ -1,5 +1,5 @@
-/** The activity and notifications of delete markers and Object Lock. Object Lock has them from the level `isolation`. */
-import { phrase, roles, type Phrase } from "@holdfast/base";
+/** The activity and notifications of delete markers and Object Lock. Object Lock reports them from feature level 10. */
+import { dayMs, phrase, roles, type Phrase } from "@holdfast/base";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
@@ -121,7 +121,7 @@ export const lockNotification: NotificationRule<LockEvent> = {
   kind: {
     ...forOwners,
     name: "versionsLocked",
-    quietForMs: 7 * 86_400_000,
+    quietForMs: 7 * dayMs,
     sentence: ({ item }) => phrase("locked files in {item} with Object Lock", { item }),
   },
   notice(event, tables) {

@@ -1,4 +1,4 @@
-/** Folders as buckets. */
+/** Creates, configures and lists S3 buckets, which are ordinary folders. */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { must, ok, type AccountPrincipal } from "@holdfast/base";
 import { BucketSettingsSchema, type Bucket, type BucketSettings } from "@holdfast/proto/model/v1/objects";
@@ -7,10 +7,9 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import { decided, refuse } from "../../kernel/refusals.ts";
-import { orderedPage, orderedRank } from "../../store/ordered-index.ts";
+import { orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
-import { type TopFolder } from "../changes/object-access.ts";
+import type { TopFolder } from "../changes/object-access.ts";
 import { checkConsent, versioningIsInherited } from "../changes/object-lock.ts";
 import { decideNewFolder } from "../changes/store-object.ts";
 import type { Destination, View } from "../tree/access.ts";
@@ -18,6 +17,7 @@ import { versioningIn } from "../tree/bucket-versioning.ts";
 import { bucketSettingsTable } from "../tree/buckets.ts";
 import { childNamed } from "../tree/children.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
+import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 
 const listedBucketsMax = 10_000;
@@ -26,22 +26,26 @@ const settingsBytesMax = 128 * 1024;
 /** In `childrenSet` the folders come before this key, and the files after it. */
 const firstFileKey = Uint8Array.of(1);
 
-/** A new bucket needs a name that S3 allows. Folders that exist are buckets whatever their names are. */
+/**
+ * Creates a bucket. Its name must follow the S3 naming rules, whereas existing folders are buckets whatever their
+ * names.
+ */
 export function decideCreateBucket(
   tables: TableReader,
   { bucket, hasObjectLock }: CommandOf<"createBucket">,
   { top, target, writer }: { readonly top: TopFolder; readonly target: Destination; readonly writer: AccountPrincipal },
 ): DecideResult {
-  // Before the name is judged: rclone creates its bucket before each upload.
+  // This is checked before the name, because rclone tries to create its bucket before every upload.
   const present = childNamed(tables, top.entryId, bucket)?.entry;
   if (bucket === top.ownName || present?.kind === entryKind.folder)
-    return refuse("nameTaken", "You have this bucket already.", "BucketAlreadyOwnedByYou");
-  if (!isBucketName(bucket)) {
-    const rule =
-      "3 to 63 small letters, digits, dots and hyphens, with a letter or digit at each end and beside each dot";
-    return refuse("invalidArgument", `The name of a bucket has ${rule}, and is no IP address.`, "InvalidBucketName");
-  }
-  if (present !== undefined) return refuse("nameTaken", "A file has the name of this bucket.", "BucketAlreadyExists");
+    return refuse("nameTaken", "You already have a bucket with this name.", "BucketAlreadyOwnedByYou");
+  if (!isBucketName(bucket))
+    return refuse(
+      "invalidArgument",
+      "A bucket name must have 3 to 63 lower-case letters, digits, dots and hyphens. It must have a letter or digit at each end and next to each dot, and must not be an IP address.",
+      "InvalidBucketName",
+    );
+  if (present !== undefined) return refuse("nameTaken", "A file with this name already exists.", "BucketAlreadyExists");
   const created = decideNewFolder(tables, target.folder, bucket, {});
   if (!created.ok || hasObjectLock !== true) return created;
   if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;
@@ -58,7 +62,7 @@ function isBucketName(name: string): boolean {
   return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
 }
 
-/** The settings that the command does not replace stay. */
+/** Replaces a bucket's tags, its CORS rules or both, and keeps the other settings. */
 export function decideSetBucketSettings(
   tables: TableReader,
   command: CommandOf<"setBucketSettings">,
@@ -72,13 +76,13 @@ export function decideSetBucketSettings(
   return decided({ kind: "bucketSettingsSet", entryId: bucket.entryId, settings });
 }
 
-/** The settings of a folder; empty ones if it has none. */
+/** Returns the bucket settings of a folder, which are empty by default. */
 export function settingsOf(tables: TableReader, { entryId, entry }: LocatedEntry): PlainOf<BucketSettings> {
   const row = entry.hasBucketSettings === true ? tables.get(bucketSettingsTable, [entryId]) : undefined;
   return plainOf(BucketSettingsSchema, fromBinary(BucketSettingsSchema, row?.settings ?? new Uint8Array(0)));
 }
 
-/** A folder as a bucket. */
+/** Describes a folder as a bucket. */
 export function bucketOf({
   entryId,
   entry,
@@ -87,15 +91,15 @@ export function bucketOf({
   return { name: entry.name, entryId, ownerId, createdAtMs: entry.createdAtMs };
 }
 
-/** By name. None if the top folder is in the trash, or no longer shared. */
+/** Lists the buckets, sorted by name. There are none if the top folder is in the trash or is no longer shared. */
 export function* listBuckets(tables: TableReader, top: TopFolder, view: View): Slices<readonly PlainOf<Bucket>[]> {
   const folder = view.find(top.entryId);
   if (folder === undefined) return [];
   const children = childrenSet(top.entryId);
   const limit = Math.min(listedBucketsMax, orderedRank(tables, children, firstFileKey));
   const buckets = top.ownName === undefined ? [] : [bucketOf(folder)];
-  for (const entryId of orderedPage(tables, children, { offset: 0, limit }).map(idAtEnd)) {
-    const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder is there");
+  for (const entryId of firstIds(tables, children, limit)) {
+    const entry = must(tables.get(entryTable, [entryId]), "a folder's child exists");
     if (entry.name === top.ownName) continue;
     if (buckets.push(bucketOf({ entryId, entry, ownerId: folder.ownerId })) % sliceBuckets === 0) yield;
   }

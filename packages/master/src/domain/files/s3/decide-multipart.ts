@@ -1,4 +1,7 @@
-/** Multipart uploads (ADR 67). Their parts are the pieces of ADR 60, so they are limited, listed and freed like all uploads. */
+/**
+ * S3 multipart uploads (ADR 67). Their parts are stored as the pieces of a named upload (ADR 60), so the usual limits,
+ * listing and cleanup apply.
+ */
 import { toBinary } from "@bufbuild/protobuf";
 import { checkModifiedAt, crc32OfSmall, inlineContentBytesMax, must, ok, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -9,12 +12,13 @@ import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision
 import type { EventOf } from "../../kernel/events.ts";
 import { decided, invalid, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { checksumOf } from "../changes/checksums.ts";
-import { decideContent, type SaveContext } from "../changes/commit.ts";
+import { checksumOf, sha256Bytes } from "../changes/checksums.ts";
+import { decideContent } from "../changes/commit.ts";
 import { isLost } from "../changes/lost-content.ts";
 import { objectAt } from "../changes/object-access.ts";
 import { checkStatedLock } from "../changes/object-lock.ts";
 import { checkMetadata } from "../changes/object-metadata.ts";
+import type { SaveContext } from "../changes/save-space.ts";
 import { isStaged } from "../changes/staging.ts";
 import { decideStoreObject } from "../changes/store-object.ts";
 import { wholeChunk } from "../changes/version-content.ts";
@@ -25,13 +29,13 @@ import { readVersion } from "../tree/versions.ts";
 import { checkSegmentChunks, decideJoinPieces, decideSegment } from "../uploads/decide-named.ts";
 import {
   checkNewUpload,
-  discarded,
   isOpen,
   partSizeBytesMax,
   uploadLifetimeMs,
   uploadPartsMax,
   type UploadContext,
 } from "../uploads/decide.ts";
+import { discarded } from "../uploads/discard.ts";
 import { segmentsOf, totalBytes } from "../uploads/pieces.ts";
 import { noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
 
@@ -39,7 +43,10 @@ type Context = Omit<UploadContext, "upload" | "target"> & { readonly upload: Mul
 type SegmentCommand = CommandOf<"storeMultipartSegment">;
 type SegmentFields = Result<Partial<EventOf<"uploadPartStored">>, Refusal>;
 
-/** An upload without parts. `target` is the bucket: the folders of the key are made at the end. */
+/**
+ * Starts a multipart upload. `target` is the bucket, because the key's folders are created only when the upload
+ * completes.
+ */
 export function decideCreateMultipartUpload(
   tables: TableReader,
   { uploadId, object, modifiedAtMs }: CommandOf<"createMultipartUpload">,
@@ -71,7 +78,10 @@ export function decideCreateMultipartUpload(
   return ok({ events: [started], outcome: { name: uploadId } });
 }
 
-/** A segment of a part. `source` is the file whose chunks it shares, if the writer may read that. */
+/**
+ * Stores one segment of a part. For a copied part, `source` is the file whose chunks it shares, if the writer may read
+ * it.
+ */
 export function decideStoreMultipartSegment(
   tables: TableReader,
   command: SegmentCommand,
@@ -80,7 +90,7 @@ export function decideStoreMultipartSegment(
   const { upload, atMs } = context;
   const { number, etag: pieceName, checksum } = command;
   if (!isOpen(upload, context)) return noSuchUpload;
-  if (number < 1 || number > uploadPartsMax) return invalid(`The number of a part is 1 to ${uploadPartsMax}`);
+  if (number < 1 || number > uploadPartsMax) return invalid(`A part number must be between 1 and ${uploadPartsMax}`);
   const bytes = command.shared === undefined ? ownBytes(tables, command) : sharedBytes(tables, command, context);
   if (!bytes.ok) return bytes;
   const ofPart = pieceName !== undefined && {
@@ -88,7 +98,7 @@ export function decideStoreMultipartSegment(
     checksumAlgorithm: checksum?.algorithm,
     checksum: checksum?.value,
   };
-  // The quota is told which file the object will replace.
+  // The quota check needs the folder and name of the file that the object will replace.
   const { parentId, name } = objectAt(tables, upload.parentId, upload.name)?.entry ?? upload;
   const placed = { upload: { ...upload, parentId, name }, target: { folder: upload.bucket, missingNames: [] } };
   const segment = { ...command, uploadId: upload.uploadId, pieceName };
@@ -98,15 +108,15 @@ export function decideStoreMultipartSegment(
 function ownBytes(tables: TableReader, command: SegmentCommand): SegmentFields {
   const { inlineContent, inlineSha256: sha256, lengthBytes } = command;
   if (inlineContent.length === 0) return checkSegmentChunks(tables, command) ?? ok({});
-  const isWhole = command.chunks.length === 0 && lengthBytes === inlineContent.length && sha256.length === 32;
+  const isWhole = command.chunks.length === 0 && lengthBytes === inlineContent.length && sha256.length === sha256Bytes;
   if (!isWhole || command.number !== 1 || lengthBytes > inlineContentBytesMax)
     return invalid(`Only a whole part 1 of up to ${inlineContentBytesMax} bytes can be stored without chunks`);
   return ok({ inlineContent, sha256, crc32: crc32OfSmall(inlineContent) });
 }
 
 /**
- * Packs are not shared, because compaction moves their files. Nor is a chunk that any other part holds. A staged file has
- * no chunk yet.
+ * Lets a segment share the chunks of an existing version. That is not possible for packs, because compaction moves
+ * their files, for chunks that another part holds, or for staged files, which have no chunk yet.
  */
 function sharedBytes(
   tables: TableReader,
@@ -125,8 +135,8 @@ function sharedBytes(
   const chunkIds = version.chunkIds.slice(first, first + count);
   const extents = chunkIds.map((chunkId) => wholeChunk(tables, chunkId));
   if (command.chunks.length > 0 || totalBytes(extents) !== command.lengthBytes)
-    return invalid("The length of a segment is that of the chunks which it shares");
-  // The only segment of a part drops all that its number had before.
+    return invalid("The length of a segment must equal the length of the chunks that it shares");
+  // A part that consists of one segment replaces everything that was stored under its number, which frees those chunks.
   const isOnly = command.segment === 0 && command.etag !== undefined;
   const dropped = isOnly ? segmentsOf(tables, upload.uploadId, command.number) : [];
   const freedIds = new Set(dropped.flatMap((segment) => segment.chunkIds));
@@ -135,7 +145,7 @@ function sharedBytes(
   return ok({ chunkIds, crc32: checksumOf(extents), isShared: true });
 }
 
-/** The parts become an object, as a PUT would store it. After a refusal the upload is as it was. */
+/** Joins the parts into an object, with the same rules as a PUT. A refusal leaves the upload unchanged. */
 export function decideCompleteMultipartUpload(
   tables: TableReader,
   { object, parts, checksum }: CommandOf<"completeMultipartUpload">,
@@ -143,7 +153,7 @@ export function decideCompleteMultipartUpload(
 ): DecideResult {
   const { upload } = context;
   if (!isOpen(upload, context)) return noSuchUpload;
-  if (parts.length === 0) return invalid("An object has at least one part");
+  if (parts.length === 0) return invalid("An object must have at least one part");
   const write = must(object, "an upload without an object has no bucket");
   const joined = decideJoinPieces(tables, upload, parts, (content) =>
     decideStoreObject(tables, { ...write, sizeBytes: content.sizeBytes }, context, (now, place) =>
@@ -156,7 +166,7 @@ export function decideCompleteMultipartUpload(
   return ok({ events, outcome: { ...outcome, objectResults } });
 }
 
-/** The chunks of its parts become garbage, unless versions hold them. */
+/** Cancels a multipart upload. The chunks of its parts become garbage, unless a version also holds them. */
 export function decideAbortMultipartUpload(
   tables: TableReader,
   _command: CommandOf<"abortMultipartUpload">,

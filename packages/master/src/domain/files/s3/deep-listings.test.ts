@@ -5,16 +5,19 @@ import { expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
 import { answerQuery } from "../../features.ts";
 
-test.each(["listObjects", "listObjectVersions"] as const)("%s lets other requests in between deep keys", (method) => {
-  const world = new DomainWorld();
-  const { userId, rootId } = world.user();
-  world.folder(userId, rootId, "bucket");
-  for (const top of ["a", "b", "c", "d"]) {
-    const object = { bucket: "bucket", key: top + "/x".repeat(250), etag: "e", metadata: new Uint8Array(0) };
-    world.must(commitFile({ userId, object }));
-  }
-  const request = create(QueryService.method[method].input, { bucket: "bucket", limit: 1000 });
-  const context = { index: 0n, nowMs: world.atMs, rankPlaces: () => [], freeBytes: () => 0 };
-  const pauses = [...answerQuery(world.tables, { method, request }, asAccount(userId), context)];
-  expect(pauses.length).toBeGreaterThanOrEqual(4);
-});
+test.each(["listObjects", "listObjectVersions"] as const)(
+  "%s yields to other requests while it lists deeply nested keys",
+  (method) => {
+    const world = new DomainWorld();
+    const { userId, rootId } = world.user();
+    world.folder(userId, rootId, "bucket");
+    for (const top of ["a", "b", "c", "d"]) {
+      const object = { bucket: "bucket", key: top + "/x".repeat(250), etag: "e", metadata: new Uint8Array(0) };
+      world.must(commitFile({ userId, object }));
+    }
+    const request = create(QueryService.method[method].input, { bucket: "bucket", limit: 1000 });
+    const context = { index: 0n, nowMs: world.atMs, rankPlaces: () => [], freeBytes: () => 0 };
+    const pauses = [...answerQuery(world.tables, { method, request }, asAccount(userId), context)];
+    expect(pauses.length).toBeGreaterThanOrEqual(4);
+  },
+);

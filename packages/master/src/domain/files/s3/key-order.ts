@@ -1,7 +1,7 @@
 /**
- * A tree in the order of its S3 keys. Folders that S3 has made have an index of their children in that order. Other
- * folders are sorted when they are read, or get the index when a listing first meets them large. So who does not use S3
- * pays nothing for it.
+ * Walks a folder tree in the order of its S3 keys. Folders that S3 created keep an index of their children in that
+ * order. Other folders are sorted on each read, and get an index only when a listing finds them too large for that.
+ * Accounts that do not use S3 therefore pay nothing for the index.
  */
 import { compareBytes, encodeUtf8, equalBytes, must } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
@@ -15,25 +15,25 @@ import { childKey, childrenByKeySet, keyIndexingTable, keyPartOf } from "../tree
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import { entryOf } from "../tree/evolve-entries.ts";
 
-/** A folder with more children is listed only through its index. */
+/** A folder with more children than this can be listed only through its index. */
 export const sortedChildrenMax = 256;
 const indexedAtOnceMax = 1000;
 /** Children are read in growing pages, because a listing may need only the first. */
 const pageSizes = { min: 8, max: 512 } as const;
-/** The work before other requests get a turn. A page of keys in a few folders needs less. */
+/** The amount of work after which a listing yields to other requests. A typical page of keys needs less. */
 const sliceCostMax = 2000;
-/** Opening a folder reads its index, and makes every key below it longer. */
+/** The cost of entering a folder, which reads its index and makes every key below it longer. */
 const folderCost = 24;
 const slash = 0x2f;
 const noBytes = new Uint8Array(0);
 
-/** The next step of indexing a folder, if it needs one. */
+/** Decides the next step in building a folder's index, if the folder needs one. */
 export function decideIndexKeys(tables: TableReader, folder: Child): DecideResult {
   if (isListable(tables, folder)) return unchanged;
   return decided({ kind: "keysIndexed", entryId: folder.entryId, childCount: indexedAtOnceMax });
 }
 
-/** From the first step on, `attach` and `detach` keep the index right for children that come and go. */
+/** Indexes the next children of a folder. From the first step on, `attach` and `detach` keep the index up to date. */
 export function evolveKeysIndexed(tables: Tables, { entryId, childCount }: EventOf<"keysIndexed">): void {
   const key = tables.get(keyIndexingTable, [entryId])?.afterKey ?? noBytes;
   const keys = orderedPageAfter(tables, childrenSet(entryId), { key, limit: childCount });
@@ -55,26 +55,29 @@ function isListable(tables: TableReader, folder: Child): boolean {
   return folder.entry.childCount <= sortedChildrenMax || isIndexed(tables, folder);
 }
 
-/** An entry with its key. That of a folder ends with "/". */
+/** An entry with its S3 key. A folder's key ends with "/". */
 export interface KeyedEntry extends Child {
   readonly key: string;
 }
 
-/** A folder that a walk is in. */
+/** A folder that the walk has entered, with the children that it has not visited yet. */
 interface Level {
   readonly key: string;
   readonly children: Iterator<Child, void>;
 }
 
-/** Walks through a bucket in the order of keys. A folder comes before what is in it, and is entered only on request. */
+/**
+ * Walks through a bucket in key order. A folder precedes its contents, and the walk visits these only after a call to
+ * `enter`.
+ */
 export class KeyWalk {
-  /** Set when the walk has met a folder that needs its index first. It ends there. */
+  /** Set when the walk has reached a folder that must be indexed first. The walk ends at that folder. */
   unindexedFolderId: number | undefined;
-  /** The work since the last slice ended, in units of one child that is read. */
+  /** The work done since the last slice ended. Reading one child costs 1. */
   #cost = 0;
   readonly #tables: TableReader;
   readonly #bucket: Child;
-  /** Small folders without an index, by id. */
+  /** The sorted children of small folders that have no index, by folder id. */
   readonly #sorted = new Map<number, readonly (Child & { readonly sortKey: Uint8Array })[]>();
   #levels: Level[] = [];
 
@@ -83,7 +86,7 @@ export class KeyWalk {
     this.#bucket = bucket;
   }
 
-  /** Goes on at the first key whose UTF-8 is not less than these bytes. */
+  /** Moves the walk to the first key whose UTF-8 bytes are greater than or equal to `from`. */
   seek(from: Uint8Array): void {
     this.#levels = [];
     let folder: KeyedEntry = { ...this.#bucket, key: "" };
@@ -100,20 +103,20 @@ export class KeyWalk {
     }
   }
 
-  /** Goes on with what is in the folder that `next` has just given. */
+  /** Continues the walk inside the folder that `next` has just returned. */
   enter(folder: KeyedEntry): void {
     if (folder.entry.childCount > 0)
       this.#levels.push({ key: folder.key, children: this.#childrenFrom(folder, noBytes) });
   }
 
-  /** Whether the walk has done enough work for one slice. If so, the next slice begins. */
+  /** Returns whether the walk has done enough work for one slice. If so, it starts counting the next slice. */
   endsSlice(): boolean {
     if (this.#cost < sliceCostMax) return false;
     this.#cost = 0;
     return true;
   }
 
-  /** Undefined at the end. */
+  /** Returns the next entry, or undefined at the end of the walk. */
   next(): KeyedEntry | undefined {
     for (let level = this.#levels.at(-1); level !== undefined; level = this.#levels.at(-1)) {
       const step = level.children.next();
@@ -159,6 +162,6 @@ export class KeyWalk {
 
   #child(entryId: number): Child {
     this.#cost++;
-    return { entryId, entry: must(this.#tables.get(entryTable, [entryId]), "what lies in a folder is there") };
+    return { entryId, entry: must(this.#tables.get(entryTable, [entryId]), "a folder's child exists") };
   }
 }

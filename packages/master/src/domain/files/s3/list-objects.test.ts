@@ -14,7 +14,7 @@ interface Listing {
 
 const compare = (one: string, other: string) => compareBytes(encodeUtf8(one), encodeUtf8(other));
 
-/** A bucket that S3 has not made, so it has no index at first. */
+/** Creates a bucket outside S3, so that it has no key index at first. */
 function start() {
   const world = new DomainWorld();
   const { userId, rootId } = world.user();
@@ -43,7 +43,7 @@ function listFlat(keys: Iterable<string>, { prefix, delimiter, after }: Listing)
   return [...new Set(items)].filter((item) => compare(item, after) > 0).sort(compare);
 }
 
-test("a bucket lists as a flat, sorted set of its keys would", () => {
+test("a bucket's listing equals that of a flat, sorted set of its keys", () => {
   const name = fc.constantFrom("a", "a-b", "a.b", "a0", "B", " ", "e\u0301", "\uff5e", "\u{1f600}");
   const anyKey = fc
     .tuple(fc.array(name, { minLength: 1, maxLength: 3 }), fc.constantFrom("", "", "/"))
@@ -75,7 +75,7 @@ test("a bucket lists as a flat, sorted set of its keys would", () => {
   );
 });
 
-test("a large folder is indexed in steps, while its children come and go", () => {
+test("a large folder is indexed in steps while children are added and removed", () => {
   const { world, userId, bucketId, put, remove, ask, listAll } = start();
   const keys = new Set(Array.from({ length: sortedChildrenMax + 10 }, (_, number) => `k${number}`));
   for (const key of keys) world.file(userId, bucketId, key);

@@ -14,7 +14,10 @@ import { KeyWalk } from "./key-order.ts";
 
 const pageKeysMax = 1000;
 
-/** A page of a bucket. What is below a common prefix is skipped, so the work does not grow with the bucket. */
+/**
+ * Returns a page of a bucket's objects. The keys below a common prefix are skipped, so the cost does not grow with the
+ * bucket.
+ */
 export function* listObjects(
   tables: TableReader,
   request: ListObjectsRequest,
@@ -40,7 +43,7 @@ export function* listObjects(
       else page.commonPrefixes.push(commonPrefix);
     }
     if (commonPrefix === undefined) walk.enter(found);
-    // All keys with the prefix of a folder are in it.
+    // If the common prefix is exactly this folder, not entering the folder already skips all its keys.
     else if (commonPrefix !== key || !key.endsWith("/")) walk.seek(beyond(commonPrefix));
     if (walk.endsSlice()) yield;
   }
@@ -50,7 +53,7 @@ export function* listObjects(
   return page;
 }
 
-/** The common prefix under which a key that has the prefix is listed; undefined if it is listed itself. */
+/** Returns the common prefix that a key is grouped under, or undefined if the key is listed individually. */
 export function commonPrefixOf(
   key: string,
   { prefix, delimiter }: Pick<ListObjectsRequest, "prefix" | "delimiter">,
@@ -59,7 +62,10 @@ export function commonPrefixOf(
   return at < 0 ? undefined : key.slice(0, at + delimiter.length);
 }
 
-/** The least key of a page. No key has a control character, so none lies between a text and that text with U+0001. */
+/**
+ * Returns the smallest key that a page can start with. Keys contain no control characters, so appending U+0001 to
+ * `after` skips no key.
+ */
 export function startOf(request: Pick<ListObjectsRequest, "prefix" | "delimiter" | "after">): Uint8Array {
   const [after = ""] = request.after.split("\0", 1);
   const prefix = encodeUtf8(request.prefix);
@@ -68,7 +74,7 @@ export function startOf(request: Pick<ListObjectsRequest, "prefix" | "delimiter"
   return compareBytes(start, prefix) > 0 ? start : prefix;
 }
 
-/** Sorts after all keys with this prefix, because UTF-8 has no byte 0xff. */
+/** Returns bytes that sort after all keys with this prefix. This works because UTF-8 never contains the byte 0xff. */
 export function beyond(prefix: string): Uint8Array {
   return concatBytes([encodeUtf8(prefix), Uint8Array.of(0xff)]);
 }

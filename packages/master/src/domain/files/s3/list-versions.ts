@@ -17,17 +17,17 @@ import { KeyWalk } from "./key-order.ts";
 import { beyond, commonPrefixOf, startOf } from "./list-objects.ts";
 
 const pageItemsMax = 1000;
-/** Items read before other work gets a turn. */
+/** The query yields to other work after this many items. */
 const sliceItems = 500;
 
-/** A version or a delete marker; without `item`, a common prefix. */
+/** One line of the listing: a version or a delete marker or, without `item`, a common prefix. */
 interface Line {
   readonly key: string;
   readonly item?: Item;
   readonly isLatest?: boolean;
 }
 
-/** A page of a bucket's versions and delete markers. A viewer gets only the current versions. */
+/** Returns a page of a bucket's versions and delete markers. Viewers get only the current versions. */
 export function* listObjectVersions(
   tables: TableReader,
   request: ListObjectVersionsRequest,
@@ -56,7 +56,7 @@ export function* listObjectVersions(
     ),
     commonPrefixes: lines.filter(({ item }) => item === undefined).map(({ key }) => key),
     nextAfter: last?.key,
-    // The number, also of a null version: it still tells the place when that has been deleted.
+    // This is the numeric id even for a "null" version, so that the position is still known if that version is deleted.
     nextAfterVersionId: last?.item && String(last.item.id),
     ownerId: bucket.ownerId,
     unindexedFolderId: walk.unindexedFolderId,
@@ -64,19 +64,16 @@ export function* listObjectVersions(
   return messageOf(ListObjectVersionsResponseSchema, page);
 }
 
-/** Merges the keys of the tree with those of the delete markers. It yields undefined when other work should get a turn. */
+/** Merges the keys of the folder tree with the keys of the delete markers. Yielding undefined lets other work run. */
 function* linesOf(
   tables: TableReader,
   request: ListObjectVersionsRequest,
   { bucket, walk, hasHistory }: { readonly bucket: Child; readonly walk: KeyWalk; readonly hasHistory: boolean },
 ): Generator<Line | undefined, undefined> {
   const { prefix, after, afterVersionId } = request;
-  if (
-    hasHistory &&
-    afterVersionId !== undefined &&
-    after.startsWith(prefix) &&
-    commonPrefixOf(after, request) === undefined
-  )
+  const resumesWithinKey =
+    afterVersionId !== undefined && after.startsWith(prefix) && commonPrefixOf(after, request) === undefined;
+  if (hasHistory && resumesWithinKey)
     for (const item of historyBelow(tables, keyIn(tables, bucket, after), afterVersionId)) yield { key: after, item };
   const hiddenFrom = (from: Uint8Array) =>
     hasHistory ? hiddenAfter(tables, bucket.entryId, from).next().value?.key : undefined;
@@ -110,7 +107,7 @@ function* linesOf(
   }
 }
 
-/** Saves looking for the markers of a key that is known to have none. */
+/** Returns the bucket as if it had no delete markers, which avoids a lookup for a key that is known to have none. */
 function withoutHidden({ entryId, entry }: Child): Child {
   return entry.hiddenCount === undefined
     ? { entryId, entry }

@@ -7,10 +7,10 @@ import { bucketNamed } from "../changes/object-access.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { ownUpload, type FoundUpload } from "../uploads/access.ts";
 
-/** A multipart upload with its bucket. It may have expired. */
+/** A multipart upload together with its bucket. The upload may have expired. */
 export type MultipartUpload = FoundUpload & { readonly bucket: LocatedEntry };
 
-/** The refusal when an upload is not there, or not the caller's. */
+/** The refusal for an upload that does not exist or belongs to somebody else. */
 export const noSuchUpload = refuse(
   "notFound",
   "The upload does not exist. It may have been completed or aborted, or have expired.",
@@ -19,7 +19,9 @@ export const noSuchUpload = refuse(
 
 const noName = { bucket: "", key: "", uploadId: "" };
 
-/** The caller's own upload, under its own bucket and key. Errors: those of `bucketNamed`, `noSuchUpload`. */
+/**
+ * Resolves the caller's own upload. The request must name the upload's bucket and key. Errors: `notFound`, `denied`.
+ */
 export function multipartUploadNamed(
   action: "read" | "add",
   { bucket: bucketName, key, uploadId }: PlainOf<MultipartUploadName> = noName,

@@ -13,7 +13,7 @@ import { getMultipartUpload, listMultipartUploads } from "./multipart-queries.ts
 
 const noObject = { bucket: "", key: "" };
 
-/** The multipart uploads of S3 (ADR 67). Their events are those of all uploads. */
+/** S3 multipart uploads (ADR 67). They use the same events as other uploads. */
 export const multipartFeature = [
   defineCommand("createMultipartUpload", {
     since: "first",
@@ -33,7 +33,7 @@ export const multipartFeature = [
     }),
     decide: decideStoreMultipartSegment,
   }),
-  // Its parts are stored already; refusing it on a full disk would keep them for nothing.
+  // This is allowed on a full disk, because the parts are already stored and a refusal would save no space.
   defineCommand("completeMultipartUpload", {
     since: "first",
     onFullDisk: "allow",

@@ -19,7 +19,7 @@ import { restOfTimeKey } from "../../store/time-key.ts";
 import { decodeMetadata } from "../changes/object-metadata.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { multipartUploadTable, uploadsOfUserSet, uploadTable } from "../tree/upload-tables.ts";
-import { isOthers } from "../uploads/access.ts";
+import { isHiddenFrom } from "../uploads/access.ts";
 import { isOpen, uploadLifetimeMs } from "../uploads/decide.ts";
 import { completePieces } from "../uploads/pieces.ts";
 import { commonPrefixOf } from "./list-objects.ts";
@@ -28,7 +28,7 @@ import { noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
 const pageUploadsMax = 1000;
 const sliceUploads = 2000;
 
-/** An upload with some of its complete parts. */
+/** Returns an upload with a page of its completed parts. */
 export function getMultipartUpload(
   tables: TableReader,
   { afterNumber, limit }: GetMultipartUploadRequest,
@@ -56,7 +56,7 @@ interface Listing extends QueryContext {
   readonly bucket: LocatedEntry;
 }
 
-/** An upload, or a common prefix that stands for it. */
+/** An upload, or a common prefix that groups several uploads. */
 interface Listed {
   readonly key: string;
   readonly keyBytes: Uint8Array;
@@ -65,7 +65,10 @@ interface Listed {
   readonly createdAtMs: number;
 }
 
-/** A page of the caller's uploads in a bucket. An account has a limited number, so they are sorted when they are listed. */
+/**
+ * Returns a page of the caller's uploads in a bucket. They are sorted on each request, because an account has only a
+ * limited number.
+ */
 export function* listMultipartUploads(
   tables: TableReader,
   request: ListMultipartUploadsRequest,
@@ -102,7 +105,7 @@ function* uploadsWithPrefix(
     const keys = orderedPage(tables, uploadsOfUserSet(account.userId), { offset, limit: sliceUploads });
     for (const id of keys.map((key) => toHex(restOfTimeKey(key)))) {
       const upload = tables.get(uploadTable, [id]);
-      if (!isOpen(upload, { atMs: nowMs }) || upload.isMultipart !== true || isOthers(account, upload)) continue;
+      if (!isOpen(upload, { atMs: nowMs }) || upload.isMultipart !== true || isHiddenFrom(account, upload)) continue;
       if (upload.parentId !== bucket.entryId || !upload.name.startsWith(request.prefix)) continue;
       const commonPrefix = commonPrefixOf(upload.name, request);
       const [key, uploadId] = commonPrefix === undefined ? [upload.name, id] : [commonPrefix, ""];

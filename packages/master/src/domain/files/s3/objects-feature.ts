@@ -45,7 +45,7 @@ function getObject(
   const version = item.entry && item.version;
   const modifiedAtMs = found && foreignModifiedAtMs(found.entry);
   const isRead = withLayout && found !== undefined && version !== undefined;
-  // Not by `create`, which takes several times as long.
+  // An object literal is several times faster than `create`.
   return {
     $typeName: "holdfast.master.v1.GetObjectResponse",
     etag,
@@ -75,7 +75,7 @@ function evolveObjectMetadataSet(tables: Tables, event: EventOf<"objectMetadataS
   const { entryId, versionId } = event;
   const objectMetadata = storedMetadata(event.objectMetadata);
   const entry = entryOf(tables, entryId);
-  const version = versionId === 0 ? undefined : must(readVersion(tables, versionId), "a changed version is there");
+  const version = versionId === 0 ? undefined : must(readVersion(tables, versionId), "a changed version exists");
   addMetadata(tables, entryId, event.objectMetadata.length - ((version ?? entry).objectMetadata?.length ?? 0));
   if (version === undefined) tables.set(entryTable, [entryId], { ...entry, objectMetadata });
   else writeVersion(tables, versionId, { ...version, objectMetadata });
@@ -89,7 +89,10 @@ function evolveBucketSettingsSet(tables: Tables, { entryId, settings }: EventOf<
   tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), hasBucketSettings });
 }
 
-/** Folders and files as the buckets and objects of S3 (ADR 63). A PUT is a `commitFile` or `commitUpload` with `object`. */
+/**
+ * Exposes folders and files as S3 buckets and objects (ADR 63). A PUT is a `commitFile` or `commitUpload` with `object`
+ * set.
+ */
 export const objectsFeature = [
   defineCommand("createBucket", {
     since: "first",
@@ -169,7 +172,7 @@ export const objectsFeature = [
     }),
     decide: decideSetObjectLock,
   }),
-  // Without it a bucket could not be listed, and so not be emptied.
+  // This is allowed on a full disk, because a large bucket could otherwise not be listed and emptied.
   defineCommand("indexKeys", {
     since: "first",
     onFullDisk: "allow",
@@ -184,7 +187,7 @@ export const objectsFeature = [
     evolve: evolveFolderMarked,
     journal: journalObject,
     describe: ({ entryId, isImplied }, tables) =>
-      `${entryName(tables, entryId)} is ${isImplied ? "an implied" : "a kept"} folder`,
+      `${entryName(tables, entryId)} is ${isImplied ? "an implied" : "an ordinary"} folder`,
     addsMetadata: true,
   }),
   defineEvent("objectMetadataSet", {
@@ -206,7 +209,7 @@ export const objectsFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveKeysIndexed,
-    describe: ({ entryId }, tables) => `Entries of ${entryName(tables, entryId)} indexed for S3`,
+    describe: ({ entryId }, tables) => `Contents of ${entryName(tables, entryId)} indexed for S3`,
   }),
 
   defineQuery("listBuckets", {

@@ -18,7 +18,7 @@ import {
   revealActivity,
 } from "./activity.ts";
 
-/** What versioning and Object Lock do to files and folders (ADR 66). The commands are those of `objectsFeature`. */
+/** The events of S3 versioning and Object Lock (ADR 66). `objectsFeature` defines the commands that produce them. */
 export const versioningFeature = [
   defineEvent("versioningSet", {
     ...unannounced,
@@ -44,13 +44,13 @@ export const versioningFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveMarkerAdded,
-    describe: ({ bucketId }, tables) => `A delete marker added in ${entryName(tables, bucketId)}`,
+    describe: ({ bucketId }, tables) => `Delete marker added in ${entryName(tables, bucketId)}`,
   }),
   defineEvent("deleteMarkerRemoved", {
     ...unannounced,
     since: "first",
     evolve: evolveMarkerRemoved,
-    describe: ({ bucketId }, tables) => `A delete marker removed in ${entryName(tables, bucketId)}`,
+    describe: ({ bucketId }, tables) => `Delete marker removed from ${entryName(tables, bucketId)}`,
   }),
   defineEvent("fileHidden", {
     ...aboutFiles,

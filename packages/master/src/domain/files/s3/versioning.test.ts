@@ -1,6 +1,5 @@
 import { asAccount, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import fc from "fast-check";
 import { beforeEach, describe, expect, inject, test } from "vitest";
 import { checkAgreement, rows } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
@@ -16,6 +15,7 @@ import { entryTable, versionTable } from "../tree/entries.ts";
 import type { ObjectLock } from "../tree/entry-record.ts";
 import { decideThinVersions } from "../versions/thinning.ts";
 import { checkObjectLock, sparingProtected } from "./judge-object-lock.ts";
+import fc from "fast-check";
 
 const [userId, bobId, bucket, dayMs] = [1, 2, "data", 86_400_000];
 let world: DomainWorld;
@@ -56,7 +56,7 @@ const freeAll = () => {
   while (world.apply(decideContinuePurge(world.tables, 5)) > 0);
 };
 
-/** Every page of a listing, as "key id", and "*" after the latest of a key. */
+/** Reads every page of a listing, and returns lines of the form "key id". The latest version of a key ends with "*". */
 function listed(limit = 1000, delimiter = ""): string[] {
   const lines: string[] = [];
   for (let from = {}; ;) {
@@ -70,7 +70,7 @@ function listed(limit = 1000, delimiter = ""): string[] {
   }
 }
 
-test("any writes and deletions leave the versions that S3's rules give, in pages of any size", () => {
+test("any sequence of writes and deletions leaves the versions that S3 specifies, for any page size", () => {
   const keys = ["a", "d-x", "d/b", "d/e/f"];
   const what = fc.constantFrom("put", "put", "delete", "deleteVersion", "deleteVersion", "toggle");
   const steps = fc.array(fc.record({ what, key: fc.constantFrom(...keys), pick: fc.nat(20) }), {
@@ -79,10 +79,10 @@ test("any writes and deletions leave the versions that S3's rules give, in pages
   });
   const property = fc.property(steps, fc.integer({ min: 1, max: 4 }), (played, limit) => {
     start();
-    // Newest first. A marker has no size.
+    // The items of each key, newest first. A delete marker has no size.
     const model = new Map<string, readonly { readonly id: string; readonly sizeBytes?: number }[]>();
     let state: "off" | "enabled" | "suspended" = "off";
-    // S3 forgets a replaced null version. The Drive keeps it, and may have it in the trash at the end.
+    // S3 no longer lists a replaced "null" version, but the version history keeps it, possibly in the trash.
     let replacedBytes = 0;
     for (const { what: step, key, pick } of played) {
       const before = model.get(key) ?? [];
@@ -124,7 +124,7 @@ test("any writes and deletions leave the versions that S3's rules give, in pages
   fc.assert(property, { numRuns: inject("isSoak") ? 1000 : 20, endOnFailure: true });
 });
 
-test("a file below a marker is out of reach, counts as older, follows a transfer and goes with its bucket", () => {
+test("a file behind a delete marker is inaccessible, counts as older versions, and is transferred and deleted with its bucket", () => {
   setVersioning({});
   const { entryId } = put("d/file", 5);
   for (let count = 0; count < 120; count++) remove("a");
@@ -143,7 +143,7 @@ test("a file below a marker is out of reach, counts as older, follows a transfer
   expect([rows(world, entryTable.tag).length, rows(world, versionTable.tag)]).toEqual([2, []]);
 });
 
-test("versions that come another way are never pushed out, thinned or evicted, and a long chain is purged in steps", () => {
+test("versions stored outside S3 are never deleted automatically, and a long version history is deleted in steps", () => {
   setVersioning({});
   const { entryId } = save(bucketId, "file", 0);
   for (let count = 1; count < 400; count++) save(bucketId, "file", 1);
@@ -166,7 +166,7 @@ describe("a bucket in a bucket", () => {
   };
   beforeEach(() => asInner({ kind: "createBucket", ...inner, hasObjectLock: true }));
 
-  test("loses no versions to a deletion without an id through the outer one", () => {
+  test("loses no versions when an object is deleted through the outer bucket without a version id", () => {
     const [{ entryId }] = [put("inner/file"), put("inner/file")];
     put("inner/held");
     const held = { ...inner, key: "held", lock: { hasLegalHold: true }, bypassesGovernance: false };
@@ -177,18 +177,21 @@ describe("a bucket in a bucket", () => {
     expect(world.tables.get(entryTable, [entryId])).toMatchObject({ versionCount: 2, parentId: 0 });
   });
 
-  test.each([{ isSuspended: true }, { hasObjectLock: true }])("keeps its Object Lock if the outer gets %o", (outer) => {
-    const versioning = { hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 1 };
-    asInner({ kind: "setVersioning", ...inner, versioning });
-    setVersioning({});
-    setVersioning(outer);
-    const { entryId } = put("inner/file");
-    expect([world.run(trash(entryId)), remove("inner/file").errorKind]).toEqual(["denied", "denied"]);
-    checkAgreement(world);
-  });
+  test.each([{ isSuspended: true }, { hasObjectLock: true }])(
+    "keeps its Object Lock if the outer bucket gets %o",
+    (outer) => {
+      const versioning = { hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 1 };
+      asInner({ kind: "setVersioning", ...inner, versioning });
+      setVersioning({});
+      setVersioning(outer);
+      const { entryId } = put("inner/file");
+      expect([world.run(trash(entryId)), remove("inner/file").errorKind]).toEqual(["denied", "denied"]);
+      checkAgreement(world);
+    },
+  );
 });
 
-test("the activity tells who made a file leave the Drive with a marker, and who brought it back", () => {
+test("the activity shows who hid a file with a delete marker, and who brought it back", () => {
   setVersioning({});
   put("file");
   world.actor = "user:1";
@@ -249,7 +252,7 @@ describe("Object Lock", () => {
     },
   );
 
-  test("a retention is only extended, unless the owner bypasses governance mode", () => {
+  test("a retention can only be extended, unless the owner bypasses governance mode", () => {
     const retention = (retentionMode: string, days: number) => ({ retentionMode, retainUntilMs: days * dayMs });
     put("file", 1, retention("GOVERNANCE", 2));
     expect([setLock("file", retention("GOVERNANCE", 1)), setLock("file", {})]).toEqual(["denied", "denied"]);
@@ -262,7 +265,7 @@ describe("Object Lock", () => {
     expect(get("file").lock).toMatchObject({ retentionMode: "COMPLIANCE", retainUntilMs: BigInt(3 * dayMs) });
   });
 
-  test("the default retention holds for files that are saved or moved into the bucket, but not for transient ones", () => {
+  test("the default retention applies to files that are saved or moved into the bucket, except transient files", () => {
     setVersioning({ hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 1 });
     const [folderId, movedId] = [world.folder(userId, rootId, "folder"), world.file(userId, rootId, "moved")];
     world.file(userId, folderId, "inner");
@@ -291,7 +294,7 @@ test("a bucket has no more delete markers than its owner may have files", () => 
   expect(remove("d").errorKind).toBeUndefined();
 });
 
-test("activity tells of a delete marker and of its removal, also if the file's folders go with it", () => {
+test("the activity shows a delete marker and its removal, even if the file's folders are removed with it", () => {
   world.actor = `user:${userId}`;
   setVersioning({});
   put("d/stays");
@@ -307,7 +310,7 @@ test("activity tells of a delete marker and of its removal, also if the file's f
   expect(lines()[0]).toBe("restored “file” to “f”");
 });
 
-test("the Drive's list of versions says which ones the bucket keeps", () => {
+test("the version history shows which versions the bucket keeps", () => {
   put("file", 1);
   put("file", 2);
   setVersioning({});

@@ -18,7 +18,7 @@ export const shareActivity: ActivityRule<EventOf<"shareSet">> = {
   action: ({ entryId, granteeId, role }, tables) => actionOn(tables, entryId, { granteeId, role, isShared: true }),
 };
 
-/** A user revoked a share. The automatic cleanup after an entry or a grantee is deleted is not recorded. */
+/** A user removed a share. The automatic cleanup after an entry or a grantee is deleted is not recorded. */
 export const unshareActivity: ActivityRule<EventOf<"shareRemoved">> = {
   kind: {
     name: "unshared",

@@ -25,13 +25,13 @@ import {
 export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, context: EvolveContext): void {
   const { entryId, granteeId, role, userId, alias } = event;
   const present = tables.get(shareTable, [entryId, granteeId]);
-  const aliasOf = alias === "" ? "" : entryOf(tables, entryId).name;
+  const aliasedName = alias === "" ? "" : entryOf(tables, entryId).name;
   const isGranted = role >= (present?.role ?? 0) && hasLevel(tables, featureLevels.isolation);
-  const share = { userId, atMs: context.atMs, alias, aliasOf, ...present, role };
+  const share = { grantedById: userId, atMs: context.atMs, alias, aliasedName, ...present, role };
   tables.set(
     shareTable,
     [entryId, granteeId],
-    isGranted ? { ...share, userId, accessEpoch: currentEpoch(tables) } : share,
+    isGranted ? { ...share, grantedById: userId, accessEpoch: currentEpoch(tables) } : share,
   );
   countSharing(tables, entryId, { shares: present === undefined ? 1 : 0 }, context);
   if (present !== undefined) return;

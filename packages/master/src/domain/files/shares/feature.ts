@@ -88,7 +88,7 @@ export const sharesFeature = [
     since: "first",
     evolve: evolveShareHidden,
     describe: ({ userId, isHidden }, tables) =>
-      `${userName(tables, userId)} ${isHidden ? "hid a share" : "shows a share again"}`,
+      `${userName(tables, userId)} ${isHidden ? "hid a share" : "unhid a share"}`,
     changes: ({ userId }) => [{ kind: "access", granteeId: userId }],
     journal: "none",
     activity: [],
@@ -97,7 +97,7 @@ export const sharesFeature = [
     ...unannounced,
     since: "isolation",
     evolve: evolveShareHistoryExpired,
-    describe: ({ entryId }) => `The former names of entry ${entryId} in "Shared with me" are no longer reserved`,
+    describe: ({ entryId }) => `The former names of item ${entryId} in "Shared with me" are no longer reserved`,
   }),
   defineEvent("carriedAccessSet", {
     ...unannounced,
@@ -178,7 +178,8 @@ function changesOfShare({
 
 function movableEntries(entryIds: readonly bigint[]): Resource<readonly LocatedEntry[]> {
   return (tables, principal) => {
-    if (entryIds.length > movedAtOnceMax) return invalid(`Ask about at most ${movedAtOnceMax} entries at once`);
+    if (entryIds.length > movedAtOnceMax)
+      return invalid(`At most ${movedAtOnceMax} items can be checked in one request`);
     const all: LocatedEntry[] = [];
     for (const entryId of entryIds) {
       const found = aliveEntry("change", idOrPath(entryId))(tables, principal);

@@ -6,75 +6,97 @@ import { messageOf } from "@holdfast/proto/plain";
 import { idsIn, membershipsOf, profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isTransfer, managesTarget } from "../changes/transferring-move.ts";
-import { entryTable } from "../tree/entries.ts";
+import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
+import { memoised } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { granteesSet } from "../tree/shares.ts";
 
 /** The most people and groups that are listed in each direction. The rest are only counted. */
 const namedMax = 20;
 
-/** The effect of moving entries into a folder. It ignores the shares of entries inside a moved folder. */
+/** The changes of access that one moved entry causes. */
+interface AccessChange {
+  readonly gainingIds: readonly number[];
+  readonly losingIds: readonly number[];
+  readonly isGainingLink: boolean;
+  readonly isLosingLink: boolean;
+}
+
+/** Returns the effect of moving entries into a folder. It ignores the shares of entries inside a moved folder. */
 export function previewMove(
   tables: TableReader,
-  sources: readonly LocatedEntry[],
+  allSources: readonly LocatedEntry[],
   target: LocatedEntry,
   mover: AccountPrincipal,
 ): PreviewMoveResponse {
-  const granteesByEntry = new Map<number, readonly number[]>();
-  const granteesOf = (entryId: number): readonly number[] => {
-    const ids = granteesByEntry.get(entryId) ?? idsIn(tables, granteesSet(entryId));
-    granteesByEntry.set(entryId, ids);
-    return ids;
-  };
-  const linkedAmong = (ids: readonly number[]) =>
-    ids.filter((id) => tables.get(entryTable, [id])?.linkCount !== undefined);
-  const targetLinks = linkedAmong([target.entryId, ...target.ancestorIds]);
-  const [gainingIds, losingIds] = [new Set<number>(), new Set<number>()];
-  let [isGainingLink, isLosingLink] = [false, false];
-  // Entries of one folder without shares or links of their own have the same effect.
-  const distinctSources = new Map(
-    sources.map((one) => [(one.entry.shareCount ?? one.entry.linkCount) ? one.entryId : one.entry.parentId, one]),
+  const sources = withoutEquivalents(allSources);
+  const leaving = sources.filter(({ ownerId }) => ownerId !== target.ownerId);
+  const copied = leaving.filter((source) => !isTransfer(tables, { source, parent: target }, mover));
+  const accessChangeOf = createAccessComparison(tables, target);
+  const changes = sources.map((source) => accessChangeOf(source, { isCopied: copied.includes(source) }));
+  const gaining = distinctProfiles(
+    tables,
+    changes.flatMap(({ gainingIds }) => gainingIds),
   );
-  const isCopied = (source: LocatedEntry) =>
-    source.ownerId !== target.ownerId && !isTransfer(tables, { source, parent: target }, mover);
-  for (const source of distinctSources.values()) {
-    const { entryId, entry, ownerId, sharedIds, ancestorIds } = source;
-    const kept = isCopied(source) ? [] : [entryId];
-    const before = new Set([ownerId, ...sharedIds.flatMap(granteesOf)]);
-    const after = new Set([target.ownerId, ...[...kept, ...target.sharedIds].flatMap(granteesOf)]);
-    for (const id of after) if (!isAmong(tables, id, before)) gainingIds.add(id);
-    for (const id of before) if (!isAmong(tables, id, after)) losingIds.add(id);
-    const links = linkedAmong(ancestorIds);
-    isGainingLink ||= targetLinks.some((id) => !links.includes(id));
-    isLosingLink ||=
-      links.some((id) => !targetLinks.includes(id)) || (kept.length === 0 && entry.linkCount !== undefined);
-  }
-  const [gaining = [], losing = []] = [gainingIds, losingIds].map((ids) =>
-    [...ids].flatMap((id) => profileOf(tables, id) ?? []).filter(({ kind }) => kind !== ProfileKind.TEAM),
+  const losing = distinctProfiles(
+    tables,
+    changes.flatMap(({ losingIds }) => losingIds),
   );
-  const leaving = [...distinctSources.values()].filter(({ ownerId }) => ownerId !== target.ownerId);
-  const copied = leaving.filter(isCopied);
-  const formerId = (copied[0] ?? leaving[0])?.ownerId;
+  const formerOwnerId = (copied[0] ?? leaving[0])?.ownerId;
   const effect = {
     gaining: gaining.slice(0, namedMax),
     gainingCount: gaining.length,
     losing: losing.slice(0, namedMax),
     losingCount: losing.length,
-    isGainingLink,
-    isLosingLink,
+    isGainingLink: changes.some(({ isGainingLink }) => isGainingLink),
+    isLosingLink: changes.some(({ isLosingLink }) => isLosingLink),
     ...(copied.length < leaving.length && {
       isTransfer: true,
       isPartlyCopied: copied.length > 0,
       carriesAccess: !managesTarget(tables, target, mover),
     }),
-    ...(formerId === undefined
-      ? {}
-      : { newOwner: profileOf(tables, target.ownerId), formerOwner: profileOf(tables, formerId) }),
+    ...(formerOwnerId !== undefined && {
+      newOwner: profileOf(tables, target.ownerId),
+      formerOwner: profileOf(tables, formerOwnerId),
+    }),
   };
   return messageOf(PreviewMoveResponseSchema, { effect });
 }
 
-/** Whether a grantee is one of these, or a member of one. */
+/** Keeps only one of the entries in each folder that have no shares or links, because moving them has the same effect. */
+function withoutEquivalents(sources: readonly LocatedEntry[]): readonly LocatedEntry[] {
+  const keyOf = ({ entryId, entry }: LocatedEntry) => (hasSharesOrLinks(entry) ? entryId : entry.parentId);
+  return [...new Map(sources.map((source) => [keyOf(source), source])).values()];
+}
+
+/** Returns a function that compares the access to an entry before and after it is moved into `target`. */
+function createAccessComparison(tables: TableReader, target: LocatedEntry) {
+  const granteesOf = memoised((entryId) => idsIn(tables, granteesSet(entryId)));
+  const linkedAmong = (ids: readonly number[]) =>
+    ids.filter((id) => tables.get(entryTable, [id])?.linkCount !== undefined);
+  const linkedAfter = linkedAmong([target.entryId, ...target.ancestorIds]);
+  return (source: LocatedEntry, { isCopied }: { readonly isCopied: boolean }): AccessChange => {
+    // A copy does not take the entry's own shares and links along.
+    const sharedAfter = isCopied ? target.sharedIds : [source.entryId, ...target.sharedIds];
+    const before = new Set([source.ownerId, ...source.sharedIds.flatMap(granteesOf)]);
+    const after = new Set([target.ownerId, ...sharedAfter.flatMap(granteesOf)]);
+    const linkedBefore = linkedAmong(source.ancestorIds);
+    const losesOwnLink = isCopied && source.entry.linkCount !== undefined;
+    return {
+      gainingIds: [...after].filter((id) => !isAmong(tables, id, before)),
+      losingIds: [...before].filter((id) => !isAmong(tables, id, after)),
+      isGainingLink: linkedAfter.some((id) => !linkedBefore.includes(id)),
+      isLosingLink: losesOwnLink || linkedBefore.some((id) => !linkedAfter.includes(id)),
+    };
+  };
+}
+
+/** Returns the profiles of people and groups. Team folders appear among the ids only as owners, and are skipped. */
+function distinctProfiles(tables: TableReader, ids: readonly number[]) {
+  return [...new Set(ids)].flatMap((id) => profileOf(tables, id) ?? []).filter(({ kind }) => kind !== ProfileKind.TEAM);
+}
+
+/** Returns whether a grantee is in `granteeIds`, or is a member of a group that is. */
 function isAmong(tables: TableReader, id: number, granteeIds: ReadonlySet<number>): boolean {
   return granteeIds.has(id) || membershipsOf(tables, id).some(({ groupId }) => granteeIds.has(groupId));
 }

@@ -1,6 +1,6 @@
 /** The queries that list shares, and that suggest people and groups to share with. */
 import { create } from "@bufbuild/protobuf";
-import { compareBytes, roleOf, type AccountPrincipal, roles } from "@holdfast/base";
+import { compareBytes, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
 import {
   FindGranteesResponseSchema,
   ListHeldSharesResponseSchema,
@@ -22,7 +22,7 @@ import type { Slices } from "../../kernel/feature.ts";
 import { groupsSet, idsIn, profileOf } from "../../kernel/groups.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { usersSet } from "../../kernel/users.ts";
-import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { isSponsor } from "../changes/carried-shares.ts";
@@ -30,6 +30,7 @@ import { granteeNameLengthMax } from "../changes/sharing.ts";
 import type { View } from "../tree/access.ts";
 import { fold } from "../tree/collation.ts";
 import { holderOf, needsReview, shareOf } from "../tree/held-shares.ts";
+import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { allReceived, inFolderOrder } from "../tree/received-shares.ts";
@@ -46,7 +47,7 @@ interface Asker {
   readonly view: View;
 }
 
-/** Who has access to an entry, and why. A folder above the asker's share is not named. */
+/** Lists who has access to an entry, and through which share. Folders that the asker cannot read are not named. */
 export function* listShares(
   tables: TableReader,
   { account, view, found }: Asker & { readonly found: LocatedEntry },
@@ -54,10 +55,9 @@ export function* listShares(
   const shares: PlainOf<Share>[] = [];
   for (const sharedId of found.sharedIds) {
     const source = view.find(sharedId);
-    const entryName = source === undefined ? "" : shownEntry(tables, view, source).name;
-    const origin = { isInherited: sharedId !== found.entryId, entryId: source?.entryId ?? 0, entryName };
+    const origin = { ...shareOrigin(tables, view, source), isInherited: sharedId !== found.entryId };
     const isManaged = source !== undefined && roleOf(account.userId, source) >= roles.manager;
-    for (const share of sharesOn(tables, sharedId, Infinity)) {
+    for (const share of sharesOn(tables, sharedId)) {
       const isSharerGone = isManaged && needsReview(tables, account.userId, source, share.grantee?.id);
       if (shares.push({ ...share, ...origin, isSharerGone }) % sliceRows === 0) yield;
     }
@@ -69,33 +69,43 @@ export function* listShares(
   return messageOf(ListSharesResponseSchema, { owner, shares, role, hasCarriedLinks });
 }
 
-/** Up to `limit` of an entry's own shares, without those of grantees that were removed. */
-export function* sharesOn(tables: TableReader, entryId: number, limit: number): Generator<PlainOf<Share>> {
-  for (const granteeId of orderedPage(tables, granteesSet(entryId), { offset: 0, limit }).map(idAtEnd)) {
+/** Returns the fields of a `Share` that identify the shared entry. They are empty if the viewer cannot read that entry. */
+export function shareOrigin(
+  tables: TableReader,
+  view: View,
+  shared: LocatedEntry | undefined,
+): Pick<PlainOf<Share>, "entryId" | "entryName"> {
+  if (shared === undefined) return { entryId: 0, entryName: "" };
+  return { entryId: shared.entryId, entryName: shownEntry(tables, view, shared).name };
+}
+/** Yields up to `limit` of an entry's own shares. Shares of removed grantees are skipped. */
+export function* sharesOn(tables: TableReader, entryId: number, limit = Infinity): Generator<PlainOf<Share>> {
+  for (const granteeId of firstIds(tables, granteesSet(entryId), limit)) {
     const share = tables.get(shareTable, [entryId, granteeId]);
     const grantee = profileOf(tables, granteeId);
     if (share === undefined || grantee === undefined) continue;
-    const sharedBy = profileOf(tables, share.userId);
+    const sharedBy = profileOf(tables, share.grantedById);
     const origin = { isInherited: false, entryId, entryName: "" };
     yield { grantee, role: share.role, ...origin, sharedBy, sharedAtMs: share.atMs, isSharerGone: false };
   }
 }
 
-/** The entries of "Shared with me", and the hidden ones. */
+/** Lists the items in "Shared with me", including hidden items. */
 export function* listSharedWithMe(tables: TableReader, { account }: Asker): Slices<ListSharedWithMeResponse> {
   const holder = holderOf(tables, account.userId);
   const answer = messageOf(ListSharedWithMeResponseSchema, {});
   for (const received of inFolderOrder(yield* allReceived(tables, holder))) {
     const { found, isHidden } = received;
-    const { userId = 0, atMs: sharedAtMs } = shareOf(tables, holder, found.entryId) ?? {};
-    const rest = { owner: profileOf(tables, found.ownerId), sharedBy: profileOf(tables, userId), sharedAtMs, isHidden };
+    const share = shareOf(tables, holder, found.entryId);
+    const sharedBy = share && profileOf(tables, share.grantedById);
+    const rest = { owner: profileOf(tables, found.ownerId), sharedBy, sharedAtMs: share?.atMs, isHidden };
     const entry = receivedEntry(tables, account.userId, received);
     if (answer.shares.push({ ...messageOf(ReceivedShareSchema, rest), entry }) % sliceRows === 0) yield;
   }
   return answer;
 }
 
-/** A page of an account's entries with shares or links, the oldest first. */
+/** Returns a page of an account's entries that have shares or links, oldest first. */
 export function listSharedByMe(
   tables: TableReader,
   request: Pick<ListSharedByMeRequest, "limit" | "cursor">,
@@ -120,7 +130,10 @@ export function listSharedByMe(
   });
 }
 
-/** Suggests groups and people whose address, or a word of whose name, begins with `text`, ignoring case and accents. */
+/**
+ * Suggests people and groups whose e-mail address, or any word of whose name, starts with `text`. Case and accents are
+ * ignored.
+ */
 export function* findGrantees(tables: TableReader, text: string, { account }: Asker): Slices<FindGranteesResponse> {
   const wanted = fold(text.trim().slice(0, granteeNameLengthMax));
   const grantees = [];
@@ -135,7 +148,10 @@ export function* findGrantees(tables: TableReader, text: string, { account }: As
   return messageOf(FindGranteesResponseSchema, { grantees });
 }
 
-/** All shares that reach an account, and the ids of its groups. `holdfast.master.v1.HeldShare` explains the fields. */
+/**
+ * Lists all shares that apply to an account, and the ids of its groups. `holdfast.master.v1.HeldShare` explains the
+ * fields.
+ */
 export function* listHeldShares(
   tables: TableReader,
   { account, index }: Pick<Asker, "account"> & { readonly index: bigint },

@@ -1,4 +1,4 @@
-/** "line N" is a rule of ADR 46. */
+/** "Rule N" refers to the numbered rules of ADR 46. */
 import { asAccount, must, roles, sharedWithMeId } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -92,7 +92,7 @@ test("bad input is refused and changes nothing", () => {
   expect(world.history).toHaveLength(eventCount);
 });
 
-test("on a full disk a role can be lowered, but nobody gets more", () => {
+test("on a full disk, a role can be lowered but not raised or granted", () => {
   share(tripsId, bob, editor);
   const isRefused = (role: number, ...granteeIds: number[]) =>
     isRefusedOnFullDisk(world.tables, {
@@ -106,7 +106,7 @@ test("on a full disk a role can be lowered, but nobody gets more", () => {
   expect([isRefused(viewer, bob), isRefused(manager, bob), isRefused(viewer, bob, cy)]).toEqual([false, true, true]);
 });
 
-test("line 1: a move to another owner is a copy, and the original is in its owner's trash", () => {
+test("rule 1: a move to another owner creates a copy, and the original goes to its owner's trash", () => {
   share(tripsId, bob, editor);
   expect(world.must(moveEntry({ userId: bob, entryId: fileId, targetParentId: bob })).entryId).not.toBe(fileId);
   expect([namesIn(bob, "/"), namesIn(ann, "/Secret/Trips/Inner")]).toEqual([["plan.txt"], []]);
@@ -118,7 +118,7 @@ test.each([
   ["is in the trash when its copy is complete", () => undefined, []],
   ["stays if it got new content meanwhile", () => save(ann, innerId, "late", 1), ["Inner"]],
   ["stays if the share ended meanwhile", () => unshare(tripsId, bob), ["Inner"]],
-])("line 1: a large folder %s", (_what, meanwhile, left) => {
+])("rule 1: a large folder %s", (_what, meanwhile, left) => {
   fillBeyondOneStep();
   share(tripsId, bob, editor);
   expect(world.must(moveEntry({ userId: bob, entryId: innerId, targetParentId: bob })).isCopying).toBe(true);
@@ -129,7 +129,7 @@ test.each([
   if (left.length === 0) expect(namesIn(bob, "/Inner")).toHaveLength(stepEntriesMax + 1);
 });
 
-test("a viewer's copy does not hold up the owner", () => {
+test("a viewer's running copy does not block the owner", () => {
   fillBeyondOneStep();
   share(tripsId, bob, viewer);
   const copy = { entryId: tripsId, targetParentId: bob, targetName: "", conflict: ConflictPolicy.FAIL };
@@ -138,7 +138,7 @@ test("a viewer's copy does not hold up the owner", () => {
   expect(() => world.ask(asAccount(bob), "getCopy", { entryId: BigInt(entryId) })).toThrow(/incomplete/);
 });
 
-test("line 2: what an editor deletes is in both trashes, and they can put it back while an editor", () => {
+test("rule 2: an item that an editor deletes is in both trashes, and they can restore it while they are an editor", () => {
   share(tripsId, bob, editor);
   share(tripsId, cy, editor);
   trash(bob, innerId);
@@ -153,7 +153,7 @@ test("line 2: what an editor deletes is in both trashes, and they can put it bac
   expect([trashOf(ann), trashOf(bob), namesIn(cy, "/Shared with me/Trips/Inner")]).toEqual([[], [], ["plan.txt"]]);
 });
 
-test("line 3: a share sleeps while a folder above it is in the trash, and goes with its entry", () => {
+test("rule 3: a share is inactive while a folder above it is in the trash, and is deleted with its entry", () => {
   share(tripsId, bob, editor);
   trash(ann, secretId);
   expect([received(bob), save(bob, innerId, "new", 1)]).toEqual([[], "notFound"]);
@@ -164,7 +164,7 @@ test("line 3: a share sleeps while a folder above it is in the trash, and goes w
   expect([1, 2].map(() => world.apply(decideRemoveOrphans(world.tables, 10)))).toEqual([1, 0]);
 });
 
-test("line 3: a restored folder is not merged with one that was made again for it, if that would change who has access", () => {
+test("rule 3: a restored folder is not merged with its recreated folder if that would change who has access", () => {
   share(innerId, bob, viewer);
   trash(ann, innerId);
   restore(ann, fileId);
@@ -175,7 +175,7 @@ test("line 3: a restored folder is not merged with one that was made again for i
   ]);
 });
 
-test("line 4: deleting a received folder hides it for that person, who can show it again", () => {
+test("rule 4: deleting a received folder hides it for that person, who can show it again", () => {
   share(tripsId, bob, manager);
   share(tripsId, cy, viewer);
   trash(bob, tripsId);
@@ -186,7 +186,7 @@ test("line 4: deleting a received folder hides it for that person, who can show 
   expect(world.run(moveEntry({ userId: bob, entryId: tripsId, targetParentId: bob }))).toBe("denied");
 });
 
-test("line 4: what was hidden shows again when it is shared anew with a group, or the person joins that again", () => {
+test("rule 4: a hidden item reappears when it is shared again with a group, or when the person rejoins the group", () => {
   const groupId = world.must({ kind: "createGroup", name: "Board" }).userId;
   const join = () => world.must({ kind: "changeGroupMembers", groupId, addedIds: [bob], removedIds: [] });
   const leave = () => world.must({ kind: "changeGroupMembers", groupId, addedIds: [], removedIds: [bob] });
@@ -203,7 +203,7 @@ test("line 4: what was hidden shows again when it is shared anew with a group, o
   expect(afterHiding(give(editor), () => share(tripsId, cy, viewer))).toEqual([]);
 });
 
-test("line 5: a share outlives who made it, and those of a removed account go", () => {
+test("rule 5: a share stays after its granter is removed, but is deleted when its grantee is removed", () => {
   share(tripsId, bob, manager);
   share(tripsId, cy, viewer, bob);
   world.must({ kind: "removeUser", userId: bob, heirId: 0 });
@@ -213,7 +213,7 @@ test("line 5: a share outlives who made it, and those of a removed account go", 
   expect([world.apply(decideRemoveOrphans(world.tables, 10)), received(cy)]).toEqual([1, ["Trips"]]);
 });
 
-test("line 7: every change of a share, or in one, changes the ETags of the receiver's root and of Shared with me", () => {
+test("rule 7: any change to or inside a share changes the ETags of the grantee's root folder and of Shared with me", () => {
   const steps = [
     () => undefined,
     () => share(tripsId, bob, viewer),
@@ -230,7 +230,7 @@ test("line 7: every change of a share, or in one, changes the ETags of the recei
   expect(etags()).toEqual(before);
 });
 
-test("line 8: Shared with me is always there, and can't be changed", () => {
+test("rule 8: Shared with me always exists, and cannot be changed", () => {
   const folder = { kind: "createFolder", userId: bob, keepExisting: false, modifiedAtMs: 0 } as const;
   expect(received(bob)).toEqual([]);
   expect([trash(bob, sharedWithMeId), save(bob, sharedWithMeId, "new", 1)]).toEqual(["denied", "denied"]);
@@ -240,7 +240,7 @@ test("line 8: Shared with me is always there, and can't be changed", () => {
   );
 });
 
-test("line 8: two shares of one name get names that differ and stay, and a renaming takes nobody's name", () => {
+test("rule 8: two shares with the same name get different, stable names, and a rename takes no other share's name", () => {
   const [secondId, thirdId] = [world.folder(cy, cy, "trips"), world.folder(ann, ann, "Older")];
   share(thirdId, bob, editor);
   share(tripsId, bob, viewer);
@@ -275,7 +275,7 @@ test.each([
   expect(countReads()).toBeLessThan(before + 10);
 });
 
-test("lines 9 and 11: the stronger role counts, and nothing above the topmost share is named", () => {
+test("rules 9 and 11: the stronger role applies, and no folder above the topmost share is named", () => {
   share(secretId, cy, viewer);
   share(tripsId, bob, viewer);
   share(innerId, bob, editor);
@@ -298,7 +298,7 @@ test("lines 9 and 11: the stronger role counts, and nothing above the topmost sh
   expect(world.ask(asAccount(bob), "listStarred", {}).entries[0]?.folderPath).toBe("/Shared with me/Trips/Inner");
 });
 
-test("line 10: a move is previewed with who gains and who loses access", () => {
+test("rule 10: the preview of a move shows who gains and who loses access", () => {
   const otherId = world.folder(ann, ann, "Other");
   share(tripsId, bob, editor);
   share(otherId, cy, viewer);
@@ -314,7 +314,7 @@ test("line 10: a move is previewed with who gains and who loses access", () => {
   expect(preview(bob, 0)).toEqual(["", "ann@example.org", "bob@example.org"]);
 });
 
-test("line 12: no number of an editor's saves removes somebody else's version", () => {
+test("rule 12: an editor's saves never delete another user's version", () => {
   share(fileId, bob, editor);
   share(fileId, cy, editor);
   save(cy, sharedWithMeId, "plan.txt", 200);
@@ -330,7 +330,7 @@ test("line 12: no number of an editor's saves removes somebody else's version", 
   expect(save(bob, innerId, "other.txt", 1)).toBe("notFound");
 });
 
-test("a guest's file counts for the owner, whose figures the guest is not told", () => {
+test("a guest's file counts towards the owner's quota, and refusals do not reveal that quota to the guest", () => {
   share(tripsId, bob, editor);
   world.tables.set(usersTable, [ann], { ...must(world.tables.get(usersTable, [ann]), "Ann"), quotaBytes: 2 });
   expect(save(bob, tripsId, "fits", 1)).toMatchObject({ name: "fits" });
@@ -345,7 +345,7 @@ test("a guest's file counts for the owner, whose figures the guest is not told",
   });
 });
 
-test("an upload takes no more parts once its share has ended", () => {
+test("an upload accepts no more parts after its share is removed", () => {
   share(tripsId, bob, editor);
   world.must(startUpload({ userId: bob, parentId: tripsId }));
   const upload = { userId: bob, uploadId: "a".repeat(32), sha256: new Uint8Array(32) };

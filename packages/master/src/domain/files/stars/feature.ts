@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ok, type AccountPrincipal } from "@holdfast/base";
+import { asAccount, ok, phrase, type AccountPrincipal } from "@holdfast/base";
 import { ListStarredResponseSchema, type ListStarredResponse } from "@holdfast/proto/master/v1/personal_lists";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -14,9 +14,9 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { entryName } from "../tree/lookup.ts";
 import { entryWithFolderPath } from "../tree/shown.ts";
 
-/** Stars of one account, with those in the trash. */
+/** The most items that one account can star, including items in the trash. */
 export const starsMax = 1000;
-/** Entries read before other work gets a turn. */
+/** The query yields to other work after this many entries. */
 const sliceEntries = 100;
 
 function decideSetStar(
@@ -28,17 +28,20 @@ function decideSetStar(
   const { entryId } = found;
   const isTop =
     entryId === account.folderId || (found.ancestorIds.length === 0 && !found.isInTrash && found.ownerId === userId);
-  if (isTop) return invalid("The top folder can't have a star");
+  if (isTop) return invalid(phrase("The root folder can't be starred."));
   const entryIds = starredIds(tables, userId);
   if (entryIds.includes(entryId) === isStarred) return unchanged;
   const event = { kind: "starChanged", userId, entryId, isStarred } as const;
   if (!isStarred || entryIds.length < starsMax) return decided(event);
-  const goneId = entryIds.findLast((id) => findFor(tables, { userId, folderId: 0 }, "read", id) === undefined);
+  // At the limit, the new star replaces the oldest star on an entry that is deleted or no longer shared.
+  const goneId = entryIds.findLast((id) => findFor(tables, asAccount(userId), "read", id) === undefined);
   if (goneId !== undefined)
     return ok({ events: [{ ...event, entryId: goneId, isStarred: false }, event], outcome: {} });
   return refuse(
     "precondition",
-    `An account can have at most ${starsMax} stars, with those in the trash. Remove a star first.`,
+    phrase("You can star at most {limit} items, including those in the trash. Remove a star first.", {
+      limit: starsMax,
+    }),
   );
 }
 
@@ -49,7 +52,7 @@ function evolveStarChanged(tables: Tables, { userId, entryId, isStarred }: Event
   else tables.set(starsTable, [userId], { entryIds });
 }
 
-/** Deletes the stars of an account. Without any it writes nothing, so that old logs keep their state hash. */
+/** Deletes an account's stars. It skips an absent row, because deleting one would change the state hash of old logs. */
 export function forgetStars(tables: Tables, userId: number): void {
   if (tables.get(starsTable, [userId]) !== undefined) tables.delete(starsTable, [userId]);
 }
@@ -66,7 +69,10 @@ function* listStarred(tables: TableReader, account: AccountPrincipal, view: View
   return answer;
 }
 
-/** Stars. They belong to the account and not to the entry, so whoever may read an entry may star it. */
+/**
+ * Starred files and folders. A star belongs to the account rather than the entry, so anybody who may read an entry can
+ * star it.
+ */
 export const starsFeature = [
   defineCommand("setStar", {
     since: "first",

@@ -31,7 +31,7 @@ test("a star follows its entry through a move, the trash and a restore", () => {
   expect(paths()).toEqual(["/Tours a"]);
 });
 
-test("a file that is moved onto another hands its star over", () => {
+test("a file that is moved onto another file passes its star on", () => {
   const { world, userId, folderId, fileId, star, paths } = setUp();
   world.file(userId, folderId, "b");
   star(fileId);
@@ -39,7 +39,7 @@ test("a file that is moved onto another hands its star over", () => {
   expect([paths(), world.tables.get(starsTable, [userId])?.entryIds.length]).toEqual([["/Trips b"], 1]);
 });
 
-test("an app password for a folder has only the stars inside it", () => {
+test("an app password that is limited to a folder sees only the stars inside it", () => {
   const { world, userId, rootId, folderId, fileId, star, paths } = setUp();
   const outsideId = world.file(userId, rootId, "b");
   for (const entryId of [folderId, fileId, outsideId]) star(entryId);
@@ -48,7 +48,7 @@ test("an app password for a folder has only the stars inside it", () => {
   expect([outsideId, folderId, fileId].map((id) => star(id, false))).toEqual(["notFound", "invalidArgument", {}]);
 });
 
-test("stars are not inherited, and go with their account", () => {
+test("stars are not passed to a new owner, and are deleted with their account", () => {
   const { world, userId, fileId, star, paths } = setUp();
   const heirId = world.user("bob@example.org").userId;
   star(fileId);
@@ -56,7 +56,7 @@ test("stars are not inherited, and go with their account", () => {
   expect([paths(asAccount(heirId)), world.tables.get(starsTable, [userId])]).toEqual([[], undefined]);
 });
 
-test("at the limit only the star of a permanently deleted entry gives way", () => {
+test("at the limit, a new star replaces only the star of a permanently deleted entry", () => {
   const { world, userId, rootId, folderId, fileId, star, paths } = setUp();
   const entryIds = Array.from({ length: starsMax - 1 }, (_, count) => world.folder(userId, rootId, `${count}`));
   world.tables.set(starsTable, [userId], { entryIds: [fileId, ...entryIds] });

@@ -1,4 +1,4 @@
-/** The activity and notifications of an entry that gets another owner, by a transfer or by a move (ADR 48, ADR 82). */
+/** The activity and notifications for an entry that gets a new owner through a transfer or a move (ADR 48, ADR 82). */
 import { asAccount, phrase, roles, sharedWithMeId, sharedWithMeName, type Phrase } from "@holdfast/base";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -23,7 +23,7 @@ const handedOver: ActivityKind = {
       : phrase("transferred {items} to {people}", { items, people }),
 };
 
-/** Both the former and the new owner get an item. */
+/** Records a transfer in the activity of both the former and the new owner. */
 export const transferActivity = [moved, handedOver].flatMap((kind) =>
   (["former", "new"] as const).map((owner): ActivityRule<Transfer> => ({
     kind,
@@ -78,7 +78,7 @@ export const handedOverNotice: NotificationKind = {
   },
 };
 
-/** A transfer notifies the other party. A move notifies both owners, and the first of the entry's grantees. */
+/** A transfer notifies the other party. A move notifies both owners, and up to `recipientsMax` of the entry's grantees. */
 export const transferNotifications: readonly NotificationRule<Transfer>[] = [
   {
     kind: {
@@ -144,7 +144,7 @@ export const transferNotifications: readonly NotificationRule<Transfer>[] = [
   ),
 ];
 
-/** A rule that applies only to moves, and that leaves out the person who moved the entry. */
+/** Returns a rule that applies only to moves and never notifies the person who moved the entry. */
 function onMove(
   kind: NotificationKind,
   noticeOf: (move: Transfer, tables: TableReader) => Notice | undefined,

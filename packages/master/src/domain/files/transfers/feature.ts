@@ -1,4 +1,4 @@
-import { ok } from "@holdfast/base";
+import { ok, phrase } from "@holdfast/base";
 import {
   aboutFiles,
   defineCommand,
@@ -20,17 +20,17 @@ import { offerNotification, transferActivity, transferNotifications } from "./ac
 import {
   decideAccept,
   decideExpireOffers,
-  firstOfferExpiryMs,
   decideOfferTransfer,
   endOffer,
   evolveTransferOffered,
   evolveTransferOfferEnded,
+  firstOfferExpiryMs,
   listOffers,
   offerOf,
 } from "./offers.ts";
 import { decideFollowTransfers, evolveEntryTransferred, evolveTransferAdvanced } from "./transfer.ts";
 
-/** Giving a file or folder to another owner (ADR 48). */
+/** Transfers a file or folder to another owner (ADR 48). */
 export const transfersFeature = [
   defineCommand("offerTransfer", {
     since: "first",
@@ -67,7 +67,7 @@ export const transfersFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveTransferOfferEnded,
-    describe: ({ entryId }, tables) => `Offer of ${entryName(tables, entryId)} is over`,
+    describe: ({ entryId }, tables) => `Transfer request for ${entryName(tables, entryId)} closed`,
     changes: changesOfOffer,
   }),
   defineEvent("entryTransferred", {
@@ -76,7 +76,8 @@ export const transfersFeature = [
     evolve: evolveEntryTransferred,
     describe: ({ targetName, formerOwnerId, ownerId }, tables) =>
       `"${targetName}" transferred from ${userName(tables, formerOwnerId)} to ${userName(tables, ownerId)}`,
-    // Moves are too frequent to reset every watch. Whoever holds a share in what has moved notices that by the entry.
+    // A move does not reset all watches (grantee 0), because moves are too frequent. Grantees of the moved entry learn
+    // of it from the entry's own change.
     changes: ({ entryId, sourceParentId, formerOwnerId, ownerId, isMove }) => [
       { kind: "entry", entryId, sourceParentId },
       ...[formerOwnerId, ownerId, ...(isMove ? [] : [0])].map((granteeId) => ({ kind: "access", granteeId }) as const),
@@ -90,7 +91,7 @@ export const transfersFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveTransferAdvanced,
-    describe: ({ childCount }) => `${childCount} entries indexed under their new owner`,
+    describe: ({ childCount }) => `${childCount} items indexed under their new owner`,
   }),
 
   defineQuery("listTransferOffers", {
@@ -107,19 +108,19 @@ export const transfersFeature = [
   }),
 ];
 
-/** Giving away takes as much as deleting permanently. */
+/** Resolves an entry to transfer. A transfer requires the same permission as deleting permanently. */
 function transferableEntry(entryId: number): Resource<LocatedEntry> {
   return (tables, principal) => {
     const found = aliveEntry("purge", entryId)(tables, principal);
     if (found.ok || found.error.kind !== "denied") return found;
-    return refuse(
-      "denied",
-      "Only its owner can transfer this; in a team folder, its managers can transfer what is in it.",
-    );
+    return refuse("denied", phrase("Only the owner can transfer this item. In a team folder, the managers can."));
   };
 }
 
-/** The managers of a team folder are among those who hold a share. */
+/**
+ * Announces an offer to both parties. For a team folder it goes to all grantees (id 0), which includes the folder's
+ * managers.
+ */
 function changesOfOffer(
   { userId, receiverId }: { readonly userId: number; readonly receiverId: number },
   tables: TableReader,

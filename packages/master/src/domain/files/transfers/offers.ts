@@ -1,5 +1,5 @@
-/** Nobody pays for files unasked: a transfer waits as an offer until its receiver accepts it. */
-import { must, ok, roles, type AccountPrincipal, type Result } from "@holdfast/base";
+/** A transfer waits as an offer until the receiver accepts it, so that nobody's quota is used without their consent. */
+import { asAccount, dayMs, must, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ListTransferOffersResponseSchema, type ListTransferOffersResponse } from "@holdfast/proto/master/v1/teams";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -9,35 +9,37 @@ import { batchCostMax, type MayDraft, type Resource, type Slices } from "../../k
 import { idsIn, profileName, profileOf, teamIdNamed } from "../../kernel/groups.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { wholeAccount } from "../../kernel/resources.ts";
-import { personOf, teamOf, teamsSet, usersTable, isEnabledPerson } from "../../kernel/users.ts";
+import { isEnabledPerson, personOf, teamOf, teamsSet, usersTable } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
   orderedCount,
   orderedFamily,
   orderedInsert,
-  orderedPage,
   orderedRemove,
   type OrderedSet,
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { earliestTimeMs, idAtEnd, oldestFirstKey } from "../../store/time-key.ts";
+import { earliestTimeMs, oldestFirstKey } from "../../store/time-key.ts";
 import { record, uint } from "../../store/value-codec.ts";
-import { findGrantee } from "../changes/sharing.ts";
+import { findGrantee, granteeNameLengthMax } from "../changes/sharing.ts";
 import { aliveEntry, findFor } from "../tree/access.ts";
+import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { sumsOf } from "../tree/sums.ts";
 import { decideTransfer } from "./transfer.ts";
 
-const offerLifetimeMs = 14 * 86_400_000;
-/** Of one person. */
+const offerLifetimeMs = 14 * dayMs;
+/** The most open offers that one person can have made. */
 const offersMax = 50;
-/** For one receiver. */
+/** The most offers that are listed for one receiver. */
 const listedMax = 200;
 
 /** See `holdfast.events.v1.TransferOffered`. */
 export type Offer = Omit<EventOf<"transferOffered">, "kind">;
 
-/** Key: entry id. An offer that has become void stays until it expires; `openOffer` tells. */
+/**
+ * Transfer offers; key: entry id. An offer that is no longer valid stays until it expires, so read it with `openOffer`.
+ */
 export const offerTable = defineTable({
   name: "transferOffer",
   tag: 0x2f,
@@ -51,40 +53,49 @@ export const offerTable = defineTable({
   }),
 });
 
-/** The offers that a person has made, or all for 0; keys by `oldestFirstKey` of expiry and entry. */
+/** The offers that a person has made; keys by `oldestFirstKey` of the expiry time and the entry id. */
 function offersBySet(userId: number): OrderedSet {
   return { family: orderedFamily.offersBy, group: userId };
 }
 
-/** The offers to a person or a team folder; keys as in `offersBySet`. */
+/** The offers of all people. No account has the id 0. */
+const allOffersSet = offersBySet(0);
+
+/** The transfer offers to a person or a team folder; keys as in `offersBySet`. */
 function offersToSet(receiverId: number): OrderedSet {
   return { family: orderedFamily.offersTo, group: receiverId };
 }
 
-/** An offer that still holds, with its entry. */
+/** An offer that is still valid, together with its entry. */
 interface OpenOffer {
   readonly offer: Offer;
   readonly found: LocatedEntry;
 }
 
-/** Void if the entry is in the trash or has another owner, or if who offered it may no longer give it away. */
+/**
+ * Returns an entry's offer if it is still valid. It is not if the entry is in the trash or has a new owner, if the
+ * receiver was removed, or if the person who made the offer may no longer transfer the entry.
+ */
 function openOffer(tables: TableReader, entryId: number): OpenOffer | undefined {
   const offer = tables.get(offerTable, [entryId]);
   if (offer === undefined || tables.get(usersTable, [offer.receiverId]) === undefined) return undefined;
   if (!isEnabledPerson(tables, offer.userId)) return undefined;
-  const found = findFor(tables, { userId: offer.userId, folderId: 0 }, "purge", entryId);
+  const found = findFor(tables, asAccount(offer.userId), "purge", entryId);
   return found?.isInTrash === false && found.ownerId === offer.ownerId
     ? { offer: { ...offer, entryId }, found }
     : undefined;
 }
 
-/** Whether a person is this owner, or manages this team folder. */
+/** Returns whether a person is the given owner, or manages the given team folder. */
 function actsFor(tables: TableReader, userId: number, ownerId: number): boolean {
   const rootId = tables.get(usersTable, [ownerId])?.rootEntryId ?? 0;
-  return findFor(tables, { userId, folderId: 0 }, "share", rootId) !== undefined;
+  return findFor(tables, asAccount(userId), "share", rootId) !== undefined;
 }
 
-/** The offer of an entry, for who can accept it; for `end` also for its owner. Errors: `notFound`, `denied`. */
+/**
+ * Resolves an entry's offer. The receiver may accept or end it, and the owner may only end it. Errors: `notFound`,
+ * `denied`.
+ */
 export function offerOf(purpose: "accept" | "end", entryId: number): Resource<OpenOffer> {
   return (tables, principal) => {
     const account = wholeAccount(tables, principal);
@@ -94,11 +105,13 @@ export function offerOf(purpose: "accept" | "end", entryId: number): Resource<Op
     const partyIds = purpose === "end" ? [receiverId, ownerId] : [receiverId];
     if (open !== undefined && partyIds.some((id) => actsFor(tables, account.value.userId, id))) return ok(open);
     const seen = aliveEntry("read", entryId)(tables, principal);
-    return seen.ok ? refuse("notFound", `There is no offer of "${seen.value.entry.name}" for you.`) : notFound("offer");
+    return seen.ok
+      ? refuse("notFound", phrase('There is no request to transfer "{name}" to you.', { name: seen.value.entry.name }))
+      : notFound("offer");
   };
 }
 
-/** An offer; or the transfer itself, if whoever offers could accept it. */
+/** Offers an entry to a receiver. If the same person could accept the offer, the entry is transferred immediately. */
 export function decideOfferTransfer(
   tables: TableReader,
   { receiverName, keptRole }: CommandOf<"offerTransfer">,
@@ -107,34 +120,49 @@ export function decideOfferTransfer(
   const { found } = context;
   const { userId } = context.account;
   const { entryId, entry, ownerId } = found;
-  if (entry.parentId === 0) return invalid("All of an account's files can't be transferred at once. Choose a folder");
-  if (keptRole < 0 || keptRole > roles.manager) return invalid("You can keep the role viewer, editor or manager");
+  if (entry.parentId === 0)
+    return invalid(phrase("You can't transfer all your files at once. Choose a folder instead."));
+  if (keptRole < 0 || keptRole > roles.manager)
+    return invalid("The role that you keep must be viewer, editor or manager");
   const receiver = findReceiver(tables, userId, receiverName);
   if (!receiver.ok) return receiver;
   const receiverId = receiver.value;
-  if (receiverId === ownerId) return invalid(`"${entry.name}" already belongs to ${profileName(tables, ownerId)}`);
+  if (receiverId === ownerId)
+    return invalid(
+      phrase('"{name}" already belongs to {owner}.', { name: entry.name, owner: profileName(tables, ownerId) }),
+    );
   const offer = { entryId, userId, ownerId, receiverId, keptRole, expiresAtMs: context.atMs + offerLifetimeMs };
   if (actsFor(tables, userId, receiverId)) return decideAccept(tables, { offer, found }, context);
   const otherIds = idsIn(tables, offersBySet(userId)).filter((id) => id !== entryId);
   const voidIds = otherIds.filter((id) => openOffer(tables, id) === undefined);
   if (otherIds.length - voidIds.length >= offersMax)
-    return refuse("precondition", `${offersMax} of your offers wait to be accepted. Withdraw one first.`);
+    return refuse(
+      "precondition",
+      phrase("You already have {limit} transfers waiting to be accepted. Withdraw one first.", { limit: offersMax }),
+    );
   const ended = [entryId, ...voidIds].flatMap((id) => endOffer(tables, id));
   return ok({ events: [...ended, { kind: "transferOffered", ...offer }], outcome: {} });
 }
 
 function findReceiver(tables: TableReader, userId: number, name: string): Result<number, Refusal> {
-  const teamId = teamIdNamed(tables, name) ?? 0;
-  const rootId = teamOf(tables, teamId)?.rootEntryId ?? 0;
-  if (findFor(tables, { userId, folderId: 0 }, "read", rootId) !== undefined) return ok(teamId);
+  const teamId = teamIdNamed(tables, name);
+  const rootId = teamId === undefined ? undefined : teamOf(tables, teamId)?.rootEntryId;
+  const isMember = rootId !== undefined && findFor(tables, asAccount(userId), "read", rootId) !== undefined;
+  if (teamId !== undefined && isMember) return ok(teamId);
   const grantee = findGrantee(tables, name);
   const person = grantee.ok ? personOf(tables, grantee.value) : undefined;
-  if (person?.isDisabled === true) return refuse("precondition", `The account ${person.email} is disabled.`);
+  if (person?.isDisabled === true)
+    return refuse("precondition", phrase("The account {email} is disabled.", { email: person.email }));
   if (person !== undefined) return grantee;
-  return refuse("notFound", `"${name.slice(0, 300)}" is neither the address of an account nor a team folder of yours.`);
+  return refuse(
+    "notFound",
+    phrase('"{name}" is neither the e-mail address of an account nor the name of one of your team folders.', {
+      name: name.slice(0, granteeNameLengthMax),
+    }),
+  );
 }
 
-/** The transfer, and the end of the entry's offer. */
+/** Transfers an entry and closes its offer. */
 export function decideAccept(
   tables: TableReader,
   { offer, found }: OpenOffer,
@@ -146,50 +174,50 @@ export function decideAccept(
   return ok({ ...transfer.value, events: [...endOffer(tables, found.entryId), ...transfer.value.events] });
 }
 
-/** The event that ends an entry's offer; none without one. */
+/** Returns the event that closes an entry's offer, or no event if the entry has no offer. */
 export function endOffer(tables: TableReader, entryId: number): readonly DomainEvent[] {
   const offer = tables.get(offerTable, [entryId]);
   if (offer === undefined) return [];
   return [{ kind: "transferOfferEnded", entryId, userId: offer.userId, receiverId: offer.receiverId }];
 }
 
-/** The leader time at which the first offer expires; Infinity if there is none. */
+/** Returns the leader time at which the first offer expires, or Infinity if there is none. */
 export function firstOfferExpiryMs(tables: TableReader): number {
-  return earliestTimeMs(tables, offersBySet(0));
+  return earliestTimeMs(tables, allOffersSet);
 }
 
-/** The next offers that have expired. For a controller. */
+/** Decides the controller's next step, which closes a batch of expired offers. */
 export function decideExpireOffers(tables: TableReader, atMs: number): Decision {
-  const oldestIds = orderedPage(tables, offersBySet(0), { offset: 0, limit: batchCostMax / 2 }).map(idAtEnd);
+  const oldestIds = firstIds(tables, allOffersSet, batchCostMax / 2);
   const isOver = (entryId: number) => (tables.get(offerTable, [entryId])?.expiresAtMs ?? 0) <= atMs;
   return { events: oldestIds.filter(isOver).flatMap((entryId) => endOffer(tables, entryId)), outcome: {} };
 }
 
-/** An offer of an entry that has none. */
+/** Stores an offer. The entry must not have another offer. */
 export function evolveTransferOffered(tables: Tables, event: EventOf<"transferOffered">): void {
   const { kind: _kind, entryId, ...offer } = event;
   tables.set(offerTable, [entryId], offer);
   for (const set of setsOf(offer)) orderedInsert(tables, set, oldestFirstKey(offer.expiresAtMs, entryId));
 }
 
-/** No offer any more. */
+/** Deletes an offer. */
 export function evolveTransferOfferEnded(tables: Tables, { entryId }: EventOf<"transferOfferEnded">): void {
-  const offer = must(tables.get(offerTable, [entryId]), "an offer that ends is there");
+  const offer = must(tables.get(offerTable, [entryId]), "an offer that ends exists");
   tables.delete(offerTable, [entryId]);
   for (const set of setsOf(offer)) orderedRemove(tables, set, oldestFirstKey(offer.expiresAtMs, entryId));
 }
 
 function setsOf({ userId, receiverId }: Pick<Offer, "userId" | "receiverId">): readonly OrderedSet[] {
-  return [offersBySet(0), offersBySet(userId), offersToSet(receiverId)];
+  return [allOffersSet, offersBySet(userId), offersToSet(receiverId)];
 }
 
-/** The offers that a person can accept, and then their own. */
+/** Lists the offers that a person can accept, followed by the offers that they have made. */
 export function* listOffers(tables: TableReader, userId: number): Slices<ListTransferOffersResponse> {
-  const firstIds = (set: OrderedSet) => orderedPage(tables, set, { offset: 0, limit: listedMax }).map(idAtEnd);
+  const listedIds = (set: OrderedSet) => firstIds(tables, set, listedMax);
   const receiverIds = [userId, ...idsIn(tables, teamsSet)].filter((id) => orderedCount(tables, offersToSet(id)) > 0);
   const ownIds = receiverIds.filter((id) => actsFor(tables, userId, id));
   const offers = [];
-  for (const entryId of new Set([...ownIds.map(offersToSet), offersBySet(userId)].flatMap(firstIds))) {
+  for (const entryId of new Set([...ownIds.map(offersToSet), offersBySet(userId)].flatMap(listedIds))) {
     yield;
     const { offer, found } = openOffer(tables, entryId) ?? {};
     if (offer === undefined || found === undefined) continue;
@@ -207,7 +235,7 @@ export function* listOffers(tables: TableReader, userId: number): Slices<ListTra
   return messageOf(ListTransferOffersResponseSchema, { offers });
 }
 
-/** The events that withdraw every offer. */
+/** Returns the events that withdraw all offers in the cluster. */
 export function endAllOffers(tables: TableReader): readonly DomainEvent[] {
-  return idsIn(tables, offersBySet(0)).flatMap((entryId) => endOffer(tables, entryId));
+  return idsIn(tables, allOffersSet).flatMap((entryId) => endOffer(tables, entryId));
 }

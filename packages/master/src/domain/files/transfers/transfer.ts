@@ -1,8 +1,9 @@
 /**
- * A transfer is a move into a folder of another owner. Access and quota follow from an entry's place, so they are
- * right at once. What is indexed by each entry's `ownerId` follows in steps; `tree/new-owners.ts` keeps track of it.
+ * A transfer moves an entry into another owner's folder. Access and quota depend on the entry's location, so they
+ * change immediately. A controller then updates the stored `ownerId` of the entries inside it, which
+ * `tree/new-owners.ts` tracks.
  */
-import { asAccount, concatBytes, distinctBytesFormat, must, ok } from "@holdfast/base";
+import { asAccount, concatBytes, distinctBytesFormat, must, ok, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
@@ -12,7 +13,7 @@ import type { MayDraft } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { takeFirst } from "../../kernel/sequences.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
-import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { retainArrived } from "../changes/evolve-versioning.ts";
@@ -25,19 +26,23 @@ import { holdsAnything } from "../tree/children.ts";
 import { childrenSet, entryTable } from "../tree/entries.ts";
 import { entryKind } from "../tree/entry-record.ts";
 import { changeOwner, entryOf, evolveEntryMoved, followTransfer } from "../tree/evolve-entries.ts";
+import { firstIds } from "../tree/ids.ts";
 import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
 import { beginFollowing, ownerOf, pendingFoldersSet, pendingFolderTable, unmarkPending } from "../tree/new-owners.ts";
 import { shareTable } from "../tree/shares.ts";
 import { sumsOf } from "../tree/sums.ts";
 
-/** Entries and older versions that follow in one batch. Each changes a few rows. */
+/** The most entries and older versions that one step updates. Each changes a few rows. */
 const followedAtOnceMax = 100;
 /** Sorts after every key of `childrenSet`. */
 const afterChildren = Uint8Array.of(0xff);
 
 type Terms = Pick<EventOf<"transferOffered">, "userId" | "receiverId" | "keptRole">;
 
-/** The events of a transfer to which the receiver has agreed. What was trashed from the folder stays where it is. */
+/**
+ * Decides a transfer that the receiver has accepted. Items that were trashed from the folder stay in the former owner's
+ * trash.
+ */
 export function decideTransfer(
   tables: TableReader,
   found: LocatedEntry,
@@ -45,7 +50,7 @@ export function decideTransfer(
   context: MayDraft,
 ): DecideResult {
   const { entryId, entry } = found;
-  const { rootEntryId: parentId } = must(tables.get(usersTable, [receiverId]), "a receiver is there");
+  const { rootEntryId: parentId } = must(tables.get(usersTable, [receiverId]), "a receiver exists");
   const isFolder = entry.kind === entryKind.folder;
   const name =
     checkRoom(tables, found, receiverId) ??
@@ -67,25 +72,38 @@ export function decideTransfer(
   return ok({ events: draft.events, outcome: { entryId, name: name.value } });
 }
 
-/** Whoever accepts may know the receiver's figures. No version gives way to a transfer. */
+/**
+ * Checks the receiver's limits. The message may state their figures, because they are the one who accepts. No older
+ * versions are deleted to make room for a transfer.
+ */
 function checkRoom(tables: TableReader, { entryId, entry }: LocatedEntry, receiverId: number): Refused | undefined {
   const { bytes, oldBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
-  const advice = "Make room, or ask an administrator for more.";
-  const receiver = userName(tables, receiverId);
+  const parties = { name: entry.name, receiver: userName(tables, receiverId) };
   if (checkEntryLimit(tables, receiverId, fileCount + folderCount) !== undefined)
     return refuse(
       "quotaExceeded",
-      `With "${entry.name}", ${receiver} would have too many files and folders. ${advice}`,
+      phrase(
+        'With "{name}", {receiver} would have too many files and folders. Delete some items, or ask an administrator for a higher limit.',
+        parties,
+      ),
     );
   const neededBytes = bytes + oldBytes;
   if (fitsQuota(tables, receiverId, neededBytes)) return undefined;
   const leftBytes = Math.max(0, -bytesOverQuota(tables, receiverId));
   const format = distinctBytesFormat([neededBytes, leftBytes]);
-  const shortage = `"${entry.name}" needs ${format(neededBytes)}, and ${receiver} has ${format(leftBytes)} left.`;
-  return refuse("quotaExceeded", `${shortage} ${advice}`);
+  return refuse(
+    "quotaExceeded",
+    phrase(
+      '"{name}" needs {needed}, but {receiver} has only {free} of free space. Free up space, or ask an administrator for a larger quota.',
+      { ...parties, needed: format(neededBytes), free: format(leftBytes) },
+    ),
+  );
 }
 
-/** Changes the entry and the folders above its two places, however much is below it. */
+/**
+ * Moves an entry to its new owner. It changes only the entry and its old and new ancestors, regardless of the entry's
+ * size.
+ */
 export function evolveEntryTransferred(
   tables: Tables,
   event: EventOf<"entryTransferred">,
@@ -99,11 +117,14 @@ export function evolveEntryTransferred(
   if (event.isMove === true) retainArrived(tables, entryId, event.sourceParentId, context);
 }
 
-/** The next step of following transfers. No events: nothing is left. For a controller. */
+/**
+ * Decides the controller's next step in updating the entries inside transferred folders. It has no events if none is
+ * left.
+ */
 export function decideFollowTransfers(tables: TableReader): Decision {
   const events: DomainEvent[] = [];
   let left = followedAtOnceMax;
-  for (const folderId of orderedPage(tables, pendingFoldersSet, { offset: 0, limit: left }).map(idAtEnd)) {
+  for (const folderId of firstIds(tables, pendingFoldersSet, left)) {
     let childCount = 0;
     for (const key of pendingChildren(tables, folderId, left)) {
       childCount++;
@@ -116,14 +137,15 @@ export function decideFollowTransfers(tables: TableReader): Decision {
   return { events, outcome: {} };
 }
 
-/** The next children get their owner's id, and those with children of their own become pending. */
+/** Updates the `ownerId` of a folder's next children, and queues the children that have children of their own. */
 export function evolveTransferAdvanced(tables: Tables, { folderId, childCount }: EventOf<"transferAdvanced">): void {
   const keys = pendingChildren(tables, folderId, childCount + 1);
   const ownerId = keys.length === 0 ? 0 : ownerOf(tables, entryOf(tables, folderId));
-  for (const entryId of keys
+  const entryIds = keys
     .slice(0, childCount)
     .map(idAtEnd)
-    .filter((id) => id !== 0))
+    .filter((id) => id !== 0);
+  for (const entryId of entryIds)
     tables.set(entryTable, [entryId], followTransfer(tables, entryId, entryOf(tables, entryId), ownerId));
   const afterKey = keys[childCount - 1];
   if (keys.length <= childCount) unmarkPending(tables, folderId);
@@ -131,8 +153,8 @@ export function evolveTransferAdvanced(tables: Tables, { folderId, childCount }:
 }
 
 /**
- * Keys that end with the ids of a folder's children, and then of its hidden files; for a delete marker the id is 0. None of a
- * folder that was deleted permanently.
+ * Returns the keys that remain to be handled in a folder: first its children, then its delete markers and hidden files.
+ * Each key ends with an entry id, which is 0 for a marker. A permanently deleted folder has no keys.
  */
 function pendingChildren(tables: TableReader, folderId: number, limit: number): readonly Uint8Array[] {
   const { afterKey: key } = must(tables.get(pendingFolderTable, [folderId]), "a pending folder has a row");

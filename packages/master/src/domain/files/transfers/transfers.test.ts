@@ -1,4 +1,4 @@
-/** "line N" is a rule of ADR 46. */
+/** "Rule N" refers to the numbered rules of ADR 46. */
 import { asAccount, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { LinkState } from "@holdfast/proto/model/v1/link";
@@ -51,7 +51,7 @@ const follow = () => {
   while (world.apply(decideFollowTransfers(world.tables)) > 0);
 };
 
-test("line 5: a transfer waits for consent, and keeps ids, versions and shares", () => {
+test("rule 5: a transfer waits for consent, and keeps ids, versions and shares", () => {
   save(ann, innerId, "plan.txt", 2);
   share(ann, innerId, cy, roles.viewer);
   share(ann, tripsId, bob, roles.viewer);
@@ -68,7 +68,7 @@ test("line 5: a transfer waits for consent, and keeps ids, versions and shares",
   expect(offersOf(bob)).toEqual([]);
 });
 
-test("line 5: a new owner can take over a link, which then pauses with their account, and can be ended", () => {
+test("rule 5: a new owner can take over a link, which then pauses while their account is disabled and can be revoked", () => {
   const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
   const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
   const link = { kind: "createLink", userId: ann, entryId: innerId, ...settings, ...tokens } as const;
@@ -99,7 +99,7 @@ test("line 5: a new owner can take over a link, which then pauses with their acc
   ]);
 });
 
-test("it waits for its owner's copy, and an upload under way arrives at the new owner's", () => {
+test("a transfer waits for the owner's running copy, and a running upload ends up in the new owner's files", () => {
   for (let number = 0; number < stepEntriesMax; number++) world.file(ann, innerId, `file ${number}`);
   const upload = { userId: ann, uploadId: "a".repeat(32) };
   world.must(startUpload({ ...upload, parentId: innerId, name: "late" }));
@@ -127,7 +127,7 @@ test("bad input is refused and changes nothing", () => {
   expect(world.history).toHaveLength(eventCount);
 });
 
-test("the receiver's quota and limit count when they accept", () => {
+test("the receiver's quota and limits are checked when they accept", () => {
   offer(ann, tripsId, "bob@example.org");
   save(ann, innerId, "plan.txt", 2);
   const acceptWith = (limits: object) => {
@@ -140,7 +140,7 @@ test("the receiver's quota and limit count when they accept", () => {
   expect(acceptWith({ entriesMax: 3 })).toHaveProperty("name");
 });
 
-test("an offer can be declined, is void in the trash, and expires", () => {
+test("an offer can be declined, is invalid while its entry is in the trash, and expires", () => {
   offer(ann, tripsId, "bob@example.org");
   const end = (userId: number) => world.run({ kind: "endTransferOffer", userId, entryId: tripsId });
   expect([end(cy), end(bob), accept(bob)]).toEqual(["notFound", {}, "notFound"]);
@@ -151,7 +151,7 @@ test("an offer can be declined, is void in the trash, and expires", () => {
   expect([13, 15].map((days) => world.apply(decideExpireOffers(world.tables, days * 86_400_000)))).toEqual([0, 1]);
 });
 
-test("a team folder takes at once from its manager, and from other members when a manager accepts", () => {
+test("a transfer to a team folder is immediate for its managers, and needs a manager's consent for other members", () => {
   const team = { userId: cy, name: "Design", quotaBytes: 0, managerName: "bob@example.org" };
   share(bob, world.must({ kind: "createTeamFolder", ...team }).entryId, ann, roles.editor);
   expect([offer(ann, tripsId, "design"), accept(ann), accept(bob)]).toMatchObject([{}, "notFound", { name: "Trips" }]);
@@ -161,7 +161,7 @@ test("a team folder takes at once from its manager, and from other members when 
   expect(stat(ann, "/Shared with me/Design/Inner/plan.txt")).toMatchObject({ ownerId: 4n });
 });
 
-test("what was trashed from it stays with the former owner, and is restored among their files", () => {
+test("items trashed from a transferred folder stay with the former owner, and are restored to their files", () => {
   trash(ann, fileId);
   giveTrips(roles.editor);
   expect(world.ask(asAccount(ann), "listTrash", {}).origins).toMatchObject([{ path: "", isThere: false }]);
@@ -169,18 +169,18 @@ test("what was trashed from it stays with the former owner, and is restored amon
   expect(stat(ann, "/plan.txt")).toMatchObject({ ownerId: BigInt(ann) });
 });
 
-test("the former owner's full quota removes no version of the new owner's", () => {
+test("the former owner's full quota never deletes a version that belongs to the new owner", () => {
   save(ann, innerId, "plan.txt", 2);
   giveTrips(roles.editor);
   world.file(ann, ann, "full");
-  // The file's own older version makes her quota look for more.
+  // This file's older version makes the eviction search for more versions.
   save(ann, ann, "full", 2);
   world.must({ kind: "changeUser", userId: ann, quotaBytes: 2 });
   save(ann, ann, "more", 3);
   expect(locate(world.tables, fileId)?.entry.versionCount).toBe(2);
 });
 
-test("an app password for a folder in it follows the kept role, and shows no path of the new owner's", () => {
+test("an app password inside a transferred folder gets the kept role, and reveals none of the new owner's paths", () => {
   const password = { tokenSha256: world.token(), name: "sync", isReadOnly: false, folderId: innerId, lifetimeMs: 0 };
   world.must({ kind: "createAppPassword", userId: ann, ...password });
   giveTrips();
@@ -189,7 +189,7 @@ test("an app password for a folder in it follows the kept role, and shows no pat
   expect(appPasswords).toMatchObject([{ folderPath: "" }]);
 });
 
-test("a large folder changes its owner in one small batch, and follows in bounded ones", () => {
+test("a large folder changes its owner in one small batch, and its contents are updated in bounded batches", () => {
   const fileIds = Array.from({ length: 330 }, (_, number) => world.file(ann, innerId, `file ${number}`));
   world.largestBatchRows = 0;
   giveTrips();
@@ -199,7 +199,7 @@ test("a large folder changes its owner in one small batch, and follows in bounde
   expect(new Set(fileIds.map((entryId) => locate(world.tables, entryId)?.entry.ownerId))).toEqual(new Set([bob]));
 });
 
-test("whatever happens while transfers are followed, every entry shows its owner, and in the end stores it", () => {
+test("during any sequence of changes, every entry reports the right owner, and stores it once transfers finish", () => {
   const step = fc.tuple(
     fc.constantFrom("give", "give", "move", "trash", "add", "follow", "remove"),
     fc.nat(),

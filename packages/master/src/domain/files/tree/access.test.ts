@@ -80,7 +80,7 @@ describe("the commands of an account that is limited to a folder", () => {
     for (const parentId of [outside, rootId, other.rootId, 999]) expect(kindOf(command(parentId))).toBe("notFound");
   });
 
-  it("allows parts, commit and end of an upload only if its folder is inside", () => {
+  it("allows storing parts, committing and cancelling only for uploads inside the folder", () => {
     const commands = (uploadId: string): readonly DomainCommand[] => [
       { kind: "storeUploadPart", userId, uploadId, part: 0, chunks: [], lengthBytes: 1, sha256: new Uint8Array(32) },
       { kind: "commitUpload", partSha256s: [], userId, uploadId, sizeBytes: 0, sha256: new Uint8Array(0) },
@@ -90,7 +90,7 @@ describe("the commands of an account that is limited to a folder", () => {
     expect(commands(outsideUpload).map((command) => kindOf(command))).toEqual(["notFound", "notFound", "notFound"]);
   });
 
-  it("denies everything that is not about certain entries", () => {
+  it("denies every command that is not about specific entries", () => {
     expect(kindOf({ kind: "emptyTrash", userId })).toBe("denied");
     expect(kindOf({ kind: "restoreEntry", userId, entryId: inside, targetParentId: inside })).toBe("denied");
     expect(kindOf({ kind: "endSession", userId, tokenSha256: world.token() })).toBe("denied");

@@ -5,10 +5,12 @@ import {
   judgeAccess,
   normaliseName,
   ok,
+  phrase,
   sharedWithMeId,
   sharedWithMeName,
   type AccountPrincipal,
   type Action,
+  type Phrase,
   type Principal,
   type Result,
 } from "@holdfast/base";
@@ -27,16 +29,25 @@ import { hiddenFor, holderOf, sharesReaching, topOf } from "./held-shares.ts";
 import { locate, locateFolder, type LocatedEntry } from "./locate.ts";
 import { receivedNamed } from "./received-shares.ts";
 
-/** An entry by id, by its path from the principal's top folder, or as the folder of another. That of a root is the root. */
+/**
+ * Refers to an entry by its id, by its path from the principal's top folder, or as the parent of another entry. A root
+ * folder is its own parent.
+ */
 export type EntryRef = number | { readonly path: string } | { readonly parentOf: EntryRef };
 
-/** The reference of a request that has a field for each. Errors: `invalidArgument` for an id out of range. */
+/**
+ * Builds a reference from a request that has both an id field and a path field. The path takes precedence. Errors:
+ * `invalidArgument` if the id is out of range.
+ */
 export function idOrPath(entryId: number | bigint, path?: string): EntryRef {
   if (path !== undefined) return { path };
   return typeof entryId === "number" ? entryId : requestInteger(entryId, "entry_id");
 }
 
-/** A file or folder, also in the trash. Errors: `notFound`, `denied`, `invalidArgument` (a malformed path). */
+/**
+ * Resolves a file or folder, which may be in the trash. Errors: `notFound`, `denied`, `invalidArgument` (a malformed
+ * path).
+ */
 export function anyEntry(action: Action, ref: EntryRef): Resource<LocatedEntry> {
   return (tables, principal) => {
     const found = follow(tables, principal, ref);
@@ -46,7 +57,10 @@ export function anyEntry(action: Action, ref: EntryRef): Resource<LocatedEntry> 
   };
 }
 
-/** As `anyEntry` for reading; or the account whose folder "Shared with me" is meant, which is no entry. */
+/**
+ * Resolves an entry for reading, like `anyEntry`. The folder "Shared with me" is not a stored entry, so a reference to
+ * that folder resolves to the account instead.
+ */
 export function listedEntry(ref: EntryRef): Resource<LocatedEntry | AccountPrincipal> {
   return (tables, principal) => {
     const found = follow(tables, principal, ref);
@@ -59,8 +73,8 @@ export function listedEntry(ref: EntryRef): Resource<LocatedEntry | AccountPrinc
 }
 
 /**
- * An entry outside the trash that is to go there. With `isReceived` it is an entry of the account's "Shared with me",
- * which is only hidden. Errors: as for `anyEntry`.
+ * Resolves an entry that the principal wants to move to the trash. `isReceived` is set for an item of the account's
+ * "Shared with me", which is hidden instead of trashed. Errors: as for `anyEntry`.
  */
 export function trashableEntry(ref: EntryRef): Resource<LocatedEntry & { readonly isReceived?: true }> {
   return (tables, principal) => {
@@ -73,32 +87,38 @@ export function trashableEntry(ref: EntryRef): Resource<LocatedEntry & { readonl
   };
 }
 
-/** The owner of a trash: the account itself for 0, or else a team folder that it manages. Errors: `notFound`, `denied`. */
+/**
+ * Resolves the owner of a trash: a team folder that the account manages, or the account itself if `teamFolderId` is 0.
+ * Errors: `notFound`, `denied`.
+ */
 export function trashOwner(teamFolderId: number): Resource<number> {
   return (tables, principal) => {
     const account = wholeAccount(tables, principal);
     if (!account.ok || teamFolderId === 0) return account.ok ? ok(account.value.userId) : account;
     const found = aliveEntry("share", teamFolderId)(tables, principal);
     if (!found.ok) return found;
-    return found.value.entry.parentId === 0 ? ok(found.value.ownerId) : invalid("This is not a team folder");
+    return found.value.entry.parentId === 0 ? ok(found.value.ownerId) : invalid("The folder is not a team folder");
   };
 }
 
-/** As `anyEntry`, but what is in the trash does not exist. */
+/** Resolves a file or folder like `anyEntry`, but reports entries in the trash as `notFound`. */
 export function aliveEntry(action: Action, ref: EntryRef): Resource<LocatedEntry> {
   return (tables, principal) => withoutTrash(anyEntry(action, ref)(tables, principal));
 }
 
-/** Where something new goes. Use it through `decideIn`. */
+/** The folder in which a new entry is created. Pass it to `decideIn`, which creates the missing folders. */
 export interface Destination {
   readonly folder: LocatedEntry;
-  /** Folders that have to be made below it first, outermost first. */
+  /** The folders that must first be created below `folder`, outermost first. */
   readonly missingNames: readonly string[];
-  /** Set if only the file of this name may be written. The principal may not be able to see the folder then. */
+  /** Set if the principal may write only the file with this name. In that case they may be unable to see the folder. */
   readonly fileName?: string;
 }
 
-/** A folder to add to. With `createParents`, the end of its path may be missing. Errors: as for `anyEntry`. */
+/**
+ * Resolves a folder that the principal may add to. With `createParents`, the last folders of the path need not exist
+ * yet. Errors: as for `anyEntry`.
+ */
 export function destination(ref: EntryRef, createParents = false): Resource<Destination> {
   return (tables, principal) => {
     const found = follow(tables, principal, ref);
@@ -107,54 +127,60 @@ export function destination(ref: EntryRef, createParents = false): Resource<Dest
     const folder = withoutTrash(judge(tables, principal, "add", entryId));
     if (!folder.ok) return folder.error.kind === "notFound" ? notFound("folder") : folder;
     if (missingNames.length > 0 && !createParents) return notFound("folder");
-    if (folder.value.entry.kind !== entryKind.folder) return invalid("The target is a file, not a folder");
+    if (folder.value.entry.kind !== entryKind.folder)
+      return invalid(phrase("The destination is a file. Choose a folder instead."));
     return ok({ folder: folder.value, missingNames });
   };
 }
 
-/** Where a request wants to store a file. */
+/** The fields of a request that say where to store a file. */
 export interface FilePlace {
   readonly parentId: number;
   readonly parentPath?: string | undefined;
   readonly createParents?: boolean | undefined;
   readonly name: string;
+  /** A value of `ConflictPolicy`. */
   readonly conflict: number;
   readonly ifVersionId?: number | undefined;
 }
 
-/** As `destination`; or, for a request that replaces a file, the folder of a file that is itself shared for editing. */
+/**
+ * Resolves the folder for a file, like `destination`. A request that replaces a file also succeeds if only that file,
+ * and not its folder, is shared with the principal for editing.
+ */
 export function fileDestination(file: FilePlace): Resource<Destination> {
   return (tables, principal) => {
     const ref = idOrPath(file.parentId, file.parentPath);
     const whole = destination(ref, file.createParents)(tables, principal);
-    if (whole.ok || (file.conflict !== ConflictPolicy.REPLACE && file.ifVersionId === undefined)) return whole;
+    const isReplacing = file.conflict === ConflictPolicy.REPLACE || file.ifVersionId !== undefined;
+    if (whole.ok || !isReplacing) return whole;
     const parent = follow(tables, principal, ref);
     if (!parent.ok || parent.value.missingNames.length > 0 || checkName(file.name) !== undefined) return whole;
     const fileId = childIdOf(tables, principal, parent.value.entryId, file.name);
-    const { entry } = allowed(tables, principal, "edit", fileId ?? 0) ?? {};
+    const entry = fileId === undefined ? undefined : findAllowed(tables, principal, "edit", fileId)?.entry;
     if (entry?.kind !== entryKind.file) return whole;
     return ok({ folder: locateFolder(tables, entry.parentId), missingNames: [], fileName: entry.name });
   };
 }
 
-/** What the principal sees. `shown.ts` says how. */
+/** The entries that a principal can see. `shown.ts` converts them to messages. */
 export interface View {
   readonly principal: Principal;
-  /** For an answer that finds its entries itself: the entry if they may read it, and it is not in the trash. */
+  /** Returns an entry if the principal may read it and it is not in the trash. For queries that discover entries. */
   readonly find: (entryId: number) => LocatedEntry | undefined;
 }
 
-/** See `View`. */
+/** Returns the view of a principal. */
 export function viewOf(tables: TableReader, principal: Principal): View {
-  return { principal, find: (entryId) => allowed(tables, principal, "read", entryId) };
+  return { principal, find: (entryId) => findAllowed(tables, principal, "read", entryId) };
 }
 
-/** The same as a resource. Never refuses. */
+/** Resolves the view of the requesting principal. It never refuses. */
 export const ownView: Resource<View> = (tables, principal) => ok(viewOf(tables, principal));
 
 /**
- * For work that reaches entries which no request names, and goes on after the request has ended: the entry, if the account
- * that began the work may still do this to it.
+ * Returns an entry if an account may perform an action on it. Use this for entries that the request does not name, and
+ * for background work that continues on behalf of the account after the request has ended.
  */
 export function findFor(
   tables: TableReader,
@@ -166,7 +192,12 @@ export function findFor(
   return found.ok ? found.value : undefined;
 }
 
-function allowed(tables: TableReader, principal: Principal, action: Action, entryId: number): LocatedEntry | undefined {
+function findAllowed(
+  tables: TableReader,
+  principal: Principal,
+  action: Action,
+  entryId: number,
+): LocatedEntry | undefined {
   const found = withoutTrash(judge(tables, principal, action, entryId));
   return found.ok ? found.value : undefined;
 }
@@ -180,7 +211,7 @@ function judge(
   if (entryId === sharedWithMeId && receiverOf(principal) !== undefined)
     return refuse(
       "denied",
-      `"${sharedWithMeName}" itself can't be changed, copied or added to. Choose something in it.`,
+      phrase('You cannot change, copy or add to "Shared with me" itself. Choose an item inside it.'),
     );
   const located = locate(tables, entryId);
   if (located === undefined) return notFound("item");
@@ -191,25 +222,41 @@ function judge(
   const verdict = judgeAccess(principal, action, found);
   if (verdict === "absent") return notFound("item");
   if (verdict === "allowed") return ok(found);
-  return refuse("denied", `You may not do this to "${located.entry.name}".${isGuest ? whoMay[action] : ""}`);
+  const { name } = located.entry;
+  const message = isGuest
+    ? explainToGuest(action, name)
+    : phrase('You are not allowed to do this with "{name}".', { name });
+  return refuse("denied", message);
 }
 
-/** What a guest is told with a refusal. */
-const whoMay: Readonly<Record<Action, string>> = {
-  read: "",
-  readHistory: " Only its editors can see its version history.",
-  add: " Only its editors can add to it.",
-  edit: " Only its editors can change it.",
-  change: " Only editors of the folder that it is in can rename, move or delete it.",
-  share: " Only its owner and its managers can share it.",
-  purge: " Only its owner can delete permanently.",
-};
+/** Tells a guest which role an action requires. */
+function explainToGuest(action: Action, name: string): Phrase {
+  switch (action) {
+    case "read":
+      return phrase('You are not allowed to open "{name}".', { name });
+    case "readHistory":
+      return phrase('Only editors can see the version history of "{name}".', { name });
+    case "add":
+      return phrase('Only editors can add items to "{name}".', { name });
+    case "edit":
+      return phrase('Only editors can change "{name}".', { name });
+    case "change":
+      return phrase('Only editors of the folder that contains "{name}" can rename, move or delete it.', { name });
+    case "share":
+      return phrase('Only the owner and managers can share "{name}".', { name });
+    case "purge":
+      return phrase('Only the owner can delete "{name}" permanently.', { name });
+  }
+}
 
 function withoutTrash(found: Result<LocatedEntry, Refusal>): Result<LocatedEntry, Refusal> {
   return found.ok && found.value.isInTrash ? notFound("item") : found;
 }
 
-/** The last entry that a reference leads to, and the names of a path from there on. Empty names are ignored. */
+/**
+ * Follows a reference as far as it exists. Returns the last existing entry and the remaining names of the path. Empty
+ * names in a path are ignored.
+ */
 function follow(
   tables: TableReader,
   principal: Principal,
@@ -244,24 +291,31 @@ function childIdOf(tables: TableReader, principal: Principal, folderId: number, 
   return childNamed(tables, folderId, name)?.entryId;
 }
 
-/** The principal, if it has a folder "Shared with me". */
+/**
+ * Returns the principal if it has a "Shared with me" folder. Only accounts that are not limited to a folder have one.
+ */
 function receiverOf(principal: Principal): AccountPrincipal | undefined {
   return principal.kind === "account" && principal.folderId === 0 ? principal : undefined;
 }
 
-/** The entry above which a principal sees nothing: an app password's folder, or a link's entry; otherwise 0. */
+/**
+ * Returns the id of the entry that a principal is confined to: an app password's folder or a link's entry. Returns 0 if
+ * the principal is not confined.
+ */
 export function topIdOf(principal: Principal): number {
   if (principal.kind === "cluster") return 0;
   return principal.kind === "account" ? principal.folderId : principal.entryId;
 }
 
-/** The `access` of a command that stores a file. */
+/** Returns the `access` declaration for a command that stores a file. */
 export function accessToStore(file: FilePlace) {
   return { writer: ownWriter, target: fileDestination(file) };
 }
 
-/** The `access` of a move or a copy. Without a target it stays in its folder. */
-export function accessToTransfer(action: Action, command: CommandOf<"moveEntry" | "copyEntry">) {
+/**
+ * Returns the `access` declaration for a move or a copy. The target defaults to the folder that contains the source.
+ */
+export function accessToMoveOrCopy(action: Action, command: CommandOf<"moveEntry" | "copyEntry">) {
   const source = idOrPath(command.entryId, command.path);
   const target = idOrPath(command.targetParentId, command.targetParentPath);
   return {
@@ -271,7 +325,7 @@ export function accessToTransfer(action: Action, command: CommandOf<"moveEntry" 
   };
 }
 
-/** Whether the principal may see the earlier versions and delete markers of an entry that they have found. */
+/** Returns whether the principal may see the older versions and delete markers of an entry. */
 export function mayReadHistory(principal: Principal, found: LocatedEntry): boolean {
   return judgeAccess(principal, "readHistory", found) === "allowed";
 }

@@ -1,5 +1,5 @@
-import { distinctBytesFormat, refused } from "@holdfast/base";
-import type { Refusal } from "../../kernel/decision.ts";
+import { distinctBytesFormat, phrase, refused, type Phrase } from "@holdfast/base";
+import { refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
@@ -8,19 +8,16 @@ import { uploadExpirySet, uploadMetadataTable, uploadsOfUserSet } from "./upload
 import { folderSumsTable, trashSumsTable } from "./usage.ts";
 
 /**
- * By default an account may have an entry for each kB of its quota, within these bounds. An empty file counts for no
- * quota, but takes room on every master.
+ * By default, an account may have one file or folder for each kB of its quota, within these bounds. The limit exists
+ * because an empty file uses no quota but still takes up space on every master.
  */
 const defaultEntries = { quotaBytesEach: 1000, min: 1000, max: 5_000_000 } as const;
 /** An account may have 1 kB of metadata for each file or folder that it may have, and at least 1 MB. */
 const metadataAllowance = { bytesEach: 1000, bytesMin: 1_000_000 } as const;
 const defaultUploadsMax = 1000;
-/** While the cluster has this many unfinished uploads, each account may only have `assuredUploads`. */
+/** While the cluster has this many unfinished uploads, each account is limited to `assuredUploads`. */
 export const clusterUploadsMax = 100_000;
 const assuredUploads = 16;
-
-/** How to find unfinished uploads; the end of a sentence that begins with "Cancel them". */
-export const whereUploadsAre = 'on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel"';
 
 /** See `holdfast.master.v1.AccountLimits`. */
 export interface AccountLimits {
@@ -32,9 +29,7 @@ export interface AccountLimits {
   readonly metadataBytesMax: number;
 }
 
-type Refused = { readonly ok: false; readonly error: Refusal };
-
-/** What an account has and may have. Costs a few reads, however much that is. */
+/** Returns an account's usage and limits. It takes a few reads, regardless of the size of the account. */
 export function limitsOf(tables: TableReader, userId: number, user: UserRecord): AccountLimits {
   return {
     entryCount: entryCountOf(tables, userId, user),
@@ -46,95 +41,118 @@ export function limitsOf(tables: TableReader, userId: number, user: UserRecord):
   };
 }
 
-/** The refusal if an account would have too many files and folders with `moreCount` new ones; otherwise undefined. */
+/** Returns a refusal if `moreCount` additional files and folders would exceed an account's limit. */
 export function checkEntryLimit(tables: TableReader, userId: number, moreCount: number): Refused | undefined {
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return undefined;
   const entriesMax = entriesMaxOf(user);
-  // No account has more entries than the cluster has issued ids, which spares most uploads the counting.
+  // An account cannot have more entries than the cluster has issued ids, so most uploads can skip the count.
   if (readCounter(tables, "id:entry") + moreCount <= entriesMax) return undefined;
   const entryCount = entryCountOf(tables, userId, user);
   if (entryCount + moreCount <= entriesMax) return undefined;
-  const has = entryCount === entriesMax ? "has reached that" : `has ${entryCount}`;
-  const needs = moreCount === 1 ? "" : `, and this needs ${moreCount} more`;
-  return refused({
-    kind: "quotaExceeded",
-    accountId: userId,
-    message: `This account may have ${entriesMax} files and folders, with those in the trash. It ${has}${needs}. Nothing was added. Delete some and empty the trash, or ask an administrator for a higher limit.`,
-  });
+  const limit = { limit: entriesMax, count: entryCount, needed: moreCount };
+  return refuseOverLimit(
+    userId,
+    moreCount === 1
+      ? phrase(
+          "This account has reached its limit of {limit} files and folders, including those in the trash. Nothing was added. Delete some items and empty the trash, or ask an administrator for a higher limit.",
+          limit,
+        )
+      : phrase(
+          "This would add {needed} files and folders, but the account already has {count} and its limit is {limit}, including those in the trash. Nothing was added. Delete some items and empty the trash, or ask an administrator for a higher limit.",
+          limit,
+        ),
+  );
 }
 
+/** Refuses a command with a message that states an account's limits. `refusalFor` hides the message from other people. */
+export function refuseOverLimit(accountId: number, message: Phrase | string): Refused {
+  return refused({ ...refuseVerbatim("quotaExceeded", message).error, accountId });
+}
 /**
- * The refusal if a bucket of this account may not get another delete marker; otherwise undefined. `hiddenCount`: its markers
- * and the files below them, which are in no sum of entries.
+ * Returns a refusal if a bucket cannot take another delete marker. `hiddenCount` is the number of the bucket's markers
+ * and hidden files, which do not count towards the account's limit of files and folders.
  */
 export function checkMarkerLimit(tables: TableReader, userId: number, hiddenCount: number): Refused | undefined {
   const user = tables.get(usersTable, [userId]);
   if (user === undefined || hiddenCount < entriesMaxOf(user)) return undefined;
-  return refused({
-    kind: "quotaExceeded",
-    accountId: userId,
-    message: `This bucket may have ${entriesMaxOf(user)} delete markers and deleted objects. Nothing was deleted. Delete some by their version ids, or ask an administrator for a higher limit.`,
-  });
+  return refuseOverLimit(
+    userId,
+    `This bucket has reached its limit of ${entriesMaxOf(user)} delete markers and deleted objects. Nothing was deleted. Delete some of them by their version ids, or ask an administrator for a higher limit.`,
+  );
 }
 
-/** The refusal if an account has no room for `moreBytes` of metadata; otherwise undefined. */
+/** Returns a refusal if `moreBytes` of additional metadata would exceed an account's metadata limit. */
 export function checkMetadataLimit(tables: TableReader, userId: number, moreBytes: number): Refused | undefined {
   const user = moreBytes > 0 ? tables.get(usersTable, [userId]) : undefined;
   if (user === undefined) return undefined;
   const [usedBytes, bytesMax] = [metadataBytesOf(tables, userId), metadataBytesMaxOf(user)];
   if (usedBytes + moreBytes <= bytesMax) return undefined;
   const format = distinctBytesFormat([moreBytes, usedBytes, bytesMax]);
-  return refused({
-    kind: "quotaExceeded",
-    accountId: userId,
-    message: `This needs ${format(moreBytes)} of metadata, and the account already uses ${format(usedBytes)} of its ${format(bytesMax)}. Nothing was changed. Metadata includes custom properties, S3 tags, older versions, shares and links. Free some on the Storage page or with "holdfast metadata ls", or ask an administrator for a higher limit of files and folders.`,
-  });
+  return refuseOverLimit(
+    userId,
+    phrase(
+      'This needs {needed} of metadata, but the account already uses {used} of its {limit}. Nothing was changed. Metadata includes custom properties, S3 tags, older versions, shares and links. To see what uses it, open the Storage page or run "holdfast metadata ls". An administrator can also raise the limit of files and folders, which allows more metadata.',
+      { needed: format(moreBytes), used: format(usedBytes), limit: format(bytesMax) },
+    ),
+  );
 }
 
-/** The refusal if the unfinished uploads of an account have no room for more metadata; otherwise undefined. */
+/** Returns a refusal if an account's unfinished uploads have reached their metadata limit. */
 export function checkUploadMetadata(tables: TableReader, userId: number): Refused | undefined {
   const user = tables.get(usersTable, [userId]);
   const heldBytes = tables.get(uploadMetadataTable, [userId])?.bytes ?? 0;
   if (user === undefined || heldBytes < metadataBytesMaxOf(user)) return undefined;
-  return refused({
-    kind: "quotaExceeded",
-    message: `The unfinished uploads of this account have too many parts or too much metadata. This was not stored. Use larger parts, or cancel some uploads ${whereUploadsAre}.`,
-  });
+  return refuseVerbatim(
+    "quotaExceeded",
+    phrase(
+      'The unfinished uploads of this account have too many parts or too much metadata, so this upload was not stored. Use larger parts, or cancel some uploads on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel".',
+    ),
+  );
 }
 
-/** The refusal if an account may not begin another upload in parts; otherwise undefined. */
+/** Returns a refusal if an account cannot start another upload in parts. */
 export function checkUploadLimit(tables: TableReader, userId: number): Refused | undefined {
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return undefined;
   const { uploadCount, uploadsMax } = limitsOf(tables, userId, user);
   const isCrowded = uploadCount >= assuredUploads && orderedCount(tables, uploadExpirySet) >= clusterUploadsMax;
   if (uploadCount < uploadsMax && !isCrowded) return checkUploadMetadata(tables, userId);
-  const why = uploadCount < uploadsMax ? "the cluster has no room for more" : "may not have more";
-  return refused({
-    kind: "quotaExceeded",
-    message: `This account has ${uploadCount} unfinished upload${uploadCount === 1 ? "" : "s"}, and ${why}. This one was not begun. Cancel some ${whereUploadsAre}.`,
-  });
+  return refuseVerbatim(
+    "quotaExceeded",
+    uploadCount < uploadsMax
+      ? phrase(
+          'The upload was not started because the cluster has too many unfinished uploads. This account has {count} of them. Cancel some on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel".',
+          { count: uploadCount },
+        )
+      : phrase(
+          'The upload was not started because this account has reached its limit of unfinished uploads ({limit}). Cancel some on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel".',
+          { limit: uploadsMax },
+        ),
+  );
 }
 
-/** How many unfinished uploads an account may have. Those of its links are counted separately. */
+/** Returns how many unfinished uploads an account may have. Uploads through its links are counted separately. */
 export function uploadsMaxOf({ uploadsMax }: UserRecord): number {
   return uploadsMax || defaultUploadsMax;
 }
 
-/** How many files and folders an account may have. */
+/** Returns how many files and folders an account may have. */
 export function entriesMaxOf({ entriesMax, quotaBytes }: UserRecord): number {
   if (entriesMax > 0) return entriesMax;
   const { quotaBytesEach, min, max } = defaultEntries;
   return quotaBytes === 0 ? max : Math.min(max, Math.max(min, Math.floor(quotaBytes / quotaBytesEach)));
 }
 
-/** How many bytes of metadata an account may have. Its unfinished uploads may have as many again. */
+/**
+ * Returns how many bytes of metadata an account may have. Its unfinished uploads have a separate limit of the same
+ * size.
+ */
 export function metadataBytesMaxOf(user: UserRecord): number {
   return Math.max(metadataAllowance.bytesMin, Math.min(entriesMaxOf(user) * metadataAllowance.bytesEach, 2 ** 52));
 }
 
-/** The metadata of an account's files and folders in bytes, including the trash. */
+/** Returns the size of the metadata of an account's files and folders, including the trash. */
 export function metadataBytesOf(tables: TableReader, userId: number): number {
   const rootId = tables.get(usersTable, [userId])?.rootEntryId ?? 0;
   const inFolders = tables.get(folderSumsTable, [rootId])?.metadataBytes ?? 0;

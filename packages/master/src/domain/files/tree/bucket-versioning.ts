@@ -19,7 +19,7 @@ export interface Versioning {
   readonly defaultYears?: number | undefined;
 }
 
-/** Of folders with `hasVersioning`; key: entry id. */
+/** The versioning settings of folders with `hasVersioning`; key: entry id. */
 export const versioningTable = defineTable({
   name: "versioning",
   tag: 0x4b,
@@ -33,20 +33,21 @@ export const versioningTable = defineTable({
   }),
 });
 
-/** How often a folder has got versioning. */
+/** Counts how often versioning has been set on any folder. */
 export const versioningCounter = "versioning:set";
 
-/** Whether any folder ever had versioning. If not, nobody has to look for it. */
+/** Returns whether any folder has ever had versioning. If not, commands can skip the search for versioning settings. */
 export function isVersioningUsed(tables: TableReader): boolean {
   return readCounter(tables, versioningCounter) > 0;
 }
 
-/** Versioning with the id of the folder that has it. */
+/** Versioning settings together with the id of the folder that they are set on. */
 export type PlacedVersioning = Versioning & { readonly entryId: number };
 
 /**
- * The versioning that holds in a folder: that of the nearest folder with Object Lock, which nothing above can turn off, or
- * else that of the outermost. Its default retention is the one in force: see `strictestDefault`.
+ * Returns the versioning settings that apply in a folder. The nearest folder with Object Lock takes precedence, so that
+ * no outer folder can turn Object Lock off. Otherwise the outermost folder with versioning applies. The default
+ * retention is combined from all these folders by `strictestDefault`.
  */
 export function versioningIn(tables: TableReader, folderId: number): PlacedVersioning | undefined {
   if (!isVersioningUsed(tables)) return undefined;
@@ -62,12 +63,13 @@ export function versioningIn(tables: TableReader, folderId: number): PlacedVersi
 }
 
 /**
- * The strictest mode and the longest time among the default retentions of nested buckets, up to the administrator's limit.
- * A bucket that is passing to a new owner counts as if `forgetDefaultRetention` had reached it already.
+ * Combines the default retentions of nested buckets into the strictest mode and the longest period, capped at the
+ * administrator's limit. A bucket that is being transferred is ignored, because `forgetDefaultRetention` is about to
+ * remove its default retention.
  */
 function strictestDefault(tables: TableReader, buckets: readonly PlacedVersioning[]): Versioning {
   const isTransferred = (entryId: number) => {
-    const folder = must(tables.get(entryTable, [entryId]), "a bucket is there");
+    const folder = must(tables.get(entryTable, [entryId]), "a bucket exists");
     return resolveOwnerId(tables, folder.ownerId).ownerId !== ownerOf(tables, folder);
   };
   const defaults = buckets.filter(({ defaultMode, entryId }) => defaultMode !== undefined && !isTransferred(entryId));
@@ -81,12 +83,12 @@ function strictestDefault(tables: TableReader, buckets: readonly PlacedVersionin
     : { defaultMode, defaultDays, defaultYears };
 }
 
-/** The length of a default retention; 0 without one. A year has 365.25 days. */
+/** Returns the length of the default retention in days, or 0 if there is none. A year counts as 365.25 days. */
 export function defaultDaysOf({ defaultDays = 0, defaultYears = 0 }: Versioning): number {
   return defaultDays + 365.25 * defaultYears;
 }
 
-/** Whether two folders have the same default retention, or both none. */
+/** Returns whether two folders have the same default retention, which includes neither having one. */
 export function haveSameDefault(one: Versioning, other: Versioning): boolean {
   return one.defaultMode === other.defaultMode && defaultDaysOf(one) === defaultDaysOf(other);
 }
@@ -97,44 +99,51 @@ export function forgetDefaultRetention(tables: Tables, entryId: number): void {
     tables.set(versioningTable, [entryId], { hasObjectLock: true });
 }
 
-/** Whether every write in a folder makes a version that stays. */
+/**
+ * Returns whether versioning is enabled in a folder. If so, every write creates a version that is never deleted
+ * automatically.
+ */
 export function isVersioningEnabled(tables: TableReader, folderId: number): boolean {
   const versioning = versioningIn(tables, folderId);
   return versioning !== undefined && versioning.isSuspended !== true;
 }
 
-/** A bucket's delete markers and the files below them, by key and then newest first; keys by `hiddenKeyOf`. */
+/**
+ * A bucket's delete markers and the files that they hide, sorted by S3 key and then newest first; keys by
+ * `hiddenKeyOf`.
+ */
 export function hiddenSet(bucketId: number): OrderedSet {
   return { family: orderedFamily.hidden, group: bucketId };
 }
 
-/** What `hiddenSet` holds. The numbers are stored in keys. */
+/** The kinds of member in `hiddenSet`. The numbers are stored in keys, so they must not change. */
 export const hiddenKind = { marker: 0, nullMarker: 1, file: 2 } as const;
 
-/** A delete marker, or the file that it has hidden. */
+/** A member of `hiddenSet`: a delete marker, or the file that a marker hides. */
 export interface Hidden {
   readonly key: string;
   readonly markerId: number;
+  /** A value of `hiddenKind`. */
   readonly kind: number;
-  /** The time of a marker in ms since 1970, or the id of a file. */
+  /** For a marker, its creation time in ms since 1970. For a file, its entry id. */
   readonly value: number;
 }
 
-/** The zero byte, the marker id, the kind and the value. */
-const afterKeyBytes = 18;
+/** Both the separator with the marker id and the kind with the value take one byte plus eight. */
+const fieldPairBytes = 9;
 const pageKeys = 32;
 
-/** How the keys of a marker and its file begin. */
+/** Returns the prefix that a marker and its hidden file share in `hiddenSet`. */
 export function markerPrefix(key: string, markerId: number): Uint8Array {
-  const writer = new ByteWriter(9);
+  const writer = new ByteWriter(fieldPairBytes);
   writer.byte(0);
   writer.bigEndian(Number.MAX_SAFE_INTEGER - markerId, 8);
   return concatBytes([encodeUtf8(key), writer.take()]);
 }
 
-/** A key of `hiddenSet`. */
+/** Encodes a member of `hiddenSet` as its key. */
 export function hiddenKeyOf({ key, markerId, kind, value }: Hidden): Uint8Array {
-  const writer = new ByteWriter(9);
+  const writer = new ByteWriter(fieldPairBytes);
   writer.byte(kind);
   writer.bigEndian(value, 8);
   return concatBytes([markerPrefix(key, markerId), writer.take()]);
@@ -143,14 +152,14 @@ export function hiddenKeyOf({ key, markerId, kind, value }: Hidden): Uint8Array 
 /** The inverse of `hiddenKeyOf`. */
 export function parseHiddenKey(bytes: Uint8Array): Hidden {
   return {
-    key: decodeUtf8(bytes.subarray(0, -afterKeyBytes)),
-    markerId: Number.MAX_SAFE_INTEGER - idAtEnd(bytes.subarray(0, -9)),
-    kind: bytes.at(-9) ?? 0,
+    key: decodeUtf8(bytes.subarray(0, -2 * fieldPairBytes)),
+    markerId: Number.MAX_SAFE_INTEGER - idAtEnd(bytes.subarray(0, -fieldPairBytes)),
+    kind: bytes.at(-fieldPairBytes) ?? 0,
     value: idAtEnd(bytes),
   };
 }
 
-/** What follows these bytes in a bucket's `hiddenSet`. */
+/** Yields the members of a bucket's `hiddenSet` that sort after the key `after`. */
 export function* hiddenAfter(tables: TableReader, bucketId: number, after: Uint8Array): Generator<Hidden, undefined> {
   for (let key: Uint8Array | undefined = after; key !== undefined;) {
     const keys: readonly Uint8Array[] = orderedPageAfter(tables, hiddenSet(bucketId), { key, limit: pageKeys });

@@ -5,7 +5,7 @@ import { defineTable } from "../../store/tables.ts";
 import { blob, record } from "../../store/value-codec.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
 
-/** The encoded `BucketSettings` of folders that have any; key: entry id. */
+/** The encoded `BucketSettings` of each folder that has settings; key: entry id. */
 export const bucketSettingsTable = defineTable({
   name: "bucketSettings",
   tag: 0x49,
@@ -13,7 +13,10 @@ export const bucketSettingsTable = defineTable({
   value: record<{ readonly settings: Uint8Array }>({ settings: blob }),
 });
 
-/** Folders whose children after this key of `childrenSet` may still be missing in `childrenByKeySet`; key: entry id. */
+/**
+ * The folders whose `childrenByKeySet` is still being built; key: entry id. Children that follow `afterKey` in
+ * `childrenSet` may not be indexed yet.
+ */
 export const keyIndexingTable = defineTable({
   name: "keyIndexing",
   tag: 0x4a,
@@ -26,14 +29,14 @@ export function childrenByKeySet(folderId: number): OrderedSet {
   return { family: orderedFamily.childrenByKey, group: folderId };
 }
 
-/** What an entry adds to the key of its folder. */
+/** Returns the text that an entry appends to the S3 key of its parent folder. */
 export function keyPartOf({ kind, name, spelling = name }: EntryRecord): string {
   return kind === entryKind.folder ? `${spelling}/` : spelling;
 }
 
 const writer = new ByteWriter(1024);
 
-/** The UTF-8 of `keyPartOf`, a zero byte, and the id. */
+/** Returns an entry's key in `childrenByKeySet`: the UTF-8 of `keyPartOf`, a zero byte, and the entry id. */
 export function childKey(entryId: number, entry: EntryRecord): Uint8Array {
   writer.restart();
   writer.utf8(keyPartOf(entry));

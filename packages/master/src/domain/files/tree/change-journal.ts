@@ -1,12 +1,12 @@
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { JournalChange } from "../../kernel/feature.ts";
-import { counterTable, readCounter } from "../../kernel/state.ts";
+import { readCounter, setCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { later, optionalBlob, record, uint } from "../../store/value-codec.ts";
 
-/** Only one of `entryId`, `emptiedOwnerId` and `rowKey` is set. */
+/** One change. Exactly one of `entryId`, `emptiedOwnerId` and `rowKey` is set; an unset id is stored as 0. */
 export interface JournalRow {
   /** An entry whose recovery record is out of date. */
   readonly entryId: number;
@@ -19,8 +19,8 @@ export interface JournalRow {
 }
 
 /**
- * The latest moves, deletions and new folders; key: a running number from 1. Machines follow it to
- * keep their recovery records up to date (ADR 34). New files are not in it, because they are found by their version ids.
+ * The latest moves, deletions and new folders; key: a sequence number that starts at 1. Machines read the journal to
+ * keep their recovery records up to date (ADR 34). New files are not listed, because machines find them by version id.
  */
 export const changeJournalTable = defineTable({
   name: "changeJournal",
@@ -29,17 +29,17 @@ export const changeJournalTable = defineTable({
   value: record<JournalRow>({ entryId: uint, emptiedOwnerId: uint, index: uint, rowKey: later(optionalBlob) }),
 });
 
-/** A machine that is further behind fetches all its records again. */
+/** The journal keeps this many rows. A machine that falls further behind must fetch all its recovery records again. */
 export const journalRowsMax = 200_000;
 
 const counter = "journal:last";
 
-/** The number of the newest row; 0 if there is none. */
+/** Returns the number of the newest row, or 0 if the journal is empty. */
 export function lastChangeNumber(tables: TableReader): number {
   return readCounter(tables, counter);
 }
 
-/** Adds a row for an event that was just applied, and drops the oldest. */
+/** Records the change made by an event that was just applied, unless the newest row already records it. */
 export function journalChange(tables: Tables, change: JournalChange, { index }: EvolveContext): void {
   const { entryId, emptiedOwnerId } = { entryId: 0, emptiedOwnerId: 0, ...change };
   if (entryId === 0 && emptiedOwnerId === 0) return;
@@ -48,12 +48,14 @@ export function journalChange(tables: Tables, change: JournalChange, { index }: 
   append(tables, { entryId, emptiedOwnerId, index });
 }
 
-/** Adds a row for another row that was just written or deleted. */
+/** Records that a row of another table was just written or deleted. */
 export function journalRow(tables: Tables, rowKey: Uint8Array, { index }: EvolveContext): void {
   if (hasLevel(tables, featureLevels.isolation)) append(tables, { entryId: 0, emptiedOwnerId: 0, index, rowKey });
 }
 
-/** The `journal` of an event that changes what an entry is as an S3 object, which is recorded from feature level 10. */
+/**
+ * The `journal` declaration for events that change an entry's S3 attributes. These are recorded from feature level 10.
+ */
 export function journalObject({ entryId }: { readonly entryId: number }, tables: TableReader): JournalChange {
   return { entryId: hasLevel(tables, featureLevels.isolation) ? entryId : 0 };
 }
@@ -61,6 +63,6 @@ export function journalObject({ entryId }: { readonly entryId: number }, tables:
 function append(tables: Tables, row: JournalRow): void {
   const number = lastChangeNumber(tables) + 1;
   tables.set(changeJournalTable, [number], row);
-  tables.set(counterTable, [counter], { value: number });
+  setCounter(tables, counter, number);
   if (number > journalRowsMax) tables.delete(changeJournalTable, [number - journalRowsMax]);
 }

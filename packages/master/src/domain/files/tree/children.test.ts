@@ -7,7 +7,7 @@ import { childTable } from "./entries.ts";
 
 const names = ["a1", "A1", "a01", "á1", "a", "a1 ", "b"].map((name) => `${name}.txt`);
 
-test("children are found by their exact names, also if earlier releases gave each of them a row", () => {
+test("children are found by their exact names, even if an earlier release gave each child a row", () => {
   const step = fc.record({
     what: fc.constantFrom("file", "folder", "rename", "trash"),
     name: fc.constantFrom(...names),
@@ -40,7 +40,7 @@ test("children are found by their exact names, also if earlier releases gave eac
   fc.assert(property);
 });
 
-test("names that sort differently have no rows, and are found in a folder of many nodes", () => {
+test("names with distinct sort keys need no rows, and are found in a folder with a large index", () => {
   const world = new DomainWorld();
   const { userId, rootId } = world.user();
   const numbers = Array.from({ length: 300 }, (_, position) => (position * 7) % 300);

@@ -15,14 +15,14 @@ interface Child {
   readonly entry: EntryRecord;
 }
 
-/** The child with exactly this name, if any. */
+/** Returns the child of a folder that has exactly this name, or undefined. */
 export function childNamed(tables: TableReader, parentId: number, name: string): Child | undefined {
   return exactlyNamed(tables, childrenAlike(tables, parentId, name), name);
 }
 
 /**
- * Puts an entry, whose row is stored, among the children of its parent. With `isCountedLater`, the heights above a folder
- * are updated when its first subfolder is attached.
+ * Adds a stored entry to the children of its parent. With `isCountedLater`, a folder is not included in the heights
+ * above it until its first subfolder is attached.
  */
 export function attach(tables: Tables, entryId: number, entry: EntryRecord, { isCountedLater = false } = {}): void {
   const { parentId, name } = entry;
@@ -30,7 +30,7 @@ export function attach(tables: Tables, entryId: number, entry: EntryRecord, { is
   noteProtection(tables, parentId, { id: entryId, afterMs: entry.protectedUntilMs });
   if (entry.hiddenKey !== undefined) return changeHidden(tables, parentId, entry.hiddenKey, 1);
   const children = childrenAlike(tables, parentId, name);
-  assert(exactlyNamed(tables, children, name) === undefined, "a name is in a folder once");
+  assert(exactlyNamed(tables, children, name) === undefined, "names within a folder are unique");
   const alike = children.find((child) => child.entry.kind === entry.kind);
   if (alike !== undefined) {
     tables.set(childTable, [parentId, alike.entry.name], { entryId: alike.entryId });
@@ -42,7 +42,10 @@ export function attach(tables: Tables, entryId: number, entry: EntryRecord, { is
   tables.set(entryTable, [parentId], { ...folder, childCount: folder.childCount + 1 });
 }
 
-/** Takes an entry out of the children of its parent. An implied folder that is emptied becomes kept. */
+/**
+ * Removes an entry from the children of its parent. An implied folder that loses its last child becomes an ordinary
+ * folder.
+ */
 export function detach(tables: Tables, entryId: number, entry: EntryRecord, { isRenamed = false } = {}): void {
   if (entry.kind === entryKind.folder && !isRenamed) uncountFolder(tables, entryId, entry.parentId);
   noteProtection(tables, entry.parentId, { id: entryId, beforeMs: entry.protectedUntilMs });
@@ -56,19 +59,19 @@ export function detach(tables: Tables, entryId: number, entry: EntryRecord, { is
   tables.set(entryTable, [entry.parentId], { ...folder, childCount: folder.childCount - 1, isImplied });
 }
 
-/** Adds a key to a bucket's `hiddenSet` (1), or removes it (-1). */
+/** Adds a key to a bucket's `hiddenSet` if `change` is 1, or removes the key if it is -1. */
 export function changeHidden(tables: Tables, bucketId: number, key: Uint8Array, change: 1 | -1): void {
   (change > 0 ? orderedInsert : orderedRemove)(tables, hiddenSet(bucketId), key);
-  const bucket = must(tables.get(entryTable, [bucketId]), "a marker's bucket is there");
+  const bucket = must(tables.get(entryTable, [bucketId]), "a marker's bucket exists");
   tables.set(entryTable, [bucketId], { ...bucket, hiddenCount: (bucket.hiddenCount ?? 0) + change || undefined });
 }
 
-/** Whether a folder has children, delete markers or hidden files. */
+/** Returns whether a folder contains any children, delete markers or hidden files. */
 export function holdsAnything({ childCount, hiddenCount }: EntryRecord): boolean {
   return childCount > 0 || hiddenCount !== undefined;
 }
 
-/** Notes that an entry from this folder has come into the trash (1), or has left it (-1). */
+/** Updates a folder's `trashedChildCount` after one of its children has entered (1) or left (-1) the trash. */
 export function countTrashedChild(tables: Tables, folderId: number, change: 1 | -1): void {
   const folder = tables.get(entryTable, [folderId]);
   if (folder?.isFromS3 !== true) return;
@@ -76,7 +79,10 @@ export function countTrashedChild(tables: Tables, folderId: number, change: 1 | 
   tables.set(entryTable, [folderId], { ...folder, trashedChildCount: count > 0 ? count : undefined });
 }
 
-/** The first folder and the first file whose names sort like this one, as "a1" does like "A01". */
+/**
+ * Returns the first folder and the first file whose names have the same sort key as `name`. For example, "a1" and "A01"
+ * do.
+ */
 function childrenAlike(tables: TableReader, parentId: number, name: string): readonly Child[] {
   const children: Child[] = [];
   for (const prefix of childSortPrefixes(name)) {
@@ -86,7 +92,10 @@ function childrenAlike(tables: TableReader, parentId: number, name: string): rea
   return children;
 }
 
-/** Thousands of names can sort alike, so all but the first are looked up by their rows. */
+/**
+ * Finds the child with exactly this name. Thousands of names can share a sort key, so this uses `childTable` instead of
+ * scanning them.
+ */
 function exactlyNamed(tables: TableReader, alike: readonly Child[], name: string): Child | undefined {
   const [first] = alike;
   const named = alike.find(({ entry }) => entry.name === name);
@@ -96,9 +105,9 @@ function exactlyNamed(tables: TableReader, alike: readonly Child[], name: string
 }
 
 function childWithId(tables: TableReader, entryId: number): Child {
-  return { entryId, entry: must(tables.get(entryTable, [entryId]), "what lies in a folder is there") };
+  return { entryId, entry: must(tables.get(entryTable, [entryId]), "a folder's child exists") };
 }
 
 function folderOf(tables: TableReader, child: EntryRecord): EntryRecord {
-  return must(tables.get(entryTable, [child.parentId]), "a child's folder is there");
+  return must(tables.get(entryTable, [child.parentId]), "a child's folder exists");
 }

@@ -1,13 +1,14 @@
 import { ByteWriter } from "@holdfast/base";
 import { entryKind } from "./entries.ts";
 
+const digitZero = 0x30;
+const digitNine = 0x39;
 const writer = new ByteWriter(1024);
 
 /**
- * Sort key of a folder's child. Sorts folders first, ignores case and accents, and compares numbers by value ("file2"
- * before "file10"). Names that only differ in case or accents are sorted by id. It does not use the host's locale data,
- * because the order must be the same on all masters forever. Covers Latin, Greek and Cyrillic below U+0530, where
- * Unicode's tables don't change any more.
+ * Returns the sort key of a folder's child. Folders sort first, case and accents are ignored, and numbers are compared
+ * by value ("file2" before "file10"). Names that differ only in case or accents are sorted by id. The host's locale
+ * data is not used, because the order must stay the same on all masters forever.
  */
 export function childSortKey(child: {
   readonly kind: number;
@@ -19,7 +20,7 @@ export function childSortKey(child: {
   return writer.take();
 }
 
-/** The sort keys of a folder and of a file with this name, without their ids. */
+/** Returns the sort keys that a folder and a file with this name would have, without the trailing ids. */
 export function childSortPrefixes(name: string): readonly Uint8Array[] {
   writePrefix({ kind: entryKind.folder, name });
   const ofFolder = writer.take();
@@ -33,7 +34,7 @@ function writePrefix({ kind, name }: { readonly kind: number; readonly name: str
   writer.byte(0);
 }
 
-/** Sort key of a name. Contains no zero byte. */
+/** Returns the sort key of a name. The key contains no zero byte. */
 export function nameSortKey(name: string): Uint8Array {
   writer.restart();
   writeName(name);
@@ -42,26 +43,27 @@ export function nameSortKey(name: string): Uint8Array {
 
 function writeName(name: string): void {
   for (const run of fold(name).match(/[0-9]+|[^0-9]+/g) ?? []) {
-    const isNumber = run.charCodeAt(0) >= 0x30 && run.charCodeAt(0) <= 0x39;
+    const isNumber = run.charCodeAt(0) >= digitZero && run.charCodeAt(0) <= digitNine;
     if (isNumber) writeNumber(run);
     else writer.utf8(run);
   }
 }
 
 /**
- * "0", then the number of digits without leading zeros, then these digits: sorts with the digits, and by value among
- * numbers.
+ * Writes "0", the number of significant digits, and those digits. The leading "0" makes a number sort where digits do,
+ * and the length makes numbers sort by value.
  */
 function writeNumber(run: string): void {
   const digits = run.replace(/^0+/, "");
-  writer.byte(0x30);
+  writer.byte(digitZero);
   writer.byte(Math.min(digits.length + 1, 0xff));
   writer.utf8(digits);
 }
 
+/** Only Latin, Greek and Cyrillic are folded, because Unicode's tables no longer change below this code point. */
 const foldedBelow = 0x0530;
 
-/** A name without case and accents. */
+/** Converts a name to lower case and removes its accents. */
 export function fold(name: string): string {
   if (/^[ -~]*$/.test(name)) return name.toLowerCase();
   let folded = "";
@@ -78,7 +80,7 @@ export function fold(name: string): string {
   return folded;
 }
 
-/** Items in the order of a text of theirs, whatever its case and accents. */
+/** Sorts items by the text that `textOf` returns, ignoring case and accents. */
 export function sortedByText<T>(items: readonly T[], textOf: (item: T) => string): T[] {
   return items
     .map((item) => ({ item, key: fold(textOf(item)) }))

@@ -1,4 +1,6 @@
-/** Dead properties: texts that WebDAV clients store with an entry, and that mean nothing to the server. */
+/**
+ * Dead properties are values that WebDAV clients store with an entry. The server keeps them without interpreting them.
+ */
 import { formatBytes, utf8Length } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
@@ -6,7 +8,7 @@ import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { listOf, nested, record, text } from "../../store/value-codec.ts";
 
-/** Properties of one entry, and the bytes of their namespaces, names and values. */
+/** The limits for one entry: the number of properties, and the total size of their namespaces, names and values. */
 export const propertyLimits = { countMax: 128, bytesMax: 32 * 1024 } as const;
 
 export interface DeadProperty {
@@ -17,7 +19,7 @@ export interface DeadProperty {
 
 type PropertyChange = EventOf<"attributesSet">["propertyChanges"][number];
 
-/** Key: entry id. Only an entry with `hasProperties` has a row. */
+/** The dead properties of each entry with `hasProperties`; key: entry id. */
 export const propertiesTable = defineTable({
   name: "properties",
   tag: 0x44,
@@ -27,7 +29,7 @@ export const propertiesTable = defineTable({
   }),
 });
 
-/** An entry's properties, oldest first. Reads nothing if it has none. */
+/** Returns an entry's properties, oldest first. No table is read for an entry without properties. */
 export function propertiesOf(
   tables: TableReader,
   entryId: number,
@@ -36,7 +38,7 @@ export function propertiesOf(
   return hasProperties === true ? (tables.get(propertiesTable, [entryId])?.properties ?? []) : [];
 }
 
-/** The properties after changes, which are applied in order. Removing one that does not exist is no error. */
+/** Applies changes to a list of properties, in order. Removing a property that does not exist is not an error. */
 export function withChanges(
   properties: readonly DeadProperty[],
   changes: readonly PropertyChange[],
@@ -51,22 +53,25 @@ export function withChanges(
   return [...byKey.values()];
 }
 
-/** Whether locks protect a property. They protect all but the times and attributes of Windows. */
+/**
+ * Returns whether WebDAV locks protect a property. They protect all properties except Windows file times and
+ * attributes.
+ */
 export function isProtectedProperty({ namespace, name }: PropertyChange): boolean {
   return namespace !== "urn:schemas-microsoft-com:" || !name.startsWith("Win32");
 }
 
-/** What counts against `propertyLimits.bytesMax`. */
+/** Returns the size of properties as it counts towards `propertyLimits.bytesMax`. */
 export function propertyBytes(properties: readonly PropertyChange[]): number {
   return properties.reduce((sum, { namespace, name, value = "" }) => sum + utf8Length(namespace + name + value), 0);
 }
 
-/** The refusal if an entry can't have these properties; otherwise undefined. */
+/** Returns a refusal if these properties exceed the limits for one entry. */
 export function checkPropertyLimits(properties: readonly DeadProperty[]): Refused | undefined {
   const { countMax, bytesMax } = propertyLimits;
   if (properties.length <= countMax && propertyBytes(properties) <= bytesMax) return undefined;
   return refuse(
     "quotaExceeded",
-    `A file or folder can have at most ${countMax} properties, with ${formatBytes(bytesMax)} in all.`,
+    `A file or folder can have at most ${countMax} properties with a total size of ${formatBytes(bytesMax)}.`,
   );
 }

@@ -14,7 +14,7 @@ import {
   text,
   uint,
 } from "../../store/value-codec.ts";
-import { entryCodec, entryKind, objectFields, type VersionRecord } from "./entry-record.ts";
+import { entryCodec, entryKind, objectFields, type EntryRecord, type VersionRecord } from "./entry-record.ts";
 
 export { entryKind };
 
@@ -22,8 +22,9 @@ export { entryKind };
 export const entryTable = defineTable({ name: "entry", tag: 0x07, keyParts: [idPart], value: entryCodec });
 
 /**
- * Entry ids; key: parent, name. A child gets a row only if it sorts like another one; the others are found in
- * `childrenSet`. Builds from before version 0.1.0 wrote a row for every child.
+ * Finds a child by its exact name; key: parent id, name. A child gets a row only if its name has the same sort key as a
+ * sibling's. All other children are found through `childrenSet`. Builds before version 0.1.0 wrote a row for every
+ * child.
  */
 export const childTable = defineTable({
   name: "child",
@@ -32,7 +33,7 @@ export const childTable = defineTable({
   value: record<{ readonly entryId: number }>({ entryId: uint }),
 });
 
-/** Versions of files, except those within their entries; key: version id. Use `readVersion` and `writeVersion`. */
+/** File versions, except those embedded in their file's row; key: version id. Use `readVersion` and `writeVersion`. */
 export const versionTable = defineTable({
   name: "version",
   tag: 0x09,
@@ -73,14 +74,24 @@ export function trashSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.trash, group: ownerId };
 }
 
+/** The entries that a guest has moved to other owners' trashes; keys by `idKey`. */
+export function trashedByGuestSet(userId: number): OrderedSet {
+  return { family: orderedFamily.trashedByGuest, group: userId };
+}
+
+/** Returns whether an entry has shares or links of its own. Those of the folders above it do not count. */
+export function hasSharesOrLinks({ shareCount, linkCount }: EntryRecord): boolean {
+  return shareCount !== undefined || linkCount !== undefined;
+}
 /**
- * An emptied trash: entries that were trashed up to this leader time are hidden from the owner and deleted in steps.
+ * Records that a trash was emptied. Entries that were trashed up to the leader time `throughMs` are hidden from the
+ * owner and deleted in the background.
  */
 export interface EmptiedRecord {
   readonly throughMs: number;
 }
 
-/** Emptied trashes; key: owner. A row is removed with the last of its entries. */
+/** Emptied trashes; key: owner id. A row is removed once all the entries that it covers have been deleted. */
 export const emptiedTable = defineTable({
   name: "emptied",
   tag: 0x13,

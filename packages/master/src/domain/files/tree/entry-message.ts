@@ -3,7 +3,7 @@ import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/mode
 import type { UsualFields } from "@holdfast/proto/packed-entries";
 import type { Availability } from "../../cluster/chunks/availability.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { entryKind, entryTable } from "./entries.ts";
+import { entryKind, entryTable, hasSharesOrLinks } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { etagOf } from "./etags.ts";
 import { lockMessages } from "./locks.ts";
@@ -13,7 +13,7 @@ import { noSums } from "./sums.ts";
 import { folderSumsTable } from "./usage.ts";
 import { readVersion } from "./versions.ts";
 
-/** The message of an entry. Undefined when it does not exist or is being deleted. */
+/** Reads an entry as a message. Returns undefined if the entry does not exist, is hidden or is being deleted. */
 export function readWireEntry(tables: TableReader, entryId: number, markAbove = 0): Entry | undefined {
   const entry = tables.get(entryTable, [entryId]);
   return entry === undefined || entry.hiddenKey !== undefined || isGone(tables, entry)
@@ -21,12 +21,12 @@ export function readWireEntry(tables: TableReader, entryId: number, markAbove = 
     : entryToWire(tables, entryId, entry, markAbove);
 }
 
-/** Converts an entry to its message. For `markAbove`, see `etagOf`. */
+/** Converts an entry to its message. `markAbove` is the highest restore mark of the folders above it. */
 export function entryToWire(tables: TableReader, entryId: number, entry: EntryRecord, markAbove = 0): Entry {
   const arrivedAtMs = arrivalOf(tables, entry);
   const isFolder = entry.kind === entryKind.folder;
   const below = isFolder ? (tables.get(folderSumsTable, [entryId]) ?? noSums) : noSums;
-  // Not by `create`, which takes several times as long. Every master does this for every change.
+  // Every master runs this for every change, and an object literal is several times faster than `create`.
   return {
     $typeName: "holdfast.model.v1.Entry",
     entryId: wireInteger(entryId),
@@ -61,8 +61,8 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
 }
 
 /**
- * What `entryToWire` would say of a file outside the trash, in half the time. Undefined for a folder, and for a file with
- * shares, links or locks.
+ * Returns the same fields as `entryToWire` for an ordinary file outside the trash, in half the time. Returns undefined
+ * for a folder, and for a file with shares, links or locks.
  */
 export function usualFileFields(
   tables: TableReader,
@@ -70,8 +70,7 @@ export function usualFileFields(
   entry: EntryRecord,
   { ownerId, role, markAbove }: Pick<UsualFields, "ownerId" | "role"> & { readonly markAbove: number | undefined },
 ): UsualFields | undefined {
-  const isUsual =
-    entry.kind === entryKind.file && (entry.shareCount ?? entry.linkCount ?? entry.hasLocks) === undefined;
+  const isUsual = entry.kind === entryKind.file && !hasSharesOrLinks(entry) && entry.hasLocks === undefined;
   if (!isUsual) return undefined;
   const arrivedAtMs = arrivalOf(tables, entry);
   return {
@@ -94,7 +93,7 @@ export function usualFileFields(
   };
 }
 
-/** The message's value for an availability. */
+/** Maps the availability of content to the `unreadable` field of messages. */
 export const unreadableToWire: Readonly<Record<Availability, Unreadable>> = {
   readable: Unreadable.UNSPECIFIED,
   away: Unreadable.AWAY,
@@ -105,7 +104,10 @@ function arrivalOf(tables: TableReader, entry: EntryRecord): number {
   return arrivalInRow(entry) ?? readVersion(tables, entry.versionId)?.createdAtMs ?? entry.createdAtMs;
 }
 
-/** When the content was stored, if that is known without reading the version: the entry never changed, or holds it. */
+/**
+ * Returns the time at which an entry's content was stored, if the entry's row is enough to tell. Returns undefined if
+ * the caller has to read the version.
+ */
 export function arrivalInRow(entry: EntryRecord): number | undefined {
   const isKnown = entry.versionId === 0 || entry.changedAtMs === entry.createdAtMs || entry.onlyVersion !== undefined;
   return isKnown ? entry.createdAtMs : undefined;

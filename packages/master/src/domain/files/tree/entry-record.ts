@@ -13,18 +13,18 @@ import {
   type ValueCodec,
 } from "../../store/value-codec.ts";
 
-/** What a version or a folder has as an S3 object (ADR 63). */
+/** The S3 attributes of a version or a folder (ADR 63). */
 export interface ObjectFields {
   readonly objectEtag?: string | undefined;
   /** An encoded `ObjectMetadata`; never empty. */
   readonly objectMetadata?: Uint8Array | undefined;
-  /** When S3 last stored it. */
+  /** The time at which the object was last stored through S3. */
   readonly storedAtMs?: number | undefined;
-  /** It came through S3, and in no other way. */
+  /** Set if the object was only ever stored through S3. */
   readonly isFromS3?: boolean | undefined;
 }
 
-/** How `ObjectFields` are stored. */
+/** The codecs of `ObjectFields`. */
 export const objectFields = {
   objectEtag: later(optionalText),
   objectMetadata: later(optionalBlob),
@@ -32,12 +32,12 @@ export const objectFields = {
   isFromS3: later(optionalFlag),
 };
 
-/** Only these fields of a record. */
+/** Picks the S3 attributes from a record. */
 export function objectFieldsOf({ objectEtag, objectMetadata, storedAtMs, isFromS3 }: ObjectFields): ObjectFields {
   return { objectEtag, objectMetadata, storedAtMs, isFromS3 };
 }
 
-/** What protects a version. See `holdfast.model.v1.ObjectLock`. */
+/** The retention and legal hold of a version. See `holdfast.model.v1.ObjectLock`. */
 export interface ObjectLock {
   readonly retentionMode?: string | undefined;
   readonly retainUntilMs?: number | undefined;
@@ -55,40 +55,45 @@ export interface VersionRecord extends ObjectFields, ObjectLock {
   readonly chunkIds: readonly number[];
   readonly inlineContent: Uint8Array;
   readonly createdAtMs: number;
-  /** 0 for the current one. */
+  /** The next version of the file, or 0 if this is the current version. */
   readonly newerVersionId: number;
-  /** As given by the owner; 0 = not given. */
+  /** The modification time that the client supplied, or 0 if it supplied none. */
   readonly modifiedAtMs: number;
-  /** Of the whole content; undefined while unknown. */
+  /** The checksum of the whole content, or undefined if it has not been computed. */
   readonly crc32: number | undefined;
-  /** Set if the version is in a pack: where its bytes begin in its only chunk. */
+  /** Set if the version is in a pack: the offset of its content within that chunk. */
   readonly offsetBytes?: number | undefined;
-  /** The account that stored it; undefined if an earlier release did. */
+  /** The account that stored the version. Undefined for versions from earlier releases. */
   readonly authorId?: number | undefined;
-  /** It is never deleted automatically. */
+  /** Whether the version is pinned. Pinned versions are never deleted automatically. */
   readonly isKept: boolean;
-  /** Of a pinned version; empty = none. */
+  /** The name of a pinned version, or empty if it has no name. */
   readonly name: string;
   readonly clientChecksums?: string | undefined;
-  /** Set if a restricted app password stored it; see `Writer`. */
+  /** Set if a restricted app password stored the version. See `Writer`. */
   readonly appPasswordId?: number | undefined;
-  /** The same in versions of a file that were restored from each other. The quota counts them once. */
+  /** Versions that were restored from one another share this id, so that the quota counts their content only once. */
   readonly contentId?: number | undefined;
-  /** Set if a versioned bucket lists it, by its id or as "null" (ADR 66). It is then never deleted automatically. */
+  /**
+   * Set if a versioned bucket lists the version, either by its id or as "null" (ADR 66). Listed versions are never
+   * deleted automatically.
+   */
   readonly listedAs?: number | undefined;
-  /** The version before it; known only if versioning was enabled when it was stored. */
+  /** The previous version of the file. It is recorded only if versioning was enabled when this version was stored. */
   readonly olderVersionId?: number | undefined;
 }
 
 /**
- * A file or folder, also in the trash. See `holdfast.model.v1.Entry`. A file has the `ObjectFields` of its current version,
- * but the metadata only with `onlyVersion`.
+ * A stored file or folder, which may be in the trash. See `holdfast.model.v1.Entry`. A file's row repeats the
+ * `ObjectFields` of its current version, but includes `objectMetadata` only if `onlyVersion` is set.
  */
 export interface EntryRecord extends ObjectFields {
-  /** 0 for a root folder, for trashed entries, and during deletion. */
+  /** The parent folder, or 0 for a root folder, a trashed entry, or a folder that is being deleted. */
   readonly parentId: number;
   readonly name: string;
+  /** A value of `entryKind`. */
   readonly kind: number;
+  /** The stored owner, which can be out of date after a transfer or an account's removal. Use `ownerOf`. */
   readonly ownerId: number;
   readonly createdAtMs: number;
   /** Leader time of the last change of name, folder or content. */
@@ -100,76 +105,89 @@ export interface EntryRecord extends ObjectFields {
   /** Log index of the last change. */
   readonly revision: number;
   readonly childCount: number;
-  /** 0 unless the entry itself was trashed; a folder above it may be in the trash. */
+  /** The leader time at which the entry itself was trashed, or 0. It is also 0 for entries inside a trashed folder. */
   readonly trashedAtMs: number;
+  /** The folder from which the entry was trashed, or 0. */
   readonly originParentId: number;
   /** Number of versions including the current one. They form a chain from the oldest by `newerVersionId`. */
   readonly versionCount: number;
   readonly oldestVersionId: number;
-  /** A deleted folder whose children are still being deleted in steps. */
+  /** Set for a deleted folder while its children are being deleted in the background. */
   readonly isPurged: boolean;
-  /** Of the current version or the folder, as given by the owner; 0 = not given. */
+  /** The modification time that the client supplied for the folder or the current version, or 0 if it supplied none. */
   readonly modifiedAtMs: number;
-  /** For a folder: log index of the last change below it. Absent if there was none, or only before an upgrade. */
+  /** Folders only: the log index of the last change below the folder. Absent if no such change has been recorded. */
   readonly treeRevision?: number | undefined;
   readonly clientChecksums?: string | undefined;
-  /** Its own shares and links; undefined = none. */
+  /** The numbers of the entry's own shares and links. Zero is stored as undefined. */
   readonly shareCount?: number | undefined;
   readonly linkCount?: number | undefined;
-  /** It has a row in `lockTable`. */
+  /** Set if the entry has a row in `lockTable`. */
   readonly hasLocks?: boolean | undefined;
-  /** Who put it into the trash, if that was not its owner. */
+  /** The guest who moved the entry to the trash. Undefined if the owner did. */
   readonly guestId?: number | undefined;
-  /** Of a folder that came through an upload-only link: who made it, and the name that they gave it. */
+  /** For a folder that was sent through an upload-only link: the visitor who sent it, and the name that they chose. */
   readonly visitorId?: number | undefined;
   readonly sentName?: string | undefined;
-  /** Its creation time, as stated by a client. */
+  /** The creation time that a client supplied. */
   readonly birthAtMs?: number | undefined;
-  /** It has a row in `propertiesTable`. */
+  /** Set if the entry has a row in `propertiesTable`. */
   readonly hasProperties?: boolean | undefined;
-  /** A program made it for itself; see `changes/transient-entries.ts`. */
+  /** Set for temporary and helper files that apps create for their own use. See `changes/transient-entries.ts`. */
   readonly isTransient?: boolean | undefined;
-  /** The name as an S3 key spells it, if that is not NFC. */
+  /** The name as it is spelled in the S3 key, if that spelling is not in Unicode form NFC. */
   readonly spelling?: string | undefined;
-  /** Of a folder: it is only there for the keys below it, and so is never empty. */
+  /** Folders only: the folder exists only because of the S3 keys below it, so it is never empty. */
   readonly isImplied?: boolean | undefined;
-  /** Of a folder: its children are also in `childrenByKeySet`; all of them unless it has a row in `keyIndexingTable`. */
+  /**
+   * Folders only: the children are indexed in `childrenByKeySet`. The index is incomplete while the folder has a row in
+   * `keyIndexingTable`.
+   */
   readonly hasKeyIndex?: boolean | undefined;
-  /** Of a folder with `isFromS3`: the entries in the trash that came from it; undefined = none. */
+  /** Folders with `isFromS3` only: the number of former children that are in the trash. Zero is stored as undefined. */
   readonly trashedChildCount?: number | undefined;
-  /** It has a row in `bucketSettingsTable`. */
+  /** Set if the folder has a row in `bucketSettingsTable`. */
   readonly hasBucketSettings?: boolean | undefined;
-  /** It has a row in `versioningTable`. */
+  /** Set if the folder has a row in `versioningTable`. */
   readonly hasVersioning?: boolean | undefined;
-  /** Of a bucket: the size of its `hiddenSet`; undefined = none. */
+  /** Buckets only: the size of the bucket's `hiddenSet`. Zero is stored as undefined. */
   readonly hiddenCount?: number | undefined;
-  /** Of a file below a delete marker: its key in the `hiddenSet` of `parentId`. It is not among that folder's children. */
+  /**
+   * Set while a delete marker hides the file. The file is then in the `hiddenSet` of `parentId` under this key, instead
+   * of being a child of that folder.
+   */
   readonly hiddenKey?: Uint8Array | undefined;
-  /** When the last Object Lock in or below it ends, which may have passed. See `tree/version-protection.ts`. */
+  /**
+   * The time at which the last Object Lock on or below the entry ends. It may be in the past. See
+   * `version-protection.ts`.
+   */
   readonly protectedUntilMs?: number | undefined;
   /** Changes the ETags of the entry and of everything below it. See `restoreMarkFor`. */
   readonly restoreMark?: number | undefined;
-  /** The version that the file's ETag names, if that is not the current one. See `keepingEtag`. */
+  /** The version that the file's ETag is based on, if that is not the current version. See `keepingEtag`. */
   readonly etagVersionId?: number | undefined;
-  /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
+  /**
+   * Set while the file's only version is embedded in this row. `readVersion` reads embedded and separate versions
+   * alike.
+   */
   readonly onlyVersion?: OnlyVersion | undefined;
 }
 
-/** The fields of a version that its file's entry does not have anyway. */
+/** The fields of an embedded version that the file's row does not already contain. */
 export interface OnlyVersion extends Pick<VersionRecord, "crc32" | "offsetBytes" | "authorId" | "appPasswordId"> {
-  /** 0 for an empty file. */
+  /** The version's only chunk, or 0 for an empty file. */
   readonly chunkId: number;
 }
 
 /** The numbers of `holdfast.model.v1.EntryKind`. */
 export const entryKind = { folder: 1, file: 2 } as const;
-/** Stored in place of the kind. */
+/** The value that is stored as the kind of a file with an embedded version. It selects the shorter row layout. */
 const fileWithVersionKind = 3;
 
-/** Both layouts of a row begin with these. */
+/** The fields at the start of both row layouts. */
 const placeFields = { parentId: uint, name: text, kind: uint, ownerId: uint };
 
-/** Both end with these. */
+/** Attribute fields that both row layouts contain. */
 const attributeFields = {
   birthAtMs: later(optionalUint),
   hasProperties: later(optionalFlag),
@@ -178,7 +196,7 @@ const attributeFields = {
   spelling: later(optionalText),
 };
 
-/** Both have these. */
+/** Sharing fields that both row layouts contain. */
 const sharingFields = { shareCount: later(optionalUint), linkCount: later(optionalUint), guestId: later(optionalUint) };
 
 const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
@@ -215,14 +233,15 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   etagVersionId: later(optionalUint),
 });
 
-type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
-type OfFolders = "isImplied" | "hasKeyIndex" | "trashedChildCount" | "hasBucketSettings";
-/** A file with one of these has no `onlyVersion`. */
-type OfVersioning = "hasVersioning" | "hiddenCount" | "hiddenKey" | "protectedUntilMs";
+/** Fields that have a fixed value in a file with one version, and so need not be stored. */
+type ImpliedField = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
+type FolderField = "isImplied" | "hasKeyIndex" | "trashedChildCount" | "hasBucketSettings";
+/** An entry that has any of these fields never has an embedded version. */
+type VersioningField = "hasVersioning" | "hiddenCount" | "hiddenKey" | "protectedUntilMs";
 
 interface FileWithVersion
-  extends Omit<EntryRecord, Implied | OfFolders | OfVersioning | "changedAtMs" | "onlyVersion">, OnlyVersion {
-  /** Undefined = `createdAtMs`. */
+  extends Omit<EntryRecord, ImpliedField | FolderField | VersioningField | "changedAtMs" | "onlyVersion">, OnlyVersion {
+  /** Undefined if it equals `createdAtMs`. */
   readonly changedAtMs: number | undefined;
 }
 
@@ -268,8 +287,8 @@ export const entryCodec: ValueCodec<EntryRecord> = {
 
 function storedKind(bytes: Uint8Array): number {
   const reader = new ByteReader(bytes);
-  reader.varint();
-  reader.skip(reader.varint());
+  reader.varint(); // parentId
+  reader.skip(reader.varint()); // name
   return reader.varint();
 }
 

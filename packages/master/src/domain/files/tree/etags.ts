@@ -1,6 +1,6 @@
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import { clusterTable, idFloorCounter, nextIds, noteId, readCounter } from "../../kernel/state.ts";
+import { clusterTable, idFloorCounter, nextId, noteId, readCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { entryKind, entryTable } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
@@ -34,7 +34,7 @@ export function folderEtagSuffix(tables: TableReader): string {
   return clusterEtagSuffix(tables) + (idFloor === 0 ? "" : `-e${idFloor.toString(36)}`);
 }
 
-/** A mark does not affect versions that were stored after it, so the ETag of a new upload never depends on its path. */
+/** A restore mark does not affect versions that were stored after it, so the ETag of a new upload never depends on its path. */
 function markSuffix(entry: EntryRecord, markAbove: number): string {
   const mark = Math.max(entry.restoreMark ?? 0, markAbove);
   return mark > etagVersionOf(entry) ? `-t${mark}` : "";
@@ -59,12 +59,15 @@ export function isEtagOf(tables: TableReader, entryId: number, entry: EntryRecor
  */
 export function restoreMarkFor(tables: Tables, entry: EntryRecord, folderId: number): number | undefined {
   if (!hasLevel(tables, featureLevels.isolation) || !hasMoved(tables, folderId)) return entry.restoreMark;
-  const [mark = 0] = nextIds(tables, "version");
+  const mark = nextId(tables, "version");
   noteId(tables, "version", mark);
   return mark;
 }
 
-/** Root folders count too, because a team folder can be renamed. */
+/**
+ * Returns whether a folder or any folder above it was ever moved or renamed. That includes team folders, which are
+ * roots.
+ */
 function hasMoved(tables: TableReader, folderId: number): boolean {
   for (let id = folderId; id !== 0;) {
     const folder = tables.get(entryTable, [id]);
@@ -74,7 +77,7 @@ function hasMoved(tables: TableReader, folderId: number): boolean {
   return false;
 }
 
-/** Changes the ETags of a folder and of all above it. Each is written once a batch, however many files it gets. */
+/** Changes the ETags of a folder and of all folders above it. Each folder is written at most once per batch. */
 export function touchFolders(tables: Tables, folderId: number, { index }: EvolveContext): void {
   for (let id = folderId; id !== 0;) {
     const folder = tables.get(entryTable, [id]);

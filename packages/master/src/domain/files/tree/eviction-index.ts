@@ -17,8 +17,8 @@ import { isDispensable, rankOf, versionRank, type DatedVersion, type VersionRank
 import { versionsOf, type Version } from "./versions.ts";
 
 /**
- * An older version with the one that follows it, which decides its rank. Those that are not pinned
- * are indexed by rank and age, so that a full quota finds them without reading the account's files.
+ * An older version together with its successor, which determines its rank. Versions that may be deleted automatically
+ * are indexed by rank and age, so that an upload into a full account can find them without reading the account's files.
  */
 export interface OlderVersion {
   /** `ownerId` of the file's entry. */
@@ -29,27 +29,29 @@ export interface OlderVersion {
 
 const pageKeys = 64;
 
-/** The older versions of the files with this `ownerId`, also in the trash; keys by `evictionKey`. */
+/** The evictable versions of the files with this `ownerId`, including files in the trash; keys by `evictionKey`. */
 export function evictableSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.evictable, group: ownerId };
 }
 
-/** Those of them that a restricted app password may remove: it wrote them, and they are not the last of an hour. */
+/**
+ * The versions that a restricted app password may evict: those that it wrote and that are not the last of their hour.
+ */
 export function evictableByAppSet(appPasswordId: number): OrderedSet {
   return { family: orderedFamily.evictableByApp, group: appPasswordId };
 }
 
-/** Adds a version to the index, unless it is pinned. */
+/** Adds a version to the index, unless it is pinned or listed in a versioned bucket. */
 export function indexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of placesOf(older)) orderedInsert(tables, set, key);
 }
 
-/** Removes a version from the index. Call it with the info from before a change. */
+/** Removes a version from the index. Pass the version as it was when it was indexed, because the key depends on it. */
 export function unindexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of placesOf(older)) orderedRemove(tables, set, key);
 }
 
-/** All older versions of a file, oldest first. */
+/** Returns all versions of a file except the current one, oldest first. */
 export function olderVersionsOf(tables: TableReader, entry: EntryRecord): readonly OlderVersion[] {
   if (entry.versionCount < 2) return [];
   const versions = [...versionsOf(tables, entry)];
@@ -59,7 +61,9 @@ export function olderVersionsOf(tables: TableReader, entry: EntryRecord): readon
   });
 }
 
-/** The ids of a set's versions of one rank that were replaced before a time, oldest first. */
+/**
+ * Yields the ids of the versions in a set that have a given rank and were replaced before a given time, oldest first.
+ */
 export function* indexedVersionIds(
   tables: TableReader,
   set: OrderedSet,
@@ -76,7 +80,10 @@ export function* indexedVersionIds(
   }
 }
 
-/** Indexes versions that a build from before version 0.1.0 stored. The decision has no events if none is missing. */
+/**
+ * Indexes the versions of a file that was stored before version 0.1.0. The decision has no events if the index is
+ * complete.
+ */
 export function decideIndexVersions(tables: TableReader, entryId: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
   const places = entry === undefined ? [] : olderVersionsOf(tables, entry).flatMap((older) => placesOf(older));

@@ -9,20 +9,19 @@ import { forgetDefaultRetention, versioningTable } from "./bucket-versioning.ts"
 import { bucketSettingsTable, keyIndexingTable } from "./buckets.ts";
 import { attach, countTrashedChild, detach, holdsAnything } from "./children.ts";
 import { propertiesTable } from "./dead-properties.ts";
-import { emptiedTable, entryKind, entryTable, trashSet } from "./entries.ts";
+import { emptiedTable, entryKind, entryTable, trashedByGuestSet, trashSet } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { restoreMarkFor, touchFolders } from "./etags.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
 import { forgetHeight } from "./heights.ts";
 import { isPending, markPending, ownerOf, resolveOwnerId } from "./new-owners.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "./share-indexes.ts";
-import { trashedByGuestSet } from "./shares.ts";
 import { addNestedFolders, addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "./sums.ts";
 import { versionsOf } from "./versions.ts";
 
 const noBytes = new Uint8Array(0);
 
-/** A fresh entry without content. */
+/** Returns the row of a new entry that has no content yet. */
 export function newRecord(
   fields: Pick<EntryRecord, "parentId" | "name" | "kind" | "ownerId">,
   context: EvolveContext,
@@ -45,12 +44,12 @@ export function newRecord(
   };
 }
 
-/** The entry, which an event says is there. */
+/** Returns the row of an entry that an event refers to. The entry must exist. */
 export function entryOf(tables: Tables, entryId: number): EntryRecord {
-  return must(tables.get(entryTable, [entryId]), "an event changes an entry that is there");
+  return must(tables.get(entryTable, [entryId]), "an event changes an entry that exists");
 }
 
-/** Deletes the row of an entry, and those that belong to it. */
+/** Deletes an entry's row and its rows in related tables. */
 export function deleteEntryRows(tables: Tables, entryId: number): void {
   const { kind, hasProperties, hasBucketSettings, hasKeyIndex, hasVersioning } = entryOf(tables, entryId);
   if (hasVersioning === true) tables.delete(versioningTable, [entryId]);
@@ -61,16 +60,16 @@ export function deleteEntryRows(tables: Tables, entryId: number): void {
   tables.delete(entryTable, [entryId]);
 }
 
-/** A folder. */
+/** Creates a folder. */
 export function evolveFolderCreated(tables: Tables, event: EventOf<"folderCreated">, context: EvolveContext): void {
   create(tables, { ...event, entryKind: entryKind.folder }, context);
   addNestedFolders(tables, event.parentId, event.countedFolders ?? 1);
   touchFolders(tables, event.parentId, context);
 }
 
-/** A file, still without a version. */
+/** Creates a file. Its first version follows in a separate event. */
 export function evolveFileCreated(tables: Tables, event: EventOf<"fileCreated">, context: EvolveContext): void {
-  // Its time comes with its first version.
+  // The modification time is set by the first version.
   create(tables, { ...event, entryKind: entryKind.file, modifiedAtMs: 0 }, context);
   addToUsage(tables, event.ownerId, { files: 1, bytes: 0 });
   addToFolders(tables, event.parentId, { fileCount: 1 });
@@ -80,7 +79,7 @@ type Created = Omit<EventOf<"folderCreated">, "kind"> & { readonly entryKind: nu
 
 function create(tables: Tables, created: Created, context: EvolveContext): void {
   const { entryId, parentId, name, ownerId, modifiedAtMs, isTransient } = created;
-  // Looking for a row that is not there goes down to the disk.
+  // The lookup is skipped for new ids, because looking up a missing row always reads the disk.
   const isNewId = entryId > readCounter(tables, "id:entry");
   assert(isNewId || tables.get(entryTable, [entryId]) === undefined, "an entry id is used once");
   noteId(tables, "entry", entryId);
@@ -97,7 +96,7 @@ function create(tables: Tables, created: Created, context: EvolveContext): void 
   attach(tables, entryId, entry, { isCountedLater: created.countedFolders === 0 });
 }
 
-/** Another name or folder. */
+/** Moves or renames an entry. */
 export function evolveEntryMoved(
   tables: Tables,
   event: Omit<EventOf<"entryMoved">, "kind" | "sourceName">,
@@ -124,12 +123,12 @@ export function evolveEntryMoved(
   addToFolders(tables, event.targetParentId, sums);
 }
 
-/** A spelling ends with its name. */
+/** Returns the name fields after a move. A rename discards the S3 spelling of the old name. */
 function naming(entry: EntryRecord, name: string): Pick<EntryRecord, "name" | "spelling"> {
   return { name, spelling: name === entry.name ? entry.spelling : undefined };
 }
 
-/** Into the owner's trash. */
+/** Moves an entry to its owner's trash. */
 export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed">, context: EvolveContext): void {
   const found = leavingEntry(tables, event.entryId);
   const entry = changeOwner(tables, event.entryId, found, ownerOf(tables, found));
@@ -144,13 +143,13 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   detach(tables, event.entryId, entry);
   touchFolders(tables, event.sourceParentId, context);
   countTrashedChild(tables, event.sourceParentId, 1);
-  // Behind what was emptied, also within the same millisecond.
+  // The entry must count as trashed after the trash was last emptied, even within the same millisecond.
   const emptiedThroughMs = tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0;
   const trashed = {
     ...entry,
     parentId: 0,
     originParentId: event.sourceParentId,
-    // Zero means "not in the trash"; a cluster whose clock stands at zero must not lose that.
+    // The time is at least 1 even if the clock reads 0, because 0 means "not in the trash".
     trashedAtMs: Math.max(context.atMs, emptiedThroughMs + 1),
     revision: context.index,
     guestId: event.guestId,
@@ -161,7 +160,7 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   orderedInsert(tables, trashSet(entry.ownerId), newestFirstKey(trashed.trashedAtMs, event.entryId));
 }
 
-/** Out of the trash. */
+/** Restores an entry from the trash. */
 export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestored">, context: EvolveContext): void {
   const entry = entryOf(tables, event.entryId);
   assert(entry.trashedAtMs > 0, "a restored entry was in the trash");
@@ -188,8 +187,8 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
 }
 
 /**
- * An entry as another owner's, with what is counted by owner. The caller stores it. Entries below a folder keep their
- * owner.
+ * Moves an entry to another owner in all indexes and totals, and returns its new row for the caller to store. The
+ * entries inside a folder keep their stored owner.
  */
 export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord, ownerId: number): EntryRecord {
   if (entry.ownerId === ownerId) return entry;
@@ -210,19 +209,22 @@ export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord,
   return owned;
 }
 
-/** As `changeOwner`, for an entry in a folder that was transferred. What is below it follows in later steps. */
+/** Changes the owner of an entry inside a transferred folder, and queues the entry's children for the same change. */
 export function followTransfer(tables: Tables, entryId: number, entry: EntryRecord, ownerId: number): EntryRecord {
   if (holdsAnything(entry)) markPending(tables, entryId);
   return changeOwner(tables, entryId, entry, ownerId);
 }
 
-/** An entry that is about to leave its place, where the steps after a transfer would miss it. The caller stores it. */
+/**
+ * Returns the row of an entry that is about to leave its folder, for the caller to store. If a transfer has not reached
+ * the entry yet, its owner is updated now, because the transfer would not find the entry in its new place.
+ */
 export function leavingEntry(tables: Tables, entryId: number): EntryRecord {
   const entry = entryOf(tables, entryId);
   return isPending(tables, entry) ? followTransfer(tables, entryId, entry, ownerOf(tables, entry)) : entry;
 }
 
-/** The time and revision for an entry that has just changed. */
+/** Returns the time and revision fields for an entry that has just changed. */
 export function stamp(context: EvolveContext): Pick<EntryRecord, "changedAtMs" | "revision"> {
   return { changedAtMs: dateOf(context), revision: context.index };
 }

@@ -5,13 +5,13 @@
  */
 import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel, lastEntryIdBeforeIsolation } from "../../kernel/feature-level.ts";
-import { counterTable, readCounter } from "../../kernel/state.ts";
+import { readCounter, setCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { flag, listOf, nested, record, uint } from "../../store/value-codec.ts";
 import { entryKind, entryTable } from "./entries.ts";
 
-/** Greater heights, which only earlier releases could create, are stored as this. That bounds the size of a row. */
+/** Heights are capped at this value to bound the size of a row. Only earlier releases could create deeper trees. */
 const storedHeightMax = 300;
 
 interface Subfolders {
@@ -20,9 +20,9 @@ interface Subfolders {
 }
 
 interface HeightRecord {
-  /** Whether the row of the folder's parent includes it. */
+  /** Whether this folder is included in the `subfolders` of its parent. */
   readonly isCounted: boolean;
-  /** The highest come first. */
+  /** The number of subfolders of each height, sorted by descending height. */
   readonly subfolders: readonly Subfolders[];
 }
 
@@ -41,13 +41,16 @@ export const heightTable = defineTable({
 
 const measuredCounter = "heights:measuredThroughId";
 
-/** The height of a folder. Returns undefined until the folders of earlier releases have been measured. */
+/** Returns the height of a folder, or undefined until all folders from earlier releases have been measured. */
 export function heightOf(tables: TableReader, folderId: number): number | undefined {
   if (!hasLevel(tables, featureLevels.isolation) || unmeasuredIds(tables) !== undefined) return undefined;
   return heightIn(readRecord(tables, folderId));
 }
 
-/** The range of entry ids in which folders of earlier releases still have to be measured, if there is one. */
+/**
+ * Returns the range of entry ids that may contain unmeasured folders from earlier releases, or undefined if none
+ * remain.
+ */
 export function unmeasuredIds(tables: TableReader): { readonly firstId: number; readonly lastId: number } | undefined {
   const firstId = readCounter(tables, measuredCounter) + 1;
   const lastId = lastEntryIdBeforeIsolation(tables);
@@ -81,7 +84,7 @@ export function forgetHeight(tables: Tables, folderId: number): void {
 export function evolveFoldersMeasured(tables: Tables, { folderIds, throughId }: EventOf<"foldersMeasured">): void {
   // Subfolders are usually newer than their parents, so this order visits each parent only once.
   for (const folderId of folderIds.toReversed()) countFolder(tables, folderId);
-  tables.set(counterTable, [measuredCounter], { value: Math.max(throughId, readCounter(tables, measuredCounter)) });
+  setCounter(tables, measuredCounter, Math.max(throughId, readCounter(tables, measuredCounter)));
 }
 
 /** The height of one subfolder before and after a change. It is absent while the subfolder is not counted. */
@@ -90,7 +93,10 @@ interface HeightChange {
   readonly after?: number | undefined;
 }
 
-/** Goes up until a height stays the same. Folders on the way that were not counted yet are counted too. */
+/**
+ * Updates a folder and its ancestors, stopping at the first whose height does not change. Uncounted ancestors get
+ * counted.
+ */
 function replaceSubfolder(tables: Tables, folderId: number, firstChange: HeightChange): void {
   for (let id = folderId, change = firstChange; id !== 0 && change.before !== change.after;) {
     const parentId = tables.get(entryTable, [id])?.parentId ?? 0;

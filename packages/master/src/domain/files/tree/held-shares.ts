@@ -1,4 +1,4 @@
-/** Finds the shares that a person holds. `judgeAccess` decides what those allow. */
+/** Finds the shares that a person holds. `judgeAccess` decides which actions these shares allow. */
 import { asAccount, judgeAccess, roles, type HeldShare } from "@holdfast/base";
 import { idsIn, membershipsOf } from "../../kernel/groups.ts";
 import { hasSuspension, isSuspended } from "../../kernel/suspension.ts";
@@ -6,10 +6,13 @@ import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "./entries.ts";
 import { locate, type LocatedEntry } from "./locate.ts";
-import { wayBack } from "./lookup.ts";
+import { originalLocation } from "./lookup.ts";
 import { hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./shares.ts";
 
-/** A person and the grantees whose shares reach them: first the person, then each group with the time of joining. */
+/**
+ * A person together with the grantees whose shares apply to them: first the person, then each of their groups.
+ * `sinceMs` is the time at which the person joined the group.
+ */
 export interface Holder {
   readonly userId: number;
   readonly grantees: readonly { readonly granteeId: number; readonly sinceMs: number }[];
@@ -22,8 +25,9 @@ export function holderOf(tables: TableReader, userId: number): Holder {
 }
 
 /**
- * Whether a share gives no access until it is confirmed (ADR 80). The managers of a team folder are confirmed with their
- * accounts instead, because they confirm its other shares.
+ * Returns whether a share is suspended and gives no access until it is confirmed (ADR 80). The manager shares of a team
+ * folder are never suspended, because the managers have to confirm the folder's other shares. Their accounts are
+ * confirmed instead.
  */
 export function isShareSuspended(tables: TableReader, entryId: number, share: ShareRecord): boolean {
   if (!isSuspended(tables, share)) return false;
@@ -32,7 +36,7 @@ export function isShareSuspended(tables: TableReader, entryId: number, share: Sh
   return !(isTeamFolder && share.role === roles.manager);
 }
 
-/** Returns the owner of one suspended share that a person would otherwise see; undefined if there is none. */
+/** If a suspension hides any share from a person, returns the owner of one such share. Otherwise returns undefined. */
 export function ownerOfSuspendedShare(tables: TableReader, userId: number): number | undefined {
   if (!hasSuspension(tables)) return undefined;
   const holder = holderOf(tables, userId);
@@ -45,7 +49,9 @@ export function ownerOfSuspendedShare(tables: TableReader, userId: number): numb
   return undefined;
 }
 
-/** Combines a person's shares of one entry into the share that they have held longest, with their strongest role. */
+/**
+ * Combines a person's direct and group shares of an entry. The result is their oldest share with their strongest role.
+ */
 export function shareOf(
   tables: TableReader,
   holder: Holder,
@@ -64,8 +70,9 @@ export function shareOf(
 }
 
 /**
- * The shares through which a person reaches somebody else's entry, nearest first. Shares do not apply in the trash,
- * except for the managers of a team folder, and for the person who trashed the entry as long as they may restore it.
+ * Returns the shares that give a person access to another owner's entry, nearest first. Shares do not apply in the
+ * trash, with two exceptions: the managers of a team folder keep access, and so does the guest who trashed the entry
+ * while they may still restore it.
  */
 export function sharesReaching(tables: TableReader, holder: Holder, located: LocatedEntry): readonly HeldShare[] {
   if (!located.isInTrash) return sharesAmong(tables, holder, located);
@@ -75,7 +82,7 @@ export function sharesReaching(tables: TableReader, holder: Holder, located: Loc
   if (ofTeam[0]?.role === roles.owner) return ofTeam;
   const trashed = tables.get(entryTable, [located.ancestorIds.at(-1) ?? located.entryId]);
   if (trashed?.guestId !== holder.userId) return [];
-  const folder = locate(tables, wayBack(tables, trashed).folderId);
+  const folder = locate(tables, originalLocation(tables, trashed).folderId);
   if (folder?.ownerId !== located.ownerId) return [];
   return sharesAmong(tables, holder, folder).filter(({ role }) => role >= roles.editor);
 }
@@ -90,14 +97,14 @@ function sharesAmong(
   return located.sharedIds.flatMap((entryId) => {
     const role = shareOf(tables, holder, entryId, options)?.role;
     if (role === undefined) return [];
-    // The only root folders with shares are team folders, whose managers stand in for an owner.
+    // The only root folders with shares are team folders, and their managers act as owners.
     return { entryId, role: entryId === rootId && role === roles.manager ? roles.owner : role };
   });
 }
 
 /**
- * Whether a person owns an entry outside the trash, or manages it with an account that is enabled. A suspended share counts,
- * so that a suspension does not permanently stop the links of managers.
+ * Returns whether a person may share an entry outside the trash, either as its owner or as a manager with an enabled
+ * account. Suspended shares count, so that a suspension does not permanently stop the links that managers created.
  */
 export function mayShare(tables: TableReader, userId: number, located: LocatedEntry): boolean {
   if (userId === located.ownerId) return true;
@@ -107,20 +114,23 @@ export function mayShare(tables: TableReader, userId: number, located: LocatedEn
 }
 
 /**
- * Whether a manager should review a share because the person who added it may no longer share. This excludes the
- * reviewer's own share, which they can't confirm, and a manager whom an administrator appointed.
+ * Returns whether a manager should review a share because the person who granted it may no longer share the entry. Two
+ * kinds of share never need a review: the reviewer's own, and that of a manager whom an administrator appointed.
  */
 export function needsReview(tables: TableReader, reviewerId: number, located: LocatedEntry, granteeId = 0): boolean {
   const share = tables.get(shareTable, [located.entryId, granteeId]);
-  if (share === undefined || granteeId === reviewerId || mayShare(tables, share.userId, located)) return false;
+  if (share === undefined || granteeId === reviewerId || mayShare(tables, share.grantedById, located)) return false;
   const team = tables.get(usersTable, [located.ownerId]);
   if (team?.rootEntryId !== located.entryId) return true;
-  const isFirstManager = share.atMs === team.createdAtMs && tables.get(usersTable, [share.userId])?.isAdmin === true;
-  const isAppointed = granteeId === team.appointedId && share.userId === team.appointedById;
+  const isFirstManager =
+    share.atMs === team.createdAtMs && tables.get(usersTable, [share.grantedById])?.isAdmin === true;
+  const isAppointed = granteeId === team.appointedId && share.grantedById === team.appointedById;
   return !isFirstManager && !isAppointed;
 }
 
-/** The entries that are shared with a person or with their groups, including trashed and deleted ones. */
+/**
+ * Returns the ids of the entries that are shared with a person or their groups, including trashed and deleted entries.
+ */
 export function receivedIds(tables: TableReader, holder: Holder): ReadonlySet<number> {
   return new Set(holder.grantees.flatMap(({ granteeId }) => idsIn(tables, receivedSet(granteeId))));
 }
@@ -128,8 +138,8 @@ export function receivedIds(tables: TableReader, holder: Holder): ReadonlySet<nu
 type IsHidden = (entryId: number) => boolean;
 
 /**
- * Tells whether a person has hidden a received entry. A share that reached them later shows it again, so nothing has to be
- * written for each member of a group.
+ * Returns a function that tests whether a person has hidden a shared entry. A share that is granted after the entry was
+ * hidden makes it visible again. This is computed from the times, so sharing with a group writes no row per member.
  */
 export function hiddenFor(tables: TableReader, userId: number): IsHidden {
   const entries = tables.get(hiddenSharesTable, [userId])?.entries;
@@ -145,7 +155,10 @@ export function hiddenFor(tables: TableReader, userId: number): IsHidden {
   };
 }
 
-/** The share at which a person's paths to an entry begin: the topmost that is not hidden, or else the topmost. */
+/**
+ * Returns the shared entry at which a person's path to an entry begins. That is the topmost share that is not hidden,
+ * or the topmost share if all are hidden.
+ */
 export function topOf(shares: readonly HeldShare[], isHidden: IsHidden): number | undefined {
   return (shares.findLast(({ entryId }) => !isHidden(entryId)) ?? shares.at(-1))?.entryId;
 }

@@ -2,11 +2,13 @@ import { nameBytesMax, utf8Length } from "@holdfast/base";
 
 const triedOneByOne = 64;
 const numberMax = 2 ** 40;
+/** A longer text after the last dot is treated as part of the name. */
+const extensionBytesMax = 32;
 
 /**
- * Finds a free name: "name (2).ext", "name (3).ext" and so on. The first 64 numbers are tried in order, then larger
- * ones by doubling and bisection, so that a folder full of copies needs few look-ups. The result is then free, but may
- * not be the smallest number. In names of folders a dot begins no extension: "v1.2" becomes "v1.2 (2)".
+ * Finds a free name of the form "name (2).ext", "name (3).ext" and so on. The first 64 numbers are tried in order.
+ * Larger numbers are found by doubling and bisection, so that a folder full of copies needs few lookups, although the
+ * result may not be the smallest free number. Folders have no extension, so "v1.2" becomes "v1.2 (2)".
  */
 export function keepBothName(
   name: string,
@@ -41,7 +43,7 @@ export function labelledName(name: string, label: string, { isFolder }: { readon
 function split(name: string, isFolder: boolean): { readonly stem: string; readonly extension: string } {
   const dot = name.lastIndexOf(".");
   const extension = name.slice(dot);
-  if (isFolder || dot <= 0 || utf8Length(extension) > 32) return { stem: name, extension: "" };
+  if (isFolder || dot <= 0 || utf8Length(extension) > extensionBytesMax) return { stem: name, extension: "" };
   return { stem: name.slice(0, dot), extension };
 }
 

@@ -1,5 +1,5 @@
 /** The tables of links, their visits, and the administrator's policy for them. */
-import { concatBytes } from "@holdfast/base";
+import { concatBytes, hourMs } from "@holdfast/base";
 import { idsIn } from "../../kernel/groups.ts";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
@@ -9,20 +9,20 @@ import { idKey } from "../../store/time-key.ts";
 import {
   blob,
   flag,
+  later,
   listOf,
   nested,
+  optionalBlob,
+  optionalUint,
   record,
   text,
   uint,
-  later,
-  optionalBlob,
-  optionalUint,
 } from "../../store/value-codec.ts";
 
-/** The length of the hash of a token or an app password. */
-export const sha256Bytes = 32;
-
-/** A link with a visitor limit has that many places. A visitor takes one with their first transfer, until `untilMs`. */
+/**
+ * One slot of a link's visitor limit. A visitor takes a slot with their first download or upload, and keeps it until
+ * `untilMs`.
+ */
 export interface Place {
   readonly visitorId: number;
   /** See `RecordLinkVisit`. */
@@ -37,7 +37,9 @@ export type StopReason = (typeof stopReason)[keyof typeof stopReason];
 /** A stored link. `holdfast.model.v1.Link` explains the fields. All times are leader time. */
 export interface LinkRecord extends Credential {
   readonly entryId: number;
-  /** Who created it or last took it over. The link works only while that account may share the entry. */
+  /**
+   * The account that created the link or last took it over. The link works only while that account may share the entry.
+   */
   readonly userId: number;
   readonly createdAtMs: number;
   readonly isUploadOnly: boolean;
@@ -46,11 +48,11 @@ export interface LinkRecord extends Credential {
   readonly passwordHash: string;
   readonly passwordRevision: number;
   readonly expiresAtMs: number;
-  /** The policy limits the time from here to `expiresAtMs`. */
+  /** The time at which the expiry date was set. The link policy limits the period between the two. */
   readonly expirySetAtMs: number;
   readonly visitorsMax: number;
   readonly visitorCount: number;
-  /** The places that had not expired when the last one was taken. */
+  /** The slots that were still in use when the most recent slot was taken. */
   readonly places: readonly Place[];
   readonly uploadBytesMax: number;
   readonly uploadedBytes: number;
@@ -58,13 +60,16 @@ export interface LinkRecord extends Credential {
   readonly uploadedFolderCount: number;
   readonly visitCount: number;
   readonly lastVisitAtMs: number;
-  /** The app password with which it was created or taken over. Absent if that was done in a session. */
+  /** The app password that was used to create or take over the link. Absent if a browser session was used. */
   readonly appPasswordSha256?: Uint8Array | undefined;
-  /** One of `stopReason`, from `LinkStopped` until the link is taken over. */
+  /** A value of `stopReason`. It is set by `LinkStopped` and cleared when the link is taken over. */
   readonly stopReason?: number | undefined;
 }
 
-/** Links; key: link id. The ids are of the kind "user", so that a link has unfinished uploads and zips of its own. */
+/**
+ * Public links; key: link id. Links take their ids from the same sequence as users, so that a link can own unfinished
+ * uploads and zip downloads.
+ */
 export const linkTable = defineTable({
   name: "link",
   tag: 0x2b,
@@ -110,9 +115,9 @@ export interface Visit {
 /** How many visits are kept for each link. Stored rows depend on this value, so it must never change. */
 export const visitsMax = 50;
 /** A visitor who returns after this long starts a new visit. Stored rows depend on this value too. */
-export const visitMs = 12 * 3_600_000;
+export const visitMs = 12 * hourMs;
 
-/** The last visits, newest first; key: link id. */
+/** The most recent visits of each link, newest first; key: link id. */
 export const linkVisitsTable = defineTable({
   name: "linkVisits",
   tag: 0x2d,
@@ -133,7 +138,7 @@ export const linkVisitsTable = defineTable({
   }),
 });
 
-/** A link's last visits, newest first. */
+/** Returns a link's most recent visits, newest first. */
 export function visitsOf(tables: TableReader, linkId: number): readonly Visit[] {
   return tables.get(linkVisitsTable, [linkId])?.visits ?? [];
 }
@@ -146,7 +151,10 @@ export interface LinkPolicy {
   readonly expiryDaysMax: number;
 }
 
-/** It has a single row, which is absent until the policy is first set. Read it with `readLinkPolicy`. */
+/**
+ * The administrator's policy for links. The single row is absent until the policy is first set, so use
+ * `readLinkPolicy`.
+ */
 export const linkPolicyTable = defineTable({
   name: "linkPolicy",
   tag: 0x2e,
@@ -162,17 +170,19 @@ export const openPolicy: LinkPolicy = {
   expiryDaysMax: 0,
 };
 
-/** The policy in force. */
+/** Returns the current link policy. */
 export function readLinkPolicy(tables: TableReader): LinkPolicy {
   return tables.get(linkPolicyTable, []) ?? openPolicy;
 }
 
-/** The links of an entry; all links for 0. Keys by `idKey`. */
+/** The links of an entry; keys by `idKey`. */
 export function linksSet(entryId: number): OrderedSet {
   return { family: orderedFamily.linksOfEntry, group: entryId };
 }
 
-/** The ids of an entry's links, oldest first. */
+/** All links of the cluster; keys by `idKey`. No entry has the id 0. */
+export const allLinksSet = linksSet(0);
+/** Returns the ids of an entry's links, oldest first. */
 export function linkIdsOf(tables: TableReader, entryId: number): readonly number[] {
   return idsIn(tables, linksSet(entryId));
 }

@@ -8,20 +8,25 @@ import { isGone } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 
 /**
- * Earlier releases let moves create trees of any depth, and did not find entries with more ancestors than this. They
- * recorded no activity for such entries, so the limit applies until all masters are upgraded.
+ * Earlier releases let moves create trees of any depth, but could not locate an entry with more ancestors than this,
+ * and so recorded no activity for it. To keep `evolve` the same on all masters, the limit applies until all are
+ * upgraded.
  */
 const formerAncestorsMax = 4096;
 
+/** An entry together with the facts about its ancestors that access checks need. */
 export interface LocatedEntry extends AccessTarget {
   readonly entry: EntryRecord;
-  /** Those with shares among it and the folders above it, nearest first. */
+  /** The ids of the entry and its ancestors that have shares, nearest first. */
   readonly sharedIds: readonly number[];
   /** The highest restore mark of the entry and the folders above it; undefined if none has one. */
   readonly restoreMark?: number | undefined;
 }
 
-/** An entry with the folders above it, whoever may see it. Undefined if it was deleted permanently, or is hidden. */
+/**
+ * Looks up an entry and its ancestors without checking access. Returns undefined if the entry was deleted permanently
+ * or is hidden by a delete marker.
+ */
 export function locate(tables: TableReader, entryId: number): LocatedEntry | undefined {
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined || entry.hiddenKey !== undefined) return undefined;
@@ -39,7 +44,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
     top = parent;
   }
   const isInTrash = top.trashedAtMs > 0;
-  // The trash of a removed account is hidden until the new owner has adopted it.
+  // The trash of a removed account is hidden until its items have been passed to the new owner.
   if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
   return {
     entryId,
@@ -53,7 +58,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   };
 }
 
-/** A hidden file with the folders above it. Who may do something in a bucket may do it to its hidden files. */
+/** Locates a file that a delete marker hides. The file gets the access rights of its bucket. */
 export function hiddenIn(
   bucket: LocatedEntry,
   { entryId, entry }: Pick<LocatedEntry, "entryId" | "entry">,
@@ -61,12 +66,14 @@ export function hiddenIn(
   return { ...bucket, entryId, entry, ancestorIds: [bucket.entryId, ...bucket.ancestorIds] };
 }
 
-/** The folder that an event of a draft has just made, or that a running copy fills. */
+/**
+ * Locates an entry that must exist, such as a folder that a draft has just created or that a running copy is filling.
+ */
 export function locateFolder(tables: TableReader, folderId: number | undefined): LocatedEntry {
-  return must(locate(tables, folderId ?? 0), "the folder is there");
+  return must(locate(tables, folderId ?? 0), "the folder exists");
 }
 
-/** The event by which an account puts an entry into its owner's trash. */
+/** Returns the event that moves an entry to its owner's trash on behalf of the account `userId`. */
 export function trashing({ entryId, entry, ownerId }: LocatedEntry, userId: number): EventOf<"entryTrashed"> {
   return {
     kind: "entryTrashed",

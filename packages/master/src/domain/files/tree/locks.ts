@@ -1,4 +1,5 @@
-/** How locks are stored (ADR 58). */
+/** The tables of WebDAV locks (ADR 58). */
+import { dayMs } from "@holdfast/base";
 import { LockSchema, type Lock } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import { addToCounter, readCounter } from "../../kernel/state.ts";
@@ -17,8 +18,8 @@ import { blob, flag, listOf, nested, record, text, uint } from "../../store/valu
 import { entryTable } from "./entries.ts";
 import { locate } from "./locate.ts";
 
-/** A lapsed lock is kept for a working day and a night, during which a document may stay open. */
-export const lapsedKeptMs = 24 * 3_600_000;
+/** How long the token of an expired lock remains usable. A document can stay open for a working day and a night. */
+export const lapsedKeptMs = dayMs;
 
 /** See `holdfast.model.v1.Lock`. */
 export interface LockRecord {
@@ -27,27 +28,31 @@ export interface LockRecord {
   readonly isDeep: boolean;
   readonly ownerXml: string;
   readonly holderId: number;
-  /** Empty for a session. */
+  /** The app password that took the lock, or empty if a browser session did. */
   readonly appPasswordSha256: Uint8Array;
   readonly deviceName: string;
   readonly createdAtMs: number;
   readonly expiresAtMs: number;
-  /** Set by a controller, a moment after `expiresAtMs`. Decisions go by the time. */
+  /**
+   * Set by a controller shortly after `expiresAtMs`. Decisions compare the time, so they do not depend on that delay.
+   */
   readonly isLapsed: boolean;
 }
 
-/** A lock with the entry that has it. */
+/** A lock together with the id of the locked entry. */
 export interface PlacedLock extends LockRecord {
   readonly entryId: number;
 }
 
 interface LockRow {
   readonly locks: readonly LockRecord[];
-  /** The folders in whose `lockedBelowSet` the entry is. */
+  /** The folders that list the entry in their `lockedBelowSet`. */
   readonly folderIds: readonly number[];
 }
 
-/** Key: entry id. A row may outlive its entry by the time for which its locks are kept. */
+/**
+ * The locks of each entry; key: entry id. A row can outlive its entry until its locks have expired and been removed.
+ */
 const lockTable = defineTable({
   name: "lock",
   tag: 0x46,
@@ -76,7 +81,7 @@ interface LockCounts {
   readonly lapsedCount: number;
 }
 
-/** Key: the holder. */
+/** The number of locks that each account holds; key: user id. */
 const lockCountTable = defineTable({
   name: "lockCount",
   tag: 0x47,
@@ -84,53 +89,55 @@ const lockCountTable = defineTable({
   value: record<LockCounts>({ activeCount: uint, lapsedCount: uint }),
 });
 
-/** Rows of `lockTable`. */
+/** Counts the rows of `lockTable`. */
 const rowCounter = "locks";
 
-/** The entries at any depth below a folder that have a lock which has not lapsed; 0 = all of them. Keys by `idKey`. */
+/** The entries at any depth below a folder that have an unexpired lock; keys by `idKey`. */
 export function lockedBelowSet(folderId: number): OrderedSet {
   return { family: orderedFamily.lockedBelow, group: folderId };
 }
 
-/** Entries by the time at which one of their locks lapses or is forgotten; keys by `oldestFirstKey`. */
+/** Stands for a folder above all root folders, so its `lockedBelowSet` lists every locked entry. */
+export const aboveAllFoldersId = 0;
+/** Entries by the next time at which one of their locks expires or is removed; keys by `oldestFirstKey`. */
 export const lockExpirySet: OrderedSet = { family: orderedFamily.lockExpiry, group: 0 };
 
-/** `LockReviewAdvanced.nextEntryId`. */
+/** Stores `LockReviewAdvanced.nextEntryId`, the entry at which the review of locks continues. */
 export const reviewCounter = "locks:review";
 
-/** Whether the cluster has any lock. If not, a command need not look for locks. */
+/** Returns whether any lock exists in the cluster. If not, commands can skip all lock checks. */
 export function hasLocks(tables: TableReader): boolean {
   return readCounter(tables, rowCounter) > 0;
 }
 
-/** Whether an entry, or something below it, has a lock that has not lapsed. */
+/** Returns whether an entry or anything below it has an unexpired lock. */
 export function hasLocksWithin(tables: TableReader, entryId: number): boolean {
   return (
     orderedCount(tables, lockedBelowSet(entryId)) > 0 || ownLocks(tables, entryId).some(({ isLapsed }) => !isLapsed)
   );
 }
 
-/** An entry's own locks, oldest first. */
+/** Returns an entry's own locks, oldest first. */
 export function ownLocks(tables: TableReader, entryId: number): readonly PlacedLock[] {
   return (tables.get(lockTable, [entryId])?.locks ?? []).map((lock) => ({ ...lock, entryId }));
 }
 
-/** The deep locks of these folders. */
+/** Returns the locks on these folders that also cover their contents. */
 export function deepLocks(tables: TableReader, folderIds: readonly number[]): readonly PlacedLock[] {
   return folderIds.flatMap((folderId) => ownLocks(tables, folderId).filter(({ isDeep }) => isDeep));
 }
 
-/** How many locks an account holds. */
+/** Returns how many locks an account holds. */
 export function lockCountsOf(tables: TableReader, holderId: number): LockCounts {
   return tables.get(lockCountTable, [holderId]) ?? { activeCount: 0, lapsedCount: 0 };
 }
 
-/** When a lock lapses, or is forgotten if it has. */
+/** Returns the time at which an active lock expires, or at which an expired lock is removed. */
 export function dueAtMsOf({ expiresAtMs, isLapsed }: LockRecord): number {
   return isLapsed ? expiresAtMs + lapsedKeptMs : expiresAtMs;
 }
 
-/** Replaces the locks of an entry, with all that follows from them. */
+/** Replaces the locks of an entry, and updates the indexes, the counts and the entry's `hasLocks` flag. */
 export function writeLocks(tables: Tables, entryId: number, locks: readonly LockRecord[]): void {
   const before = tables.get(lockTable, [entryId]);
   if (before !== undefined) {
@@ -142,7 +149,7 @@ export function writeLocks(tables: Tables, entryId: number, locks: readonly Lock
   const isLocked = locks.length > 0;
   if (isLocked) {
     const isActive = locks.some(({ isLapsed }) => !isLapsed);
-    const folderIds = isActive ? [...(locate(tables, entryId)?.ancestorIds ?? []), 0] : [];
+    const folderIds = isActive ? [...(locate(tables, entryId)?.ancestorIds ?? []), aboveAllFoldersId] : [];
     for (const folderId of folderIds) orderedInsert(tables, lockedBelowSet(folderId), idKey(entryId));
     orderedInsert(tables, lockExpirySet, expiryKey(entryId, locks));
     for (const lock of locks) countLock(tables, lock, 1);
@@ -166,19 +173,22 @@ function countLock(tables: Tables, { holderId, isLapsed }: LockRecord, change: n
   else tables.set(lockCountTable, [holderId], { activeCount, lapsedCount });
 }
 
-/** A lock as others are shown it. */
+/** Returns a lock as it is shown to users: with the holder's name, and without the hash of the app password. */
 export function shownLock(tables: TableReader, { appPasswordSha256: _hidden, ...lock }: PlacedLock) {
   const holder = tables.get(usersTable, [lock.holderId]);
   const holderEmail = holder?.email ?? "";
   return { ...lock, holderEmail, holderName: holder?.name || holderEmail };
 }
 
-/** The messages of an entry's own locks. */
+/** Returns an entry's own locks as messages. */
 export function lockMessages(tables: TableReader, entryId: number): Lock[] {
   return ownLocks(tables, entryId).map((lock) => messageOf(LockSchema, shownLock(tables, lock)));
 }
 
-/** The deep locks of the folders above an entry as if they were its own, for somebody who does not see these folders. */
+/**
+ * Returns the deep locks of the folders above an entry as if they were on the entry, for users who cannot see these
+ * folders.
+ */
 export function inheritedLockMessages(tables: TableReader, entryId: number, aboveIds: readonly number[]): Lock[] {
   if (aboveIds.length === 0 || !hasLocks(tables)) return [];
   return deepLocks(tables, aboveIds).map((lock) => messageOf(LockSchema, shownLock(tables, { ...lock, entryId })));

@@ -1,15 +1,19 @@
-import { refused } from "@holdfast/base";
-import type { Refusal } from "../../kernel/decision.ts";
+import { checkName, nameBytesMax, phrase } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { emptiedTable, entryTable } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./new-owners.ts";
 
-/** `wayBack` follows at most this many folders in the trash. Each restore would otherwise have to read them all. */
-const wayBackMax = 1024;
+/**
+ * The most trashed folders that `originalLocation` follows. Without a limit, one restore could have to read any number of them.
+ */
+const trashedAncestorsMax = 1024;
 
-/** Whether an entry counts as deleted although its row still exists: it was purged, or its trash was emptied. */
+/**
+ * Returns whether an entry was deleted permanently although its row still exists, which includes emptying its trash.
+ */
 export function isGone(tables: TableReader, entry: EntryRecord): boolean {
   if (entry.isPurged || entry.trashedAtMs === 0) return entry.isPurged;
   return entry.trashedAtMs <= (tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0);
@@ -21,8 +25,8 @@ export interface NumberedEntry extends EntryRecord {
 }
 
 /**
- * An entry and the folders above it, up to a root folder or to what was put into the trash, whoever may see them. Empty if
- * the entry was deleted permanently.
+ * Returns an entry and its ancestors, up to a root folder or a trashed entry, without checking access. The result is
+ * empty if the entry was deleted permanently.
  */
 export function lineageOf(tables: TableReader, entryId: number): readonly NumberedEntry[] {
   const lineage: NumberedEntry[] = [];
@@ -35,18 +39,32 @@ export function lineageOf(tables: TableReader, entryId: number): readonly Number
   return lineage;
 }
 
-/** The refusal when a name is in use. */
-export function nameTaken(name: string): { readonly ok: false; readonly error: Refusal } {
-  return refused({
-    kind: "nameTaken",
-    message: `There is already something named "${name}" in this folder. Nothing was changed; choose another name.`,
-  });
+/** Returns a refusal if a file or folder cannot have this name. */
+export function checkEntryName(name: string): Refused | undefined {
+  if (checkName(name) === undefined) return undefined;
+  return invalid(
+    phrase(
+      'This name is not allowed. A name must be 1 to {limit} bytes of valid Unicode (NFC), cannot be "." or "..", and cannot contain "/" or control characters.',
+      { limit: nameBytesMax },
+    ),
+  );
 }
 
-/** A folder's former path, also through folders in the trash. Empty if one of them was purged, or the path is too long. */
+/** Returns the refusal for a name that is already in use. */
+export function nameTaken(name: string): Refused {
+  return refuse(
+    "nameTaken",
+    phrase('This folder already contains an item named "{name}". Choose another name.', { name }),
+  );
+}
+
+/**
+ * Returns a folder's path, using the original locations of trashed folders. The result is empty if one of the folders
+ * was deleted permanently or the path is too long.
+ */
 export function formerPath(tables: TableReader, folderId: number): string {
   const names: string[] = [];
-  for (let id = folderId; names.length <= wayBackMax;) {
+  for (let id = folderId; names.length <= trashedAncestorsMax;) {
     const folder = tables.get(entryTable, [id]);
     if (folder === undefined || folder.isPurged) return "";
     const aboveId = folder.trashedAtMs > 0 ? folder.originParentId : folder.parentId;
@@ -57,7 +75,7 @@ export function formerPath(tables: TableReader, folderId: number): string {
   return "";
 }
 
-/** An entry in words for administrators. */
+/** Returns a description of an entry for messages to administrators. */
 export function entryName(tables: TableReader, entryId: number): string {
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined) return `entry ${entryId}`;
@@ -65,11 +83,11 @@ export function entryName(tables: TableReader, entryId: number): string {
 }
 
 /**
- * An entry's former place: the nearest folder that is outside the trash, and the trashed ones below that,
- * outermost first. The folder is 0 if it was deleted permanently, was transferred to another than `ownerId`, or is too
- * far up.
+ * Finds the original location of an entry. `folderId` is the nearest ancestor that is outside the trash, and `trashed`
+ * lists the trashed folders between that ancestor and the entry, outermost first. `folderId` is 0 if the ancestor was
+ * deleted permanently, now belongs to another owner, or is too many levels up.
  */
-export function wayBack(
+export function originalLocation(
   tables: TableReader,
   entry: Pick<EntryRecord, "originParentId" | "parentId"> & { readonly ownerId?: number },
 ): { readonly folderId: number; readonly trashed: EntryRecord[] } {
@@ -83,8 +101,9 @@ export function wayBack(
       return { folderId: 0, trashed: trashed.reverse() };
     if (top.trashedAtMs === 0) return { folderId, trashed: trashed.reverse() };
     for (const folder of lineage) trashed.push(folder);
-    // Activity is recorded with this result, so it has to stay the same until all masters are upgraded.
-    if (trashed.length > wayBackMax && hasLevel(tables, featureLevels.isolation)) return { folderId: 0, trashed: [] };
+    // Stored activity depends on this result, so the limit applies only after all masters are upgraded.
+    if (trashed.length > trashedAncestorsMax && hasLevel(tables, featureLevels.isolation))
+      return { folderId: 0, trashed: [] };
     folderId = top.originParentId;
   }
 }

@@ -1,17 +1,20 @@
 /**
- * A restore can lose shares, together with the names that they had in "Shared with me". Computers may still hold files
- * under those names, and would upload them into any later share of the same name. So for a while after such a restore,
- * every new name includes the id of its entry, which no earlier name can have done for another entry.
+ * Restoring a backup can lose shares, together with the names that they had in "Shared with me". Sync clients may still
+ * hold files under these names, and would upload them into any later share with the same name. For a period after such
+ * a restore, every new name therefore includes the id of its entry, so it cannot match the name of a lost share.
  */
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { listOf, nested, record, uint } from "../../store/value-codec.ts";
 import { shareHistoryLifetimeMs, type Period } from "./share-history.ts";
 
-/** Part of `evolve`: never change it. */
+/** The number of periods that are kept. Stored rows depend on this value, so it must never change. */
 const periodsMax = 100;
 
-/** The periods in which names may belong to lost shares, oldest first. One row; absent before the first such restore. */
+/**
+ * The periods in which new names could match those of lost shares, oldest first. The single row is absent until a
+ * restore.
+ */
 export const lostSharesTable = defineTable({
   name: "lostShares",
   tag: 0xb0,
@@ -21,20 +24,24 @@ export const lostSharesTable = defineTable({
   }),
 });
 
-/** Whether a name that was claimed at this leader time could be that of a lost share. */
+/** Returns whether a name that was claimed at this leader time could match the name of a lost share. */
 export function mayBeLostName(tables: TableReader, claimedAtMs: number): boolean {
   return periodsIn(tables).some(({ sinceMs, untilMs }) => sinceMs <= claimedAtMs && claimedAtMs <= untilMs);
 }
 
-/** Begins a period that lasts as long as the name of an ended share stays reserved. */
+/** Starts a period after a restore. It lasts as long as the name of a removed share stays reserved. */
 export function beginLostSharesPeriod(tables: Tables, context: EvolveContext): void {
-  // During a restore, leader time is still that of the backup. Shares that the restore has recovered must keep their names.
+  // During a restore, the leader time is still that of the backup. The period starts later, so that recovered shares
+  // keep their names.
   const sinceMs = Math.max(context.atMs, dateOf(context)) + 1;
   const periods = [...periodsIn(tables), { sinceMs, untilMs: sinceMs + shareHistoryLifetimeMs }];
   tables.set(lostSharesTable, [], { periods: periods.slice(-periodsMax) });
 }
 
-/** Ends the last period early, because the restore has turned out to be complete. Names that were given in it stay. */
+/**
+ * Ends the last period early because the restore turned out to be complete. Names that were given during the period
+ * stay.
+ */
 export function endLostSharesPeriod(tables: Tables, { atMs }: EvolveContext): void {
   const periods = periodsIn(tables);
   const last = periods.at(-1);

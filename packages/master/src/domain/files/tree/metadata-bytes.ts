@@ -1,7 +1,7 @@
 /**
- * What counts as metadata: everything that the masters store for a file or folder beyond its own row and its current
- * version, which the limit of files and folders covers. The sizes are estimates of the rows and their index keys.
- * Totals on disk depend on them, so a change needs a recount (`application/fill-sums.ts`).
+ * Estimates the size of an account's metadata. Metadata is everything that the masters store for a file or folder,
+ * except its own row and its current version, which the limit of files and folders already covers. Stored totals depend
+ * on these estimates, so changing them requires a recount (`application/fill-sums.ts`).
  */
 import { inlineContentBytesMax, utf8Length } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";
@@ -10,9 +10,9 @@ import { bucketSettingsTable } from "./buckets.ts";
 import { propertiesOf, propertyBytes } from "./dead-properties.ts";
 import { entryKind, type EntryRecord, type VersionRecord } from "./entry-record.ts";
 
-/** An older version, a delete marker, a share, or a chunk after the first of its version. */
+/** The estimated size of one older version, delete marker or share, and of each chunk of a version after the first. */
 export const rowBytes = 250;
-/** A link also stores its recent visits. */
+/** A link counts for more than a share, because it also stores its recent visits. */
 const linkBytes = 4000;
 
 /** The metadata of one version, in bytes. */
@@ -22,9 +22,9 @@ export function versionMetadataBytes(version: VersionRecord): number {
   return (objectMetadata?.length ?? 0) + chunkListBytes(chunkIds.length) + olderBytes;
 }
 
-/** The bytes that a version adds when it stops being the current one: its row, and content that is stored in the row. */
+/** Returns the metadata that a version adds when it is replaced: its row, and any content that is stored in the row. */
 export function olderVersionSurcharge({ inlineContent }: VersionRecord): number {
-  // Larger content is only staged, and leaves the masters within seconds.
+  // Larger inline content does not count, because it is only staged and leaves the masters within seconds.
   return rowBytes + (inlineContent.length > inlineContentBytesMax ? 0 : inlineContent.length);
 }
 
@@ -38,7 +38,10 @@ export function markerBytes(key: string): number {
   return rowBytes + utf8Length(key);
 }
 
-/** The additional metadata of a file below a delete marker, in bytes. Such a file is not in the count of files. */
+/**
+ * Returns the additional metadata of a file that a delete marker hides, since the limit of files does not cover that
+ * file.
+ */
 export function hiddenFileBytes({ hiddenKey, sizeBytes }: Pick<EntryRecord, "hiddenKey" | "sizeBytes">): number {
   if (hiddenKey === undefined) return 0;
   return rowBytes + hiddenKey.length + (sizeBytes > inlineContentBytesMax ? 0 : sizeBytes);
@@ -57,7 +60,10 @@ export function entryMetadataBytes(tables: TableReader, entryId: number, entry: 
   return common + (entry.objectMetadata?.length ?? 0) + (settings?.length ?? 0);
 }
 
-/** The metadata of a folder with its delete markers, in bytes. It reads every marker, so it is only for recounts. */
+/**
+ * Returns the metadata of a folder and its delete markers, in bytes. It reads every marker, so use it only for
+ * recounts.
+ */
 export function folderMetadataBytes(tables: TableReader, folderId: number, folder: EntryRecord): number {
   let bytes = entryMetadataBytes(tables, folderId, folder);
   if (folder.hiddenCount === undefined) return bytes;

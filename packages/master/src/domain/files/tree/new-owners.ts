@@ -1,7 +1,7 @@
 /**
- * Entries get another owner when an account is removed, and when a folder is transferred. There may be any number of them,
- * so the event leaves their `ownerId` as it is: for good after a removal, and until a controller has followed a transfer.
- * Ask `ownerOf` whose an entry is.
+ * Entries get a new owner when an account is removed or a folder is transferred. That can affect any number of entries,
+ * so the event does not update their stored `ownerId`. After a removal the old id stays permanently, and after a
+ * transfer a controller updates it in the background. Always use `ownerOf` to find an entry's owner.
  */
 import { concatBytes } from "@holdfast/base";
 import { idPart } from "../../store/key-codec.ts";
@@ -19,13 +19,15 @@ import { entryTable } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
 
 interface NewOwnerRecord {
-  /** Who has the files of a removed account; 0 = it was not removed, or had none. */
+  /** The new owner of a removed account's files. It is 0 if the account still exists or had no files. */
   readonly heirId: number;
-  /** Some of the entries with this `ownerId` may lie in a folder that was transferred. */
+  /** Set while some entries with this `ownerId` may be inside a folder that was transferred to another owner. */
   readonly isTransferring?: boolean | undefined;
 }
 
-/** Key: a former owner. Other owners have no row, so that one read tells whether an `ownerId` is right. */
+/**
+ * Former owners; key: their id. Other owners have no row, so one read shows whether a stored `ownerId` is up to date.
+ */
 export const newOwnerTable = defineTable({
   name: "heir",
   tag: 0x58,
@@ -33,17 +35,17 @@ export const newOwnerTable = defineTable({
   value: record<NewOwnerRecord>({ heirId: uint, isTransferring: later(optionalFlag) }),
 });
 
-/** Removed accounts whose files an account has; keys by `idKey`. */
+/** The removed accounts whose files now belong to this account; keys by `idKey`. */
 export function inheritedSet(heirId: number): OrderedSet {
   return { family: orderedFamily.inherited, group: heirId };
 }
 
-/** Removed accounts whose trash still holds something for the new owner; keys by `idKey`. */
+/** The removed accounts whose trashed items have not all been passed to the new owner yet; keys by `idKey`. */
 export const adoptingSet: OrderedSet = { family: orderedFamily.adopting, group: 0 };
 
 /**
- * Folders whose children after `afterKey` have yet to follow a transfer; key: folder id. Every entry that has yet to
- * follow lies below one of them.
+ * The folders whose children still need their `ownerId` updated after a transfer, starting after `afterKey`; key:
+ * folder id. Every entry that a transfer has not reached yet is below one of these folders.
  */
 export const pendingFolderTable = defineTable({
   name: "pendingFolder",
@@ -52,13 +54,15 @@ export const pendingFolderTable = defineTable({
   value: record<{ readonly afterKey: Uint8Array }>({ afterKey: blob }),
 });
 
-/** The same folders; keys by `idKey`. */
+/** The folders in `pendingFolderTable`; keys by `idKey`. */
 export const pendingFoldersSet: OrderedSet = { family: orderedFamily.transferring, group: 0 };
 
-/** The transfers since no folder was pending; keys: new owner, former owner. */
+/**
+ * The transfers that may still be in progress; keys: new owner, former owner. It is cleared when no folder is pending.
+ */
 const transfersSet: OrderedSet = { family: orderedFamily.transferring, group: 1 };
 
-/** The account or the team folder to which an entry belongs. */
+/** Returns the account or team folder that owns an entry. */
 export function ownerOf(tables: TableReader, entry: Pick<EntryRecord, "ownerId" | "parentId">): number {
   const { ownerId, isTransferring } = resolveOwnerId(tables, entry.ownerId);
   if (!isTransferring) return ownerId;
@@ -66,7 +70,10 @@ export function ownerOf(tables: TableReader, entry: Pick<EntryRecord, "ownerId" 
   return top === undefined ? ownerId : resolveOwnerId(tables, top.ownerId).ownerId;
 }
 
-/** Who has the entries with an `ownerId`. With `isTransferring`, others may have some of them. */
+/**
+ * Returns the current owner for a stored `ownerId`. If `isTransferring` is set, some entries with that id may already
+ * belong to other owners.
+ */
 export function resolveOwnerId(
   tables: TableReader,
   storedId: number,
@@ -81,8 +88,8 @@ export function resolveOwnerId(
 }
 
 /**
- * Each `ownerId` that an account's entries can have. While a transfer is being followed, entries of others can have these
- * too, so check the owner of what an index gives.
+ * Returns every stored `ownerId` that an account's entries can have. During a transfer, other owners' entries can have
+ * these ids too, so check `ownerOf` for each entry that an index returns.
  */
 export function ownersOf(tables: TableReader, userId: number): ReadonlySet<number> {
   const ownerIds = new Set(withInherited(tables, userId));
@@ -101,7 +108,7 @@ function withInherited(tables: TableReader, userId: number): readonly number[] {
   return ownerIds;
 }
 
-/** Notes that what is below a folder has another owner now. */
+/** Records that a folder was transferred, so that a controller updates the `ownerId` of the entries inside it. */
 export function beginFollowing(
   tables: Tables,
   folderId: number,
@@ -112,13 +119,15 @@ export function beginFollowing(
   markPending(tables, folderId);
 }
 
-/** All of a folder's children have to follow a transfer. */
+/** Queues all children of a folder for an update of their `ownerId`. */
 export function markPending(tables: Tables, folderId: number): void {
   tables.set(pendingFolderTable, [folderId], { afterKey: new Uint8Array(0) });
   orderedInsert(tables, pendingFoldersSet, idKey(folderId));
 }
 
-/** All of a folder's children have followed. After the last folder, every `ownerId` is right again. */
+/**
+ * Records that all children of a folder have been updated. After the last pending folder, all transfers are complete.
+ */
 export function unmarkPending(tables: Tables, folderId: number): void {
   tables.delete(pendingFolderTable, [folderId]);
   orderedRemove(tables, pendingFoldersSet, idKey(folderId));
@@ -131,13 +140,13 @@ export function unmarkPending(tables: Tables, folderId: number): void {
   }
 }
 
-/** Whether an entry may have yet to follow a transfer. */
+/** Returns whether a transfer may still have to update an entry's `ownerId`. */
 export function isPending(tables: TableReader, entry: EntryRecord): boolean {
   if (!resolveOwnerId(tables, entry.ownerId).isTransferring) return false;
   return folderIdsAbove(tables, entry).some((folderId) => tables.get(pendingFolderTable, [folderId]) !== undefined);
 }
 
-/** Nearest first. */
+/** Returns the ids of an entry's ancestors, nearest first. */
 function folderIdsAbove(tables: TableReader, { parentId }: Pick<EntryRecord, "parentId">): readonly number[] {
   const folderIds: number[] = [];
   for (let id = parentId; id !== 0; id = tables.get(entryTable, [id])?.parentId ?? 0) folderIds.push(id);

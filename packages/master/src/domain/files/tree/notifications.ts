@@ -1,29 +1,38 @@
-/** The tables of notifications: an inbox for each person and group, and how far they have read it or been e-mailed. */
+/**
+ * The tables of notifications: the inbox of each person and group, and which notifications they have read or been
+ * e-mailed.
+ */
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
 import { flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
-/** A notification in an inbox. It has only ids, and names are looked up for each reader. */
+/** A notification in an inbox. It stores only ids, because the names are looked up separately for each reader. */
 export interface StoredNotification {
-  /** From `notificationCounter`. */
+  /** The notification's position in the cluster-wide sequence `notificationCounter`. */
   readonly number: number;
   /** The name of a `NotificationKind`. */
   readonly kind: string;
-  /** Leader time, and the date that is shown. */
+  /** The leader time, which is used for comparisons. */
   readonly atMs: number;
+  /** The date that readers are shown. */
   readonly datedAtMs: number;
-  /** Who did it (see `activity/actors.ts`), and the name that they gave if they are a link's visitor. */
+  /**
+   * The actor who caused the notification (see `activity/actors.ts`). For a link visitor, `sender` is the name that
+   * they gave.
+   */
   readonly actorId: number;
   readonly sender: string;
   readonly entryId: number;
   readonly role: number;
-  /** How often it has happened since the recipient last read it. */
+  /** How many times the event has happened since the recipient last read the notification. */
   readonly count: number;
 }
 
-/** The notifications of a person or a group, newest first; key: their id. Members read those of their groups. */
+/**
+ * The notifications of a person or a group, newest first; key: their id. People also read the inboxes of their groups.
+ */
 export const inboxTable = defineTable({
   name: "inbox",
   tag: 0x5b,
@@ -54,7 +63,9 @@ export interface Recipient {
   readonly dueAtMs: number;
   /** Leader times of the last e-mails, oldest first. */
   readonly emailedAtMs: readonly number[];
-  /** For a group: the last member who was queued for an e-mail, and whether all members must be queued again. */
+  /**
+   * Groups only: the last member who was queued for an e-mail, and whether all members must be queued again afterwards.
+   */
   readonly lastQueuedId: number;
   readonly isQueuedAgain: boolean;
 }
@@ -86,7 +97,7 @@ export const waitingEmailsSet: OrderedSet = { family: orderedFamily.notification
 /** People whose e-mail a gateway may claim; keys by `idKey`. */
 export const dueEmailsSet: OrderedSet = { family: orderedFamily.notificationEmails, group: 1 };
 
-/** A recipient's row, or the default values if they have none. */
+/** Returns a recipient's row, or the default values if no row is stored. */
 export function recipientOf(tables: TableReader, id: number): Recipient {
   return tables.get(recipientTable, [id]) ?? newRecipient;
 }

@@ -16,16 +16,18 @@ import { sumsOf } from "./sums.ts";
 /** A query yields to other work after this many shares. */
 const sliceShares = 1500;
 
-/** Somebody else's entry that is shared with a person. */
+/** An entry that another owner has shared with a person. */
 export interface Received {
   /** The entry, together with the shares through which the person reaches it. */
   readonly found: LocatedEntry;
-  /** Its name in "Shared with me". Empty if it is reached through a share above it, or is in the trash. */
+  /**
+   * The entry's name in "Shared with me". It is empty if the entry is inside another shared folder or is in the trash.
+   */
   readonly name: string;
   readonly isHidden: boolean;
 }
 
-/** Everything that is shared with a person, in no particular order. Suspended shares are left out. */
+/** Returns everything that is shared with a person, in no particular order. Suspended shares are skipped. */
 export function* allReceived(tables: TableReader, holder: Holder): Slices<readonly Received[]> {
   const isHidden = hiddenFor(tables, holder.userId);
   const namesByFamily = new Map<string, ReadonlyMap<number, string>>();
@@ -49,7 +51,10 @@ export function* allReceived(tables: TableReader, holder: Holder): Slices<readon
   return all;
 }
 
-/** The entries that have a name in "Shared with me", sorted like the children of a folder, with their sort keys. */
+/**
+ * Returns the entries that have a name in "Shared with me" with their sort keys, in the same order as a folder's
+ * children.
+ */
 export function inFolderOrder(all: readonly Received[]): readonly (Received & { readonly key: Uint8Array })[] {
   return all
     .filter(({ name }) => name !== "")
@@ -60,7 +65,9 @@ export function inFolderOrder(all: readonly Received[]): readonly (Received & { 
     .sort((one, other) => compareBytes(one.key, other.key));
 }
 
-/** The id of the entry with a name in a person's "Shared with me". Costs a few reads, however many shares they have. */
+/**
+ * Looks up a name in a person's "Shared with me". It takes a few reads, regardless of how many shares the person has.
+ */
 export function receivedNamed(tables: TableReader, userId: number, name: string): number | undefined {
   const holder = holderOf(tables, userId);
   const [entryId] = [...receivedNames(tables, holder, name)].find(([, given]) => given === name) ?? [];
@@ -71,7 +78,7 @@ export function receivedNamed(tables: TableReader, userId: number, name: string)
   return isTop && !isHidden(located.entryId) ? entryId : undefined;
 }
 
-/** "Shared with me" as an ancestor of an entry. It has no totals and no ETag, which are expensive to compute. */
+/** Returns the message for "Shared with me" without its totals and ETag, which are expensive to compute. */
 export function bareSharedFolder(tables: TableReader, userId: number): Entry {
   const { rootEntryId = 0, createdAtMs = 0 } = tables.get(usersTable, [userId]) ?? {};
   const atMs = BigInt(createdAtMs);
@@ -88,7 +95,7 @@ export function bareSharedFolder(tables: TableReader, userId: number): Entry {
   });
 }
 
-/** "Shared with me" with its totals and its ETag. `all` is the result of `allReceived`. */
+/** Returns the message for "Shared with me" with its totals and ETag. `all` is the result of `allReceived`. */
 export function sharedFolder(tables: TableReader, userId: number, all: readonly Received[]): Entry {
   const listed = all.filter(({ name, isHidden }) => name !== "" && !isHidden);
   const sums = listed.map(({ found }) => sumsOf(tables, found.entryId, found.entry));
@@ -104,13 +111,16 @@ export function sharedFolder(tables: TableReader, userId: number, all: readonly 
   };
 }
 
-/** A part of an ETag that changes with a person's groups; empty if they have none. */
+/** Returns an ETag suffix that changes whenever a person's groups change. It is empty for a person without groups. */
 export function groupsEtag({ grantees }: Holder): string {
   if (grantees.length === 1) return "";
   return `g${crc32OfSmall(encodeUtf8(grantees.map(({ granteeId }) => granteeId).join()))}`;
 }
 
-/** The ETag of "Shared with me", given `allReceived`. It changes with every share, name, role and ETag in it. */
+/**
+ * Returns the ETag of "Shared with me". It changes whenever a share is added or removed, or its name, role or ETag
+ * changes.
+ */
 function sharedEtag(tables: TableReader, userId: number, all: readonly Received[]): string {
   const visible = all.filter(({ found, isHidden }) => !found.isInTrash && !isHidden);
   const lines = visible.map(

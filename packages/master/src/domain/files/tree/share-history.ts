@@ -1,10 +1,11 @@
 /**
- * Remembers the former names and ended shares of entries, and the groups that people have left. `tree/share-names.ts` works out from
- * these which names a person has had in "Shared with me", so no event writes a row for each member of a group.
+ * Records the former names and removed shares of entries, and the groups that people have left. `share-names.ts`
+ * derives from this history which names a person has had in "Shared with me", so no event has to write a row per group
+ * member.
  *
- * Every limit drops only the history of the owner or entry that exceeds it. A stranger therefore cannot free a name.
+ * Each limit drops only the history of the owner or entry that exceeds it, so nobody can free another owner's names.
  */
-import { crc32OfSmall, encodeUtf8, featureLevels, nameCollisionKey, utf8Length } from "@holdfast/base";
+import { crc32OfSmall, dayMs, encodeUtf8, featureLevels, nameCollisionKey, utf8Length } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
@@ -17,31 +18,33 @@ import {
   orderedCount,
   orderedFamily,
   orderedInsert,
-  orderedPage,
   orderedRemove,
   type OrderedSet,
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { earliestTimeMs, idAtEnd, idKey, oldestFirstKey } from "../../store/time-key.ts";
+import { earliestTimeMs, idKey, oldestFirstKey } from "../../store/time-key.ts";
 import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import { metadataBytesMaxOf } from "./account-limits.ts";
 import { entryTable } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
+import { firstIds } from "./ids.ts";
 import { rowBytes } from "./metadata-bytes.ts";
 import { ownerOf } from "./new-owners.ts";
 import type { ShareRecord } from "./shares.ts";
 
 /** How long an entry's history is kept after its last addition. */
-export const shareHistoryLifetimeMs = 365 * 86_400_000;
-/** The most entries of one owner that have a history. */
+export const shareHistoryLifetimeMs = 365 * dayMs;
+/** The maximum number of share histories per owner. */
 export const shareHistoriesOfOwnerMax = 1000;
 const formerNamesMax = 16;
 const endedSharesMax = 2000;
 const endedSharesOfGranteeMax = 4;
 const formerMembershipsMax = 100;
-/** The estimated size of a former name or an ended share with its index key, without its texts. */
+/** The estimated size of a former name or a removed share with its index key, not counting the strings. */
 const periodBytes = 50;
-/** This many of the smallest histories are larger than anything that one event adds. */
+/**
+ * The most histories that one event displaces. Even the smallest histories then free more bytes than any event adds.
+ */
 const displacedAtOnceMax = 8;
 
 /** A period of leader time that includes both ends. */
@@ -54,7 +57,7 @@ interface FormerName extends Period {
   readonly name: string;
 }
 
-interface EndedShare extends Period, Pick<ShareRecord, "alias" | "aliasOf"> {
+interface EndedShare extends Period, Pick<ShareRecord, "alias" | "aliasedName"> {
   readonly granteeId: number;
 }
 
@@ -63,10 +66,13 @@ interface FormerMembership extends Period {
 }
 
 interface ShareHistory {
-  /** The owner against whose limit the history counts. */
+  /** The owner whose limits the history counts towards. */
   readonly ownerId: number;
   readonly kind: number;
-  /** Leader time. It is 0 once the owner's limit has displaced the history. */
+  /**
+   * The leader time at which the history expires. It is set to 0 to expire the history early if its owner exceeds a
+   * limit.
+   */
   readonly expiresAtMs: number;
   readonly names: readonly FormerName[];
   readonly shares: readonly EndedShare[];
@@ -74,7 +80,7 @@ interface ShareHistory {
 
 const period = { sinceMs: uint, untilMs: uint };
 
-/** Key: entry id. The row outlives the entry. */
+/** The share history of each entry; key: entry id. The row outlives the entry. */
 export const shareHistoryTable = defineTable({
   name: "shareHistory",
   tag: 0x9c,
@@ -84,7 +90,7 @@ export const shareHistoryTable = defineTable({
     kind: uint,
     expiresAtMs: uint,
     names: listOf(nested<FormerName>({ name: text, ...period })),
-    shares: listOf(nested<EndedShare>({ granteeId: uint, alias: text, aliasOf: text, ...period })),
+    shares: listOf(nested<EndedShare>({ granteeId: uint, alias: text, aliasedName: text, ...period })),
   }),
 });
 
@@ -106,26 +112,32 @@ export const formerMembershipsTable = defineTable({
   }),
 });
 
-/** Returns the part of a name that stays the same when a number is added, which may also shorten the name. */
+/**
+ * Returns the family of a name: the beginning that stays the same when the name is numbered or shortened to make it
+ * unique.
+ */
 export function nameFamilyOf(name: string): string {
   const [beginning = ""] = nameCollisionKey(name).split(/[.(]/, 1);
   return Array.from(beginning).slice(0, 32).join("").trimEnd();
 }
 
-/** The entries with a former name in the family of `name`, or in one with the same checksum; keys by `idKey`. */
+/** The entries that once had a name in the family of `name`, or in a family with the same checksum; keys by `idKey`. */
 export function formerlyNamedSet(name: string): OrderedSet {
   return { family: orderedFamily.formerlyNamed, group: crc32OfSmall(encodeUtf8(nameFamilyOf(name))) };
 }
 
-/** The entries that have an ended share with a person or a group; keys by `idKey`. */
+/** The entries that were once shared with a person or a group; keys by `idKey`. */
 export function formerlyReceivedSet(granteeId: number): OrderedSet {
   return { family: orderedFamily.formerlyReceived, group: granteeId };
 }
 
-/** The histories of an owner, or all for 0; keys by `oldestFirstKey` of expiry and entry. */
+/** The histories of an owner; keys by `oldestFirstKey` of the expiry time and the entry id. */
 function historiesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.shareHistories, group: ownerId };
 }
+
+/** The histories of all owners. No owner has the id 0. */
+const allHistoriesSet = historiesSet(0);
 
 /** Returns the groups that a person has left, in the order of leaving. */
 export function formerMembershipsOf(tables: TableReader, userId: number): readonly FormerMembership[] {
@@ -146,16 +158,16 @@ export function rememberName(
   store(tables, entryId, { ...history, names }, atMs);
 }
 
-/** Records that a share has ended. */
+/** Records that a share was removed. */
 export function rememberShare(
   tables: Tables,
   { entryId, granteeId }: Pick<EventOf<"shareRemoved">, "entryId" | "granteeId">,
-  { alias, aliasOf, atMs: sinceMs }: ShareRecord,
+  { alias, aliasedName, atMs: sinceMs }: ShareRecord,
   { atMs }: EvolveContext,
 ): void {
   if (!hasLevel(tables, featureLevels.isolation)) return;
   const entry = tables.get(entryTable, [entryId]);
-  // An entry that was deleted permanently got its history then, unless that happened before the upgrade.
+  // A permanently deleted entry already has a history, unless it was deleted before the upgrade to feature level 10.
   const history = tables.get(shareHistoryTable, [entryId]) ?? (entry && newHistory(tables, entry));
   if (history === undefined) return;
   const own = history.shares.filter((share) => share.granteeId === granteeId);
@@ -165,7 +177,7 @@ export function rememberShare(
   for (const share of others)
     if (!keptIds.has(share.granteeId)) orderedRemove(tables, formerlyReceivedSet(share.granteeId), idKey(entryId));
   orderedInsert(tables, formerlyReceivedSet(granteeId), idKey(entryId));
-  const ended = { granteeId, alias, aliasOf, sinceMs, untilMs: atMs };
+  const ended = { granteeId, alias, aliasedName, sinceMs, untilMs: atMs };
   store(tables, entryId, { ...history, shares: [...kept, ended] }, atMs);
 }
 
@@ -203,7 +215,8 @@ function store(tables: Tables, entryId: number, history: ShareHistory, atMs: num
   const expiresAtMs = atMs + shareHistoryLifetimeMs;
   unqueue(tables, entryId);
   tables.set(shareHistoryTable, [entryId], { ...history, expiresAtMs });
-  for (const id of [0, ownerId]) orderedInsert(tables, historiesSet(id), oldestFirstKey(expiresAtMs, entryId));
+  for (const set of [allHistoriesSet, historiesSet(ownerId)])
+    orderedInsert(tables, set, oldestFirstKey(expiresAtMs, entryId));
   addBytes(tables, ownerId, sizeOf(history));
   for (let count = 0; count < displacedAtOnceMax && isOverLimit(tables, ownerId); count++)
     displaceOldest(tables, ownerId);
@@ -220,12 +233,12 @@ function isOverLimit(tables: TableReader, ownerId: number): boolean {
 }
 
 function displaceOldest(tables: Tables, ownerId: number): void {
-  const [oldestId = 0] = orderedPage(tables, historiesSet(ownerId), { offset: 0, limit: 1 }).map(idAtEnd);
+  const [oldestId = 0] = firstIds(tables, historiesSet(ownerId), 1);
   const oldest = tables.get(shareHistoryTable, [oldestId]);
   if (oldest === undefined) return;
   unqueue(tables, oldestId);
   tables.set(shareHistoryTable, [oldestId], { ...oldest, expiresAtMs: 0 });
-  orderedInsert(tables, historiesSet(0), oldestFirstKey(0, oldestId));
+  orderedInsert(tables, allHistoriesSet, oldestFirstKey(0, oldestId));
 }
 
 /** Removes an entry's stored history, if it has one, from the expiry queues and from its owner's total. */
@@ -233,13 +246,14 @@ function unqueue(tables: Tables, entryId: number): void {
   const history = tables.get(shareHistoryTable, [entryId]);
   if (history === undefined) return;
   const { ownerId, expiresAtMs } = history;
-  for (const id of [0, ownerId]) orderedRemove(tables, historiesSet(id), oldestFirstKey(expiresAtMs, entryId));
+  for (const set of [allHistoriesSet, historiesSet(ownerId)])
+    orderedRemove(tables, set, oldestFirstKey(expiresAtMs, entryId));
   if (expiresAtMs !== 0) addBytes(tables, ownerId, -sizeOf(history));
 }
 
-/** Returns an estimate in bytes. It is part of `evolve`, so it must never change. */
+/** Estimates the size of a history in bytes. Stored rows depend on the formula, so it must never change. */
 function sizeOf({ names, shares }: ShareHistory): number {
-  const texts = [...names.map(({ name }) => name), ...shares.map(({ alias, aliasOf }) => alias + aliasOf)];
+  const texts = [...names.map(({ name }) => name), ...shares.map(({ alias, aliasedName }) => alias + aliasedName)];
   return texts.reduce((bytes, one) => bytes + periodBytes + utf8Length(one), rowBytes);
 }
 
@@ -255,14 +269,14 @@ function addBytes(tables: Tables, ownerId: number, moreBytes: number): void {
 
 /** Returns the leader time at which the first history expires, or Infinity if there is none. */
 export function firstHistoryExpiryMs(tables: TableReader): number {
-  return earliestTimeMs(tables, historiesSet(0));
+  return earliestTimeMs(tables, allHistoriesSet);
 }
 
-/** Decides the next batch of histories that have expired. For a controller. */
+/** Decides the controller's next step, which deletes a batch of expired histories. */
 export function decideExpireHistories(tables: TableReader, atMs: number): Decision {
   const events: DomainEvent[] = [];
   let left = batchCostMax;
-  for (const entryId of orderedPage(tables, historiesSet(0), { offset: 0, limit: left }).map(idAtEnd)) {
+  for (const entryId of firstIds(tables, allHistoriesSet, left)) {
     const history = tables.get(shareHistoryTable, [entryId]);
     if (history === undefined || history.expiresAtMs > atMs || left <= 0) break;
     events.push({ kind: "shareHistoryExpired", entryId });

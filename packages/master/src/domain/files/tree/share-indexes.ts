@@ -4,7 +4,7 @@ import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { orderedCount, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { entryKind, entryTable } from "./entries.ts";
+import { entryKind, entryTable, hasSharesOrLinks, trashedByGuestSet } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { touchFolders } from "./etags.ts";
 import { goneLinkedEntriesSet } from "./links.ts";
@@ -18,7 +18,6 @@ import {
   nameFamilyTable,
   receivedSet,
   sharedBySet,
-  trashedByGuestSet,
 } from "./shares.ts";
 import { addMetadata } from "./sums.ts";
 
@@ -29,7 +28,7 @@ export function countSharing(
   { shares = 0, links = 0 }: { readonly shares?: number; readonly links?: number },
   context: EvolveContext,
 ): void {
-  const before = must(tables.get(entryTable, [entryId]), "a shared entry is there");
+  const before = must(tables.get(entryTable, [entryId]), "a shared entry exists");
   const shareCount = (before.shareCount ?? 0) + shares || undefined;
   const linkCount = (before.linkCount ?? 0) + links || undefined;
   const after = { ...before, shareCount, linkCount, revision: context.index };
@@ -40,15 +39,15 @@ export function countSharing(
   touchFolders(tables, after.kind === entryKind.folder ? entryId : after.parentId, context);
 }
 
-/** Updates `sharedBySet` after an entry has got another `ownerId`, or has become shared or unshared. */
+/** Updates `sharedBySet` after an entry's `ownerId` has changed, or after the entry has become shared or unshared. */
 export function reindexOwner(tables: Tables, entryId: number, before: EntryRecord, after: EntryRecord): void {
-  const [formerId, ownerId] = [before, after].map((entry) => (isShared(entry) ? entry.ownerId : undefined));
+  const [formerId, ownerId] = [before, after].map((entry) => (hasSharesOrLinks(entry) ? entry.ownerId : undefined));
   if (formerId === ownerId) return;
   if (formerId !== undefined) orderedRemove(tables, sharedBySet(formerId), idKey(entryId));
   if (ownerId !== undefined) orderedInsert(tables, sharedBySet(ownerId), idKey(entryId));
 }
 
-/** Updates `nameFamilyTable` after an entry was renamed, or has got its first share or lost its last. */
+/** Updates `nameFamilyTable` after an entry was renamed, gained its first share or lost its last share. */
 export function reindexName(
   tables: Tables,
   entryId: number,
@@ -72,7 +71,7 @@ export function unindexTrashed(tables: Tables, entryId: number, { guestId }: Ent
 /** Removes a permanently deleted entry from the indexes, and queues its shares and links for removal. */
 export function unindexPurged(tables: Tables, entryId: number, entry: EntryRecord, context: EvolveContext): void {
   unindexTrashed(tables, entryId, entry);
-  if (isShared(entry)) orderedRemove(tables, sharedBySet(entry.ownerId), idKey(entryId));
+  if (hasSharesOrLinks(entry)) orderedRemove(tables, sharedBySet(entry.ownerId), idKey(entryId));
   if (entry.linkCount !== undefined) orderedInsert(tables, goneLinkedEntriesSet, idKey(entryId));
   if (entry.shareCount === undefined) return;
   unindexName(tables, entryId, entry, context);
@@ -84,10 +83,6 @@ export function unindexGrantee(tables: Tables, granteeId: number): void {
   forgetMemberships(tables, granteeId);
   if (tables.get(hiddenSharesTable, [granteeId]) !== undefined) tables.delete(hiddenSharesTable, [granteeId]);
   if (orderedCount(tables, receivedSet(granteeId)) > 0) orderedInsert(tables, goneGranteesSet, idKey(granteeId));
-}
-
-function isShared({ shareCount, linkCount }: EntryRecord): boolean {
-  return shareCount !== undefined || linkCount !== undefined;
 }
 
 function unindexName(tables: Tables, entryId: number, entry: EntryRecord, context: EvolveContext): void {

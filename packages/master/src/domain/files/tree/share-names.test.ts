@@ -110,7 +110,7 @@ test("a name is free again after a year", () => {
   expect(received()).toEqual({ [cysId]: "P" });
 });
 
-test("an owner with too many ended shares loses only their own oldest reservation", () => {
+test("an owner with too many removed shares loses only their own oldest name reservation", () => {
   share(ann, annsId, bob);
   unshare(ann, annsId, bob);
   const events = Array.from({ length: shareHistoriesOfOwnerMax + 1 }, (_, number) => {
@@ -127,12 +127,12 @@ test("an owner with too many ended shares loses only their own oldest reservatio
   expect(received()).toEqual({ [cysId]: "P (2)" });
 });
 
-test("an owner's ended shares are forgotten, oldest first, when they are larger than the metadata limit", () => {
+test("an owner's removed shares are forgotten, oldest first, when their history exceeds the metadata limit", () => {
   world.must({ kind: "changeUser", userId: cy, entriesMax: 1000 });
   const alias = "a".repeat(250);
   const endShares = (entryId: number) => {
     world.fold([{ kind: "folderCreated", entryId, parentId: cy, name: `${entryId}`, ownerId: cy, modifiedAtMs: 0 }]);
-    const ended = { role: roles.viewer, userId: cy, atMs: 0, alias, aliasOf: alias };
+    const ended = { role: roles.viewer, grantedById: cy, atMs: 0, alias, aliasedName: alias };
     for (let granteeId = 1; granteeId <= 10; granteeId++)
       rememberShare(world.tables, { entryId, granteeId }, ended, { index: 1, atMs: world.atMs, actor: "" });
   };
@@ -143,7 +143,7 @@ test("an owner's ended shares are forgotten, oldest first, when they are larger 
   expect([expire(), world.history.at(-1)]).toEqual([1, { kind: "shareHistoryExpired", entryId: 100 }]);
 });
 
-/** Plays a restore that may have lost shares. Time passes afterwards. */
+/** Simulates a restore that may have lost shares, and then advances the time. */
 function restore(): void {
   world.fold([{ kind: "accessSuspended", reason: "recordsMissing" }]);
   world.atMs += 1000;
@@ -155,7 +155,7 @@ test.each(Object.keys(arrivals))("after a restore, %s cannot get the name of a l
   expect(received()).toEqual({ [cysId]: `P (id ${cysId.toString(36)})` });
 });
 
-test("a restore changes no existing name, and names are plain again once it has proved complete", () => {
+test("a restore changes no existing name, and new names have no id once the restore has proved complete", () => {
   share(ann, annsId, bob);
   restore();
   const [earlyId, lateId] = [world.folder(cy, cy, "Early"), world.folder(cy, cy, "Late")];

@@ -1,8 +1,8 @@
 /**
- * The names in "Shared with me". They follow the entries' own names, and differ from each other even on a disk that
- * ignores case. The entry that had a name first keeps it, also after its share has ended or it was renamed: sync clients
- * upload by path, so another entry with that name would receive their unsent files. A later entry gets a number.
- * After a restore, it gets its id instead; see `lost-shares.ts`.
+ * Assigns the names in "Shared with me". Each name is based on the entry's own name, and is unique even on a disk that
+ * ignores case. The entry that had a name first keeps it reserved, even after it is unshared or renamed. This matters
+ * because sync clients upload by path, so another entry with the same name would receive their pending files. Later
+ * entries get a number appended, or their id after a restore (see `lost-shares.ts`).
  */
 import { nameCollisionKey } from "@holdfast/base";
 import type { Slices } from "../../kernel/feature.ts";
@@ -24,41 +24,49 @@ import {
 } from "./share-history.ts";
 import { nameFamilyTable, receivedSet, shareTable, type NamedShare } from "./shares.ts";
 
-/** In a larger family it is less work to read all of a person's share ids than to ask for each member. */
+/**
+ * For a larger name family, reading all of a person's share ids is cheaper than looking up each entry of the family.
+ */
 const lookupsMax = 100;
-/** Entries whose names are worked out before other work gets a turn. */
+/** A query yields to other work after this many entries. */
 const sliceEntries = 50;
 
-/** The periods in which a person was each grantee: themselves, and their present and former groups. */
+/**
+ * The periods in which the shares of each grantee applied to a person: their own, and those of current and former
+ * groups.
+ */
 type GranteePeriods = ReadonlyMap<number, readonly Period[]>;
 
-/** A period in which an entry reached a person under one name of its own. */
+/** A period in which an entry was shared with a person while the entry had one particular name. */
 interface Claim extends Period, Pick<EntryRecord, "name" | "kind"> {
   readonly entryId: number;
-  /** The share's alias, or else `name`. */
+  /** The preferred name in "Shared with me": the share's alias if it has one, or else `name`. */
   readonly wanted: string;
 }
 
 /** A claim with the name that it was given in "Shared with me". */
 type NamedClaim = Claim & { readonly given: string };
 
-/** The entries with shares in the family of a name. */
+/** Returns the shared entries whose names are in the same family as `name`. */
 export function familyOf(tables: TableReader, name: string): readonly NamedShare[] {
   return tables.get(nameFamilyTable, [nameFamilyOf(name)])?.entries ?? [];
 }
 
-/** A person's names for the entries that they receive in the family of a name, by entry id. */
+/** Returns a person's current names in "Shared with me" for the entries in the family of `name`, by entry id. */
 export function receivedNames(tables: TableReader, holder: Holder, name: string): ReadonlyMap<number, string> {
   const present = namedClaims(tables, holder, name).filter(({ untilMs }) => untilMs === Infinity);
   return new Map(present.map(({ entryId, given }) => [entryId, given]));
 }
 
-/** The alias of a new share: empty, unless one of the people whom it reaches has or had the name for another entry. */
+/**
+ * Returns the alias for a new share. It is empty unless the grantee or one of its members has, or once had, the entry's
+ * name for a different entry.
+ */
 export function aliasFor(tables: TableReader, granteeId: number, entryId: number, entry: EntryRecord): string {
   const relatedIds = [...familyOf(tables, entry.name).map((one) => one.entryId), ...formerIds(tables, entry.name)];
   if (relatedIds.every((id) => id === entryId)) return "";
   const taken = new Set<string>();
-  // A group has names of its own, also while it has no members.
+  // The group itself is included, because it reserves names even while it has no members.
   for (const id of new Set([granteeId, ...peopleOf(tables, granteeId)]))
     for (const claim of namedClaims(tables, holderOf(tables, id), entry.name)) {
       if (claim.entryId !== entryId) taken.add(nameCollisionKey(claim.given));
@@ -69,8 +77,8 @@ export function aliasFor(tables: TableReader, granteeId: number, entryId: number
 }
 
 /**
- * Returns the names that a person has had for folders which are not among `listedIds`: because the share has ended, is
- * hidden, or its folder is in the trash.
+ * Returns the names that a person has had for shared folders that are not in `listedIds`. A folder can be missing
+ * because it was unshared, hidden or moved to the trash.
  */
 export function* absentFolderNames(
   tables: TableReader,
@@ -93,14 +101,16 @@ export function* absentFolderNames(
   return [...names];
 }
 
-/** Whether anything is shared with a person or their groups, or was as far back as the history goes. */
+/** Returns whether anything is shared with a person or their groups now, or was at any time that the history covers. */
 export function hasEverReceived(tables: TableReader, holder: Holder): boolean {
   return [...granteePeriodsOf(tables, holder).keys()]
     .flatMap(setsOfGrantee)
     .some((set) => orderedCount(tables, set) > 0);
 }
 
-/** Gives out the names of a family in the order in which they were claimed, so a new claim changes no earlier name. */
+/**
+ * Assigns the names of a family in the order in which they were claimed, so a new claim never changes an earlier name.
+ */
 function namedClaims(tables: TableReader, holder: Holder, name: string): readonly NamedClaim[] {
   const claims = claimsIn(tables, granteePeriodsOf(tables, holder), name);
   claims.sort((one, other) => one.sinceMs - other.sinceMs || one.entryId - other.entryId);
@@ -145,7 +155,7 @@ function claimsIn(tables: TableReader, grantees: GranteePeriods, name: string): 
     const kind = entry?.kind ?? history?.kind ?? entryKind.folder;
     return names.flatMap((named) =>
       shares.flatMap((share) => {
-        const wanted = share.aliasOf === named.name ? share.alias : named.name;
+        const wanted = share.aliasedName === named.name ? share.alias : named.name;
         return within({ ...named, entryId, kind, wanted }, share);
       }),
     );
@@ -174,7 +184,7 @@ function granteePeriodsOf(tables: TableReader, { userId, grantees }: Holder): Gr
   return Map.groupBy([...former, ...present], ({ granteeId }) => granteeId);
 }
 
-/** The entries that are or were shared with one of the grantees. */
+/** Returns the ids of the entries that are or were shared with any of the grantees. */
 function heldIds(tables: TableReader, grantees: GranteePeriods): ReadonlySet<number> {
   return new Set([...grantees.keys()].flatMap(setsOfGrantee).flatMap((set) => idsIn(tables, set)));
 }

@@ -7,39 +7,45 @@ import { later, listOf, nested, record, text, uint } from "../../store/value-cod
 
 /** The access that one person or group has to an entry and to everything below it. */
 export interface ShareRecord extends Credential {
-  /** One of `roles`, below that of the owner. */
+  /** A value of `roles`: viewer, editor or manager. */
   readonly role: number;
-  /** Who added it, or last raised or confirmed it. The share does not depend on that account. */
-  readonly userId: number;
-  /** Leader time at which it was created. */
+  /**
+   * The account that granted the share, or last raised or confirmed it. The share stays if that account loses access.
+   */
+  readonly grantedById: number;
+  /** The leader time at which the share was created. */
   readonly atMs: number;
-  /** Its name in "Shared with me" while the entry is named `aliasOf`. If it is empty, the entry's name is used. */
+  /** A replacement name for "Shared with me", chosen to avoid a name collision. Empty if none was needed. */
   readonly alias: string;
-  readonly aliasOf: string;
+  /** The entry's name when the alias was chosen. The alias applies only while the entry still has this name. */
+  readonly aliasedName: string;
 }
 
-/** Shares; key: entry, grantee (a person or a group). An entry's row counts them, so most lookups never get here. */
+/**
+ * Shares; key: entry id, grantee id (a person or a group). Each entry's row has a `shareCount`, so this table is read
+ * only for entries that are shared.
+ */
 export const shareTable = defineTable({
   name: "share",
   tag: 0x17,
   keyParts: [idPart, idPart],
   value: record<ShareRecord>({
     role: uint,
-    userId: uint,
+    grantedById: uint,
     atMs: uint,
     alias: later(text),
-    aliasOf: later(text),
+    aliasedName: later(text),
     accessEpoch: accessEpochField,
   }),
 });
 
-/** An entry with shares, and the leader time since which it has had them under its present name. */
+/** A shared entry, and the leader time since which it has been shared under its current name. */
 export interface NamedShare {
   readonly entryId: number;
   readonly sinceMs: number;
 }
 
-/** The entries with shares whose names could collide in somebody's "Shared with me"; key: `nameFamilyOf`. */
+/** Groups the shared entries whose names could collide in somebody's "Shared with me"; key: `nameFamilyOf`. */
 export const nameFamilyTable = defineTable({
   name: "sharedNames",
   tag: 0x18,
@@ -49,13 +55,13 @@ export const nameFamilyTable = defineTable({
   }),
 });
 
-/** An entry that a person hid, and the leader time at which they did. */
+/** A shared entry that a person has hidden, and the leader time at which they hid it. */
 export interface HiddenShare {
   readonly entryId: number;
   readonly atMs: number;
 }
 
-/** The received shares that a person has hidden; key: user id. `hiddenFor` says which of them still count. */
+/** The shared entries that each person has hidden; key: user id. Use `hiddenFor`, which accounts for newer shares. */
 export const hiddenSharesTable = defineTable({
   name: "hiddenShares",
   tag: 0x19,
@@ -65,7 +71,7 @@ export const hiddenSharesTable = defineTable({
   }),
 });
 
-/** Counter of the rows in `shareTable`. */
+/** Counts the rows of `shareTable`. */
 export const shareCounter = "shares";
 
 /** The grantees of an entry; keys by `idKey`. */
@@ -81,11 +87,6 @@ export function receivedSet(granteeId: number): OrderedSet {
 /** The entries with this `ownerId` that have shares or links; keys by `idKey`. */
 export function sharedBySet(ownerId: number): OrderedSet {
   return { family: orderedFamily.sharedOfOwner, group: ownerId };
-}
-
-/** What a person has put into the trash of others; keys by `idKey`. */
-export function trashedByGuestSet(userId: number): OrderedSet {
-  return { family: orderedFamily.trashedByGuest, group: userId };
 }
 
 /** Entries that were deleted permanently and still have shares; keys by `idKey`. */

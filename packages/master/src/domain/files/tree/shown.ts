@@ -1,6 +1,6 @@
 /**
- * Entries as a principal is shown them. Paths and ancestors end at the top of what they reach: an app password's folder,
- * a link's entry, or the topmost share, which is then an entry of "Shared with me".
+ * Converts entries to the messages that a principal is shown. Paths and ancestors start at the topmost entry that the
+ * principal can access: an app password's folder, a link's entry, or a shared entry, which appears in "Shared with me".
  */
 import { create } from "@bufbuild/protobuf";
 import { must, roleOf, sharedWithMeId, sharedWithMeName, type Principal } from "@holdfast/base";
@@ -15,21 +15,21 @@ import { entryToWire, readWireEntry } from "./entry-message.ts";
 import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "./held-shares.ts";
 import type { LocatedEntry } from "./locate.ts";
 import { inheritedLockMessages } from "./locks.ts";
-import { formerPath, wayBack } from "./lookup.ts";
+import { formerPath, originalLocation } from "./lookup.ts";
 import { bareSharedFolder, groupsEtag, type Received } from "./received-shares.ts";
 import { receivedNames } from "./share-names.ts";
 
-/** An entry that was asked for, and who sees it. */
+/** A requested entry together with the view of the principal who requested it. */
 export interface SeenEntry {
   readonly found: LocatedEntry;
   readonly view: View;
 }
 
-/** Where a principal's way to an entry begins. */
+/** The entry at which a principal's path to another entry starts. */
 interface Top {
-  /** 0 = at a root folder, or at what was put into the trash. */
+  /** It is 0 if the path starts at a root folder or at a trashed entry. */
   readonly entryId: number;
-  /** Set if it is an entry of this person's "Shared with me". */
+  /** Set if the top entry appears in this person's "Shared with me". */
   readonly receiverId?: number;
 }
 
@@ -46,14 +46,17 @@ function nameOfTop(tables: TableReader, { entryId, receiverId }: Top, name: stri
   return receivedNames(tables, holderOf(tables, receiverId), name).get(entryId) ?? name;
 }
 
-/** How the message of `found`, or of a folder above it, is shown. */
+/** The context for presenting `found` or one of its ancestors. */
 interface Presented extends SeenEntry {
   readonly top: Top;
-  /** The entries on the way from that folder down to `found`. Their shares do not apply to it. */
+  /**
+   * The entries on the path to `found` that are below the presented ancestor. Their shares do not apply to the
+   * ancestor.
+   */
   readonly belowIds: ReadonlySet<number>;
 }
 
-/** Changes the message of an entry, which is `found` or a folder above it, to what the principal is shown. */
+/** Adapts the message of `found`, or of one of its ancestors, to the principal's view. */
 function present(tables: TableReader, { found, view, top, belowIds }: Presented, message: Entry): Entry {
   const { principal } = view;
   const entryId = Number(message.entryId);
@@ -73,8 +76,8 @@ function present(tables: TableReader, { found, view, top, belowIds }: Presented,
 }
 
 /**
- * Sync clients read permissions only in folders with a new ETag. So that of somebody else's folder has the role in it, and
- * the person's groups, which may give them another role anywhere below.
+ * Sets a guest's role in a message. Sync clients reread permissions only when a folder's ETag changes, so the ETag
+ * includes the role. It also includes the guest's groups, which can give them a different role further down.
  */
 function showRole(message: Entry, role: ReturnType<typeof roleOf>, holder: () => Holder): void {
   message.role = role;
@@ -87,13 +90,15 @@ function hideSharing(message: Entry): void {
   message.locks = [];
 }
 
-/** The message of an entry that the view has. */
+/** Returns the message of an entry as the principal sees it. */
 export function shownEntry(tables: TableReader, view: View, found: LocatedEntry): Entry {
   const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
   return present(tables, { found, view, top: topFor(tables, view.principal, found), belowIds: noIds }, message);
 }
 
-/** Changes the messages of a folder's children to what the principal is shown. For one's own folder that is no work. */
+/**
+ * Adapts the messages of a folder's children to the principal's view. Nothing changes if the principal owns the folder.
+ */
 export function showChildren(tables: TableReader, { found, view }: SeenEntry, children: readonly Entry[]): void {
   const { principal } = view;
   if (principal.kind === "link") for (const child of children) hideSharing(child);
@@ -109,7 +114,7 @@ export function showChildren(tables: TableReader, { found, view }: SeenEntry, ch
   }
 }
 
-/** The message of an entry of a person's "Shared with me". */
+/** Returns the message of an entry as it appears in a person's "Shared with me". */
 export function receivedEntry(tables: TableReader, userId: number, { found, name }: Received): Entry {
   const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
   message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
@@ -117,14 +122,17 @@ export function receivedEntry(tables: TableReader, userId: number, { found, name
   return Object.assign(message, { parentId: BigInt(sharedWithMeId), name });
 }
 
-/** An entry and the folders above it, the top first. For an entry in the trash they begin at the trashed folder. */
+/**
+ * Returns the messages of an entry and its visible ancestors, topmost first. In the trash, they start at the trashed
+ * folder.
+ */
 export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entry: Entry; ancestors: Entry[] } {
   const top = topFor(tables, seen.view.principal, seen.found);
   const ids = [seen.found.entryId, ...seen.found.ancestorIds];
   const presented = { ...seen, top, belowIds: new Set<number>() };
   const [entry, ...above] = (top.entryId === 0 ? ids : ids.slice(0, ids.indexOf(top.entryId) + 1)).map((entryId) => {
     const message = readWireEntry(tables, entryId, entryId === seen.found.entryId ? seen.found.restoreMark : 0);
-    // A purged folder hides the entries that are still below it.
+    // The entry counts as deleted if one of its ancestors was deleted permanently.
     if (message === undefined) throw absent("item");
     present(tables, presented, message);
     presented.belowIds.add(entryId);
@@ -135,7 +143,7 @@ export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entr
   return { entry: must(entry, "the entry itself comes first"), ancestors: above.reverse() };
 }
 
-/** The message of an account's root folder. Errors: `notFound`. */
+/** Returns the message of an account's root folder. Errors: `notFound`. */
 export function rootOf(tables: TableReader, userId: number): Entry {
   const root = readWireEntry(tables, tables.get(usersTable, [userId])?.rootEntryId ?? 0);
   if (root === undefined) throw absent("account");
@@ -143,8 +151,9 @@ export function rootOf(tables: TableReader, userId: number): Entry {
 }
 
 /**
- * An entry with the path of its folder. Undefined unless the view has it below an app password's or a link's top. Calls for
- * one view of unchanged tables may share `knownPaths`, so that the path of siblings is worked out once.
+ * Returns an entry with the path of its folder. Returns undefined if the principal cannot read the entry, or if it is
+ * the top entry of their app password or link. To compute the path of siblings only once, pass the same `knownPaths` to
+ * all calls with the same view and tables.
  */
 export function entryWithFolderPath(
   tables: TableReader,
@@ -160,12 +169,15 @@ export function entryWithFolderPath(
   return create(FoundEntrySchema, { entry, folderPath });
 }
 
-/** A folder's path, also through folders in the trash. Empty if the way to it is gone or out of the view. */
+/**
+ * Returns a folder's path as the principal sees it, using the original locations of trashed folders. The result is
+ * empty if part of the path was deleted permanently or is not visible to the principal.
+ */
 export function shownFormerPath(tables: TableReader, view: View, folderId: number): string {
   const { principal } = view;
   const folder = tables.get(entryTable, [folderId]);
   if (folder === undefined) return "";
-  const way = wayBack(tables, { originParentId: 0, parentId: folderId });
+  const way = originalLocation(tables, { originParentId: 0, parentId: folderId });
   const found = view.find(way.folderId);
   if (found === undefined) {
     const isOwn = principal.kind === "account" && principal.folderId === 0 && principal.userId === folder.ownerId;
@@ -174,7 +186,7 @@ export function shownFormerPath(tables: TableReader, view: View, folderId: numbe
   return `/${[...namesDownTo(tables, view, found), ...way.trashed.map(({ name }) => name)].join("/")}`;
 }
 
-/** The names of the path of an entry outside the trash. */
+/** Returns the names in the path of an entry outside the trash. */
 function namesDownTo(tables: TableReader, { principal }: View, found: LocatedEntry): readonly string[] {
   const top = topFor(tables, principal, found);
   const ids = [found.entryId, ...found.ancestorIds];

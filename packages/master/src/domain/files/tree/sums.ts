@@ -9,13 +9,13 @@ import { entryMetadataBytes, versionMetadataBytes } from "./metadata-bytes.ts";
 import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./usage.ts";
 import { olderBytesOf, versionsOf } from "./versions.ts";
 
-/** Totals of nothing. */
+/** Totals with every field at zero. */
 export const noSums: SumsRecord = { fileCount: 0, bytes: 0, oldBytes: 0, folderCount: 0, metadataBytes: 0 };
 
 /** Adds one total to another, or subtracts it. */
 export function addSums(one: SumsRecord, other: Partial<SumsRecord>, sign: 1 | -1 = 1): SumsRecord {
   const { fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0, metadataBytes = 0 } = other;
-  // Before all sums were computed, more may be subtracted than was added.
+  // The results are clamped at 0, because more can be subtracted than was added until the first recount has finished.
   return {
     fileCount: Math.max(0, one.fileCount + sign * fileCount),
     bytes: Math.max(0, one.bytes + sign * bytes),
@@ -25,7 +25,7 @@ export function addSums(one: SumsRecord, other: Partial<SumsRecord>, sign: 1 | -
   };
 }
 
-/** Totals of an entry: a file with its versions, or a folder with everything below it. */
+/** Returns the totals of a file with all its versions, or of a folder with everything below it. */
 export function sumsOf(tables: TableReader, entryId: number, entry: EntryRecord): SumsRecord {
   if (entry.kind === entryKind.folder)
     return addSums(tables.get(folderSumsTable, [entryId]) ?? noSums, { folderCount: 1 });
@@ -38,13 +38,15 @@ export function sumsOf(tables: TableReader, entryId: number, entry: EntryRecord)
   return { ...noSums, ...asCounted(entry, sums) };
 }
 
-/** All versions of a file below a delete marker count as older ones. */
+/** Adjusts totals for a file that a delete marker hides: all its versions count as older versions. */
 function asCounted({ hiddenKey }: EntryRecord, sums: Partial<SumsRecord>): Partial<SumsRecord> {
   if (hiddenKey === undefined) return sums;
   return { oldBytes: (sums.bytes ?? 0) + (sums.oldBytes ?? 0), metadataBytes: sums.metadataBytes ?? 0 };
 }
 
-/** Changes the totals of a folder, of all folders above it, and of the trash if they are in it. */
+/**
+ * Changes the totals of a folder and its ancestors. If the folder is in the trash, the totals of the trash change too.
+ */
 export function addToFolders(tables: Tables, folderId: number, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
   if (isNothing(change)) return;
   let folder: EntryRecord | undefined;
@@ -56,12 +58,12 @@ export function addToFolders(tables: Tables, folderId: number, change: Partial<S
     addToTrash(tables, folder.ownerId, change, sign);
 }
 
-/** Adds new folders to the totals. Each of them contains the next, and the innermost is a child of `parentId`. */
+/** Adds a chain of new nested folders to the totals. The innermost folder is a child of `parentId`. */
 export function addNestedFolders(tables: Tables, parentId: number, folderCount: number): void {
   let id = parentId;
   for (let below = 1; below < folderCount; below++) {
     setSums(tables, folderSumsTable, id, { ...noSums, folderCount: below });
-    id = must(tables.get(entryTable, [id]), "a new folder is there").parentId;
+    id = must(tables.get(entryTable, [id]), "a new folder exists").parentId;
   }
   addToFolders(tables, id, { folderCount });
 }
@@ -85,7 +87,7 @@ export function addToTrash(tables: Tables, ownerId: number, change: Partial<Sums
   setSums(tables, trashSumsTable, ownerId, addSums(tables.get(trashSumsTable, [ownerId]) ?? noSums, change, sign));
 }
 
-/** Stores totals. If they are zero, removes the row. */
+/** Stores totals, or deletes the row if they are all zero. */
 export function setSums(tables: Tables, table: typeof folderSumsTable, id: number, sums: SumsRecord): void {
   if (isNothing(sums)) tables.delete(table, [id]);
   else tables.set(table, [id], sums);
@@ -96,14 +98,14 @@ function isNothing(sums: Partial<SumsRecord>): boolean {
   return fileCount === 0 && bytes === 0 && oldBytes === 0 && folderCount === 0 && metadataBytes === 0;
 }
 
-/** Updates the index of large files after a change of size; 0 = the file was deleted. */
+/** Updates the index of large files after a file's size has changed. Pass a size of 0 for a deleted file. */
 export function noteFileSize(tables: Tables, entryId: number, entry: EntryRecord, sizeBytes: number): void {
   const set = largeFilesSet(entry.ownerId);
   if (entry.sizeBytes >= largeFileBytesMin) orderedRemove(tables, set, sizeKey(entry.sizeBytes, entryId));
   if (sizeBytes >= largeFileBytesMin) orderedInsert(tables, set, sizeKey(sizeBytes, entryId));
 }
 
-/** Key in `largeFilesSet`: sorts the largest first. */
+/** Returns a key of `largeFilesSet`, which sorts the largest files first. */
 export function sizeKey(sizeBytes: number, entryId: number): Uint8Array {
   return newestFirstKey(sizeBytes, entryId);
 }

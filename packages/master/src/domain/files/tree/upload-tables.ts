@@ -17,15 +17,17 @@ import {
   uint,
 } from "../../store/value-codec.ts";
 
-/** An upload in parts. Users don't see it before the commit. */
+/** An unfinished upload in parts. The file appears in its folder only when the upload is committed. */
 export interface UploadRecord {
   readonly ownerId: number;
   readonly parentId: number;
   readonly name: string;
-  /** The announced size; 0 = unknown. */
+  /** The size that the client announced, or 0 if it is unknown. */
   readonly sizeBytes: number;
   readonly partSizeBytes: number;
+  /** A value of `ConflictPolicy`. */
   readonly conflict: number;
+  /** The leader time at which the upload expires. It is 0 once the upload has been cancelled; see `isCancelled`. */
   readonly expiresAtMs: number;
   /** Number of stored parts. */
   readonly partCount: number;
@@ -33,25 +35,42 @@ export interface UploadRecord {
   readonly partLimit: number;
   /** Total size of the stored parts. */
   readonly storedBytes: number;
-  /** Modification time of the file, as given by the owner; 0 = not given. */
+  /** The modification time that the client supplied for the file, or 0 if it supplied none. */
   readonly modifiedAtMs: number;
   /** See `StartUpload`. */
   readonly ifVersionId?: number | undefined;
-  /** Its bytes are in `unfinishedTable`. False only for uploads that a build from before version 0.1.0 started. */
+  /**
+   * Whether the stored bytes are counted in `unfinishedTable`. It is false only for uploads from before version 0.1.0.
+   */
   readonly isCounted: boolean;
   /** See `UploadStarted`. */
   readonly appPasswordId?: number | undefined;
-  /** Set if it comes through a link: who owned its folder when it began or got its last part. */
+  /**
+   * For an upload through a link: the owner of the destination folder when the upload started or received its last
+   * part.
+   */
   readonly receiverId?: number | undefined;
   /** See `UploadStarted`. */
   readonly clientName?: string | undefined;
-  /** It has a row in `multipartUploadTable`. `parentId` is its bucket, and `name` its key. */
+  /**
+   * Set for an S3 multipart upload, which has a row in `multipartUploadTable`. `parentId` is then the bucket and `name`
+   * the key.
+   */
   readonly isMultipart?: boolean | undefined;
-  /** Leader time at which an upload through a link got its last part; from feature level 10. */
+  /**
+   * For an upload through a link: the leader time at which it received its last part. Recorded from feature level 10.
+   */
   readonly activeAtMs?: number | undefined;
 }
 
-/** Whether its parts are the segments of pieces. */
+/** Returns whether an upload was cancelled and is waiting for its chunks to be freed. */
+export function isCancelled({ expiresAtMs }: UploadRecord): boolean {
+  return expiresAtMs === 0;
+}
+/**
+ * Returns whether an upload is a named or multipart upload. Its stored parts are then segments of client-numbered
+ * pieces.
+ */
 export function hasPieces({ clientName, isMultipart }: UploadRecord): boolean {
   return clientName !== undefined || isMultipart === true;
 }
@@ -83,7 +102,10 @@ export const uploadTable = defineTable({
   }),
 });
 
-/** The encoded `ObjectWrite` of a multipart upload, apart from the row that every part rewrites; key: upload id. */
+/**
+ * The encoded `ObjectWrite` of each multipart upload; key: upload id. It is kept out of `uploadTable` because every
+ * part rewrites the row there.
+ */
 export const multipartUploadTable = defineTable({
   name: "multipartUpload",
   tag: 0x4d,
@@ -91,17 +113,17 @@ export const multipartUploadTable = defineTable({
   value: record<{ readonly objectWrite: Uint8Array }>({ objectWrite: blob }),
 });
 
-/** What unfinished uploads hold. */
+/** The totals of an owner's unfinished uploads. */
 export interface UnfinishedRecord {
-  /** In the account's own uploads. */
+  /** The bytes in the owner's own uploads. */
   readonly bytes: number;
-  /** In those that have it as their `receiverId`; absent for 0. */
+  /** The bytes in uploads that visitors are sending to the owner through links. Zero is stored as undefined. */
   readonly linkBytes?: number | undefined;
-  /** The number of these; absent for 0. */
+  /** The number of uploads that visitors are sending. Zero is stored as undefined. */
   readonly linkUploadCount?: number | undefined;
 }
 
-/** Key: an account, a team folder or a link. There is no row while all is 0. */
+/** The totals of unfinished uploads; key: the id of an account, a team folder or a link. A row of zeros is deleted. */
 export const unfinishedTable = defineTable({
   name: "unfinished",
   tag: 0x1d,
@@ -126,13 +148,13 @@ export interface UploadPartRecord {
   readonly chunkIds: readonly number[];
   readonly lengthBytes: number;
   readonly sha256: Uint8Array;
-  /** Undefined while unknown. */
+  /** Undefined if the checksum is not known. */
   readonly crc32: number | undefined;
-  /** These three are set in a named upload; see `StoreUploadPiece`. */
+  /** The next three fields are set in named and multipart uploads. See `StoreUploadPiece`. */
   readonly pieceNumber?: number | undefined;
   readonly writeId?: number | undefined;
   readonly segment?: number | undefined;
-  /** These two are of multipart uploads; see `UploadPartStored`. */
+  /** The next two fields are used only by multipart uploads. See `UploadPartStored`. */
   readonly inlineContent?: Uint8Array | undefined;
   readonly isShared?: boolean | undefined;
 }
@@ -155,15 +177,15 @@ export const uploadPartTable = defineTable({
   }),
 });
 
-/** What a client has sent under one number of a named upload. */
+/** The data that a client has sent under one piece number of a named or multipart upload. */
 export interface UploadPieceRecord {
-  /** The write that was completed; 0 = none. */
+  /** The id of the write that completed the piece, or 0 if no write has completed it. */
   readonly writeId: number;
-  /** What that write called the piece. */
+  /** The name that the completed write gave the piece. */
   readonly name: string;
-  /** The parts with its segments, and with those of a write that is not complete. Never empty. */
+  /** The parts that hold the piece's segments, including segments of an incomplete write. Never empty. */
   readonly parts: readonly number[];
-  /** Of the write that was completed, in a multipart upload. */
+  /** The remaining fields describe the completed write, and are set only in multipart uploads. */
   readonly storedAtMs?: number | undefined;
   readonly checksumAlgorithm?: string | undefined;
   readonly checksum?: string | undefined;
@@ -189,7 +211,10 @@ export function namedUploadsSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.namedUploads, group: ownerId };
 }
 
-/** The name, a zero byte, then the 16 bytes of the id. Without an id: what all keys of this name begin with. */
+/**
+ * Returns a key of `namedUploadsSet`: the name, a zero byte, and the 16 bytes of the id. Without an id, it returns the
+ * prefix of all keys with this name.
+ */
 export function namedUploadKey(clientName: string, uploadId = ""): Uint8Array {
   return concatBytes([encodeUtf8(`${clientName}\0`), must(fromHex(uploadId), "an upload id is hex")]);
 }
@@ -197,17 +222,19 @@ export function namedUploadKey(clientName: string, uploadId = ""): Uint8Array {
 /** All uploads by expiry time; keys by `uploadExpiryKey`. */
 export const uploadExpirySet: OrderedSet = { family: orderedFamily.uploadExpiry, group: 0 };
 
-/** An account's uploads, without those that were aborted; keys by `uploadExpiryKey`. Derived from `uploadTable`. */
+/** An account's uploads, except cancelled uploads; keys by `uploadExpiryKey`. Derived from `uploadTable`. */
 export function uploadsOfUserSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.uploadsOfUser, group: ownerId };
 }
 
-/** The uploads with this `receiverId`, without those that were aborted; keys by `uploadExpiryKey`. Derived from `uploadTable`. */
+/**
+ * The uploads with this `receiverId`, except cancelled uploads; keys by `uploadExpiryKey`. Derived from `uploadTable`.
+ */
 export function linkUploadsSet(receiverId: number): OrderedSet {
   return { family: orderedFamily.linkUploads, group: receiverId };
 }
 
-/** The expiry time, then the 16 bytes of the id. */
+/** Returns a key that consists of the expiry time and the 16 bytes of the upload id. */
 export function uploadExpiryKey(expiresAtMs: number, uploadId: string): Uint8Array {
   return oldestFirstKey(expiresAtMs, must(fromHex(uploadId), "an upload id is hex"));
 }

@@ -5,8 +5,8 @@ import { defineTable, firstDerivedTag } from "../../store/tables.ts";
 import { flag, later, record, uint } from "../../store/value-codec.ts";
 
 /**
- * Totals of many files. They can be computed from the other tables, so masters don't compare them. For tables of an
- * earlier version they are computed once (`application/fill-sums.ts`).
+ * The totals of a set of files. They are derived from other tables, so masters do not compare them with each other.
+ * After an upgrade from a release without them, `application/fill-sums.ts` computes them once.
  */
 export interface SumsRecord {
   readonly fileCount: number;
@@ -43,7 +43,10 @@ export const trashSumsTable = defineTable({
   value: sums,
 });
 
-/** One row, which exists when all totals were computed. Version 0.1.0 did not count metadata, and only reads `hasCounts`. */
+/**
+ * Has a single row once all totals have been computed. Version 0.1.0 did not count metadata, and reads only
+ * `hasCounts`.
+ */
 export const sumsFilledTable = defineTable({
   name: "sumsFilled",
   tag: firstDerivedTag + 2,
@@ -54,7 +57,7 @@ export const sumsFilledTable = defineTable({
   }),
 });
 
-/** Smaller files are not indexed by size, because that would cost more than it is worth. */
+/** Only files of at least this size are indexed by size. Indexing smaller files would cost more than it is worth. */
 export const largeFileBytesMin = 64 * 1024;
 
 /** A user's large files including those in the trash, largest first; keys by `sizeKey`. */
@@ -62,5 +65,8 @@ export function largeFilesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.largeFiles, group: ownerId };
 }
 
-/** The limits of whoever stores something. They decide which older versions may give way to it. */
+/**
+ * The restrictions of the principal that stores a file. They determine which older versions may be deleted to free up
+ * space.
+ */
 export type Writer = Pick<AccountPrincipal, "folderId" | "appPasswordId" | "mayLockObjects">;

@@ -1,8 +1,9 @@
 /**
- * Until when Object Lock protects an entry. A file has its locked versions in a set, latest end first, and a folder its
- * protected children. The first of each set is the entry's `protectedUntilMs`, so one row answers for a whole tree.
+ * Tracks how long Object Lock protects each entry. A file keeps its locked versions in an ordered set, and a folder
+ * keeps its protected children, with the latest end time first. That time is copied to the entry's `protectedUntilMs`,
+ * so reading one row shows whether anything in a whole tree is protected.
  */
-import { concatBytes, must } from "@holdfast/base";
+import { concatBytes, dayMs, must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import {
   orderedFamily,
@@ -18,29 +19,31 @@ import { entryTable } from "./entries.ts";
 import type { ObjectLock } from "./entry-record.ts";
 import { readVersion } from "./versions.ts";
 
-/** The end of a legal hold: later than any retention. */
+/** The end time that represents a legal hold. It is later than any retention date. */
 export const legalHoldEndMs = 2 ** 52;
-const dayMs = 86_400_000;
 
-/** When a version's protection ends; undefined if it has none. */
+/** Returns the time at which a version's protection ends, or undefined if the version is not protected. */
 export function protectionEndOf({ hasLegalHold, retainUntilMs }: ObjectLock): number | undefined {
   return hasLegalHold === true ? legalHoldEndMs : retainUntilMs;
 }
 
-/** The retention that a bucket gives to what comes into it now. */
+/** Returns the default retention that a bucket applies to a version that is stored at `atMs`. */
 export function defaultRetention(versioning: Versioning | undefined, atMs: number): ObjectLock {
   if (versioning?.defaultMode === undefined) return {};
   return { retentionMode: versioning.defaultMode, retainUntilMs: atMs + defaultDaysOf(versioning) * dayMs };
 }
 
-/** A version of a file, or a child of a folder, whose protection has another end. Undefined = none. */
+/** A change in the end time of a protected version or child. An undefined time means that there is no protection. */
 interface Change {
   readonly id: number;
   readonly beforeMs?: number | undefined;
   readonly afterMs?: number | undefined;
 }
 
-/** Notes a change in an entry and in the folders above it. The caller has to read their rows again. */
+/**
+ * Updates `protectedUntilMs` in an entry and its ancestors. Rows that the caller read earlier are out of date
+ * afterwards.
+ */
 export function noteProtection(tables: Tables, firstId: number, firstChange: Change): void {
   for (let entryId = firstId, change = firstChange; entryId !== 0 && change.beforeMs !== change.afterMs;) {
     const { id, beforeMs, afterMs } = change;
@@ -49,7 +52,7 @@ export function noteProtection(tables: Tables, firstId: number, firstChange: Cha
     if (afterMs !== undefined) orderedInsert(tables, set, keyOf(afterMs, id));
     const [first] = orderedPage(tables, set, { offset: 0, limit: 1 });
     const protectedUntilMs = first && legalHoldEndMs - idAtEnd(first.subarray(0, 8));
-    const entry = must(tables.get(entryTable, [entryId]), "what is protected is there");
+    const entry = must(tables.get(entryTable, [entryId]), "a protected entry exists");
     if (protectedUntilMs === entry.protectedUntilMs) return;
     tables.set(entryTable, [entryId], { ...entry, protectedUntilMs });
     change = { id: entryId, beforeMs: entry.protectedUntilMs, afterMs: protectedUntilMs };
@@ -68,7 +71,7 @@ function keyOf(endMs: number, id: number): Uint8Array {
   return concatBytes([idKey(legalHoldEndMs - endMs), idKey(id)]);
 }
 
-/** Whether an event that is about to be applied locks a version on request, or makes its lock last longer. */
+/** Returns whether an event explicitly locks a version or extends its lock. Call it before the event is applied. */
 export function isLocking(tables: TableReader, event: EventOf<"versionCommitted" | "versionLockSet">): boolean {
   if (event.kind === "versionCommitted") return protectionEndOf(event) !== undefined;
   const { hasLegalHold, retainUntilMs = 0 } = readVersion(tables, event.versionId) ?? {};

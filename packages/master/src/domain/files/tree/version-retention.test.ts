@@ -64,7 +64,7 @@ const lastOfEach = <V extends DatedVersion>(periodMs: number, versions: readonly
 ];
 
 describe("saves", () => {
-  test("never remove the last of an hour or what another writer stored, and leave a bounded number", () => {
+  test("never delete the last version of an hour or another writer's version, and keep a bounded number", () => {
     const burst = fc.record({
       pauseMs: fc.constantFrom(0, 10 * minuteMs, hourMs),
       count: fc.integer({ min: 1, max: 50 }),
@@ -92,7 +92,7 @@ describe("saves", () => {
     );
   });
 
-  test("of every hour stay for 30 days, and are then thinned out in small batches", () => {
+  test("from every hour are kept for 30 days, and are then deleted by age in small batches", () => {
     const account = new Account();
     for (let hour = 0; hour < 200; hour++) {
       account.atMs = hour * hourMs;
@@ -109,7 +109,7 @@ describe("saves", () => {
   });
 });
 
-describe("content that a program has stored, and its owner stores again", () => {
+describe("content that an app has stored and that its owner stores again", () => {
   const storeTwice = (account: Account): void => {
     const saving = account.saving("a", 5);
     for (const writer of [program, person]) {
@@ -118,7 +118,7 @@ describe("content that a program has stored, and its owner stores again", () => 
     }
   };
 
-  test("is the owner's, so the program can't remove it", () => {
+  test("belongs to the owner, so the app cannot delete it", () => {
     const account = new Account(100);
     account.save("a", [4]);
     storeTwice(account);
@@ -139,7 +139,7 @@ describe("content that a program has stored, and its owner stores again", () => 
 });
 
 describe("a full quota", () => {
-  test("lets a version be restored, which removes nothing and counts once", () => {
+  test("still allows restoring a version, which deletes nothing and counts only once", () => {
     const account = new Account(1000);
     account.save("a", [600, 400]);
     for (const position of [0, 1, 0]) account.must({ kind: "restoreVersion", ...account.which("a", position) });
@@ -149,7 +149,7 @@ describe("a full quota", () => {
     checkAgreement(account);
   });
 
-  test("takes versions within an hour first, then expired ones, then the last of an hour, and never a day's last", () => {
+  test("deletes versions within an hour first, then expired versions, then hourly versions, and never recent daily versions", () => {
     const account = new Account(1000);
     const times = [0, dayMs, 40 * dayMs, 40 * dayMs + hourMs, 40 * dayMs + hourMs + minuteMs, 41 * dayMs];
     for (const [position, atMs] of times.entries()) {
@@ -164,14 +164,14 @@ describe("a full quota", () => {
     expect(leftAfter("e")).toEqual(["quotaExceeded", [101, 104, 105]]);
   });
 
-  test("takes no more than it must, and the replaced version last", () => {
+  test("deletes no more than necessary, and deletes the replaced version last", () => {
     const account = new Account(1000);
     account.save("a", [10, 500, 400]);
     expect([account.save("a", [300]), account.sizes("a")]).toEqual([undefined, [10, 400, 300]]);
     expect([account.save("a", [990]), account.sizes("a")]).toEqual([undefined, [10, 990]]);
   });
 
-  test("lets an upload in parts begin, but removes nothing before its commit", () => {
+  test("lets an upload in parts start, but deletes nothing before its commit", () => {
     const account = new Account(1000);
     account.save("a", [600, 400]);
     const start = (sizeBytes: number) => account.run(startUpload({ userId, parentId: rootId, sizeBytes }));
@@ -209,7 +209,7 @@ describe("a full quota", () => {
     checkAgreement(account);
   });
 
-  test("is left alone by a program outside its folder", () => {
+  test("does not let an app delete versions outside its folder", () => {
     const account = new Account(1000);
     const folderId = account.folder(userId, rootId, "reach");
     account.save("outside", [400, 100]);
@@ -222,7 +222,7 @@ describe("a full quota", () => {
     expect(account.sizes("outside")).toEqual([400, 100]);
   });
 
-  test("lets a restricted program remove only what it stored itself and replaced within the hour", () => {
+  test("lets a restricted app delete only versions that it stored and replaced within the same hour", () => {
     const account = new Account(1000);
     account.save("owner's", [200, 100]);
     account.writer = program;
@@ -233,12 +233,12 @@ describe("a full quota", () => {
     expect([account.sizes("owner's"), account.sizes("own")].flat()).toEqual([200, 100, 201, 297]);
   });
 
-  test("does not cost what a program has overwritten, whoever uploads next", () => {
+  test("never deletes a version that an app has overwritten, regardless of who uploads next", () => {
     const account = new Account(1000);
     account.save("a", [300]);
     account.writer = program;
     account.save("a", [700]);
-    expect(account.refusalOf("b", 200)).toContain("Older versions hold 300 B, and this app password may not");
+    expect(account.refusalOf("b", 200)).toContain("Older versions use 300 B. This upload is not allowed");
     account.writer = person;
     expect(account.save("b", [200])).toBe("quotaExceeded");
   });
@@ -253,7 +253,7 @@ describe("a full quota", () => {
     }),
   );
 
-  test("holds whatever happens, and only what may give way does", () => {
+  test("is enforced for any sequence of saves, and only eligible versions are deleted", () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 50 }), (steps) => {
         const account = new Account(1500);
@@ -291,7 +291,7 @@ describe("a full quota", () => {
     );
   });
 
-  test("says what versions hold, and no number twice", () => {
+  test("states the size of older versions, and never states the same number twice", () => {
     const sizes = fc.constantFrom(0, 1000, 1010, 2000, 2020, 3000, 4000);
     const refusalWith = (quotaBytes: number, olderBytes: number, currentBytes: number, moreBytes: number): string => {
       const account = new Account();
@@ -302,7 +302,7 @@ describe("a full quota", () => {
       return account.refusalOf("b", moreBytes);
     };
     expect(refusalWith(4000, 2000, 1000, 1010)).toMatch(
-      /^This needs 1,010 bytes, and 1,000 bytes of this account's 4.0 kB are left.* Older versions hold 2.0 kB/,
+      /^This needs 1,010 bytes, but only 1,000 bytes of the 4.0 kB storage quota is free.* Older versions use 2.0 kB/,
     );
     fc.assert(
       fc.property(sizes, sizes, sizes, sizes, (...four) => {

@@ -1,40 +1,45 @@
-import type { AccountPrincipal } from "@holdfast/base";
+import { dayMs, hourMs, type AccountPrincipal } from "@holdfast/base";
 import type { Version } from "./versions.ts";
 
-/** What the rules need to know of a version. */
+/** The fields of a version that the retention rules depend on. */
 export type DatedVersion = Pick<Version, "createdAtMs" | "isKept" | "appPasswordId" | "listedAs">;
 
-/** Whether a version may be deleted without anybody being asked: it is not pinned, and no versioned bucket lists it. */
+/**
+ * Returns whether a version may be deleted automatically. Pinned versions and those listed in a versioned bucket may
+ * not.
+ */
 export function isDispensable({ isKept, listedAs }: DatedVersion): boolean {
   return !isKept && listedAs === undefined;
 }
 
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
-
-/** How long after it was replaced a version is safe from thinning, and the last of a day from a full quota. */
+/**
+ * For this long after a version is replaced, it is not deleted because of its age. During that time, the last version
+ * of each day is not deleted to free up space either.
+ */
 export const protectedMs = 30 * dayMs;
 
-/** Versions of a file that one writer can have besides the last of each hour. */
+/** The number of versions of a file that one writer can have, in addition to the last version of each hour. */
 export const recentVersionsMax = 32;
 
-/** How much an older version is missed when it is gone. The numbers are stored in keys. */
+/** Ranks older versions from least to most valuable. The numbers are stored in keys, so they must not change. */
 export const versionRank = { withinHour: 0, lastOfHour: 1, lastOfDay: 2 } as const;
 export type VersionRank = (typeof versionRank)[keyof typeof versionRank];
 
 /**
- * The rank of a version that `next` follows. Somebody else's version that a restricted app password has overwritten counts
- * as the last of its day. Otherwise a program could fill the quota, and let the owner's next upload remove it.
+ * Returns the rank of a version, given its successor. If a restricted app password overwrote another writer's version,
+ * that version ranks as the last of its day. Otherwise the app could fill the quota, so that the owner's next upload
+ * would delete the version.
  */
 export function rankOf(version: DatedVersion, next: DatedVersion): VersionRank {
-  const isOverwrittenByProgram = next.appPasswordId !== undefined && next.appPasswordId !== version.appPasswordId;
-  if (isOverwrittenByProgram || isLastOf(dayMs, version, next)) return versionRank.lastOfDay;
+  const isOverwrittenByApp = next.appPasswordId !== undefined && next.appPasswordId !== version.appPasswordId;
+  if (isOverwrittenByApp || isLastOf(dayMs, version, next)) return versionRank.lastOfDay;
   return isLastOf(hourMs, version, next) ? versionRank.lastOfHour : versionRank.withinHour;
 }
 
 /**
- * The versions that a save removes, given all of the file, oldest first, with the new one. Each restricted app password
- * has a limit of its own, so its saves remove only what it wrote. Pinned versions and the last of each hour stay.
+ * Returns the versions that a save deletes because they exceed `recentVersionsMax`. Pass all versions of the file,
+ * oldest first, including the new version. Each restricted app password has its own limit, so its saves delete only
+ * versions that it wrote. Pinned versions and the last version of each hour are kept.
  */
 export function pushedOut<V extends DatedVersion>(versions: readonly V[]): V[] {
   const writerId = versions.at(-1)?.appPasswordId;
@@ -50,7 +55,7 @@ export function pushedOut<V extends DatedVersion>(versions: readonly V[]): V[] {
   return counted.slice(0, -1).filter(isDispensable).slice(0, excessCount);
 }
 
-/** Each period is a multiple of the next, so no tier deletes a version that an older tier would want. */
+/** Each period is a multiple of the next, so a tier never deletes a version that a later tier would have kept. */
 const tiers = [
   { ageMs: 365 * dayMs, periodMs: 28 * dayMs },
   { ageMs: 90 * dayMs, periodMs: 7 * dayMs },
@@ -58,8 +63,9 @@ const tiers = [
 ];
 
 /**
- * The versions, given oldest first, that age has made dispensable: of each period only the last stays. Age counts from
- * when a version was replaced. The current version and kept ones always stay.
+ * Returns the versions that can be deleted because of their age. Pass all versions of the file, oldest first. Only the
+ * last version of each period is kept, and age is measured from when a version was replaced. The current version and
+ * pinned versions are always kept.
  */
 export function thinnedOut<V extends DatedVersion>(versions: readonly V[], nowMs: number): V[] {
   return versions.filter((version, position) => {
@@ -75,12 +81,12 @@ function isLastOf(periodMs: number, version: DatedVersion, next: DatedVersion): 
   return Math.floor(version.createdAtMs / periodMs) !== Math.floor(next.createdAtMs / periodMs);
 }
 
-/** Above the ids of app passwords, which have 48 bits. */
+/** Guests get writer ids from this value upwards. They cannot collide with app password ids, which have 48 bits. */
 const firstGuestWriterId = 2 ** 49;
 
 /**
- * A context with its writer as they count among an owner's files. Only owners delete permanently, so everybody else is like
- * a restricted app password: their saves push out, and make give way, only their own versions.
+ * Adapts a context for writing to the files of `ownerId`. Only owners may delete permanently, so any other writer is
+ * treated like a restricted app password: their saves can delete only versions that they wrote themselves.
  */
 export function withWriterIn<C extends { readonly writer: AccountPrincipal }>(ownerId: number, context: C): C {
   const { writer } = context;

@@ -1,6 +1,6 @@
 import { must } from "@holdfast/base";
 import { findFirst } from "../../kernel/sequences.ts";
-import { nextIds } from "../../kernel/state.ts";
+import { nextId } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { entryTable, versionTable } from "./entries.ts";
 import {
@@ -17,24 +17,27 @@ export interface Version extends VersionRecord {
 }
 
 const noBytes = new Uint8Array(0);
-/** With more object metadata a version has a row of its own. */
+/** A version with more S3 metadata than this is never embedded in its file's row. */
 const metadataInEntryBytesMax = 512;
 
-/** The ids for a new file. They are equal, so that the version can be found in the file's row. */
+/**
+ * Returns the ids for a new file and its first version. They are equal, so that an embedded version can be found by its
+ * id.
+ */
 export function nextFileIds(tables: TableReader): { readonly entryId: number; readonly versionId: number } {
-  const [entryId = 0] = nextIds(tables, "entry");
-  const [versionId = 0] = nextIds(tables, "version");
+  const entryId = nextId(tables, "entry");
+  const versionId = nextId(tables, "version");
   const id = Math.max(entryId, versionId);
   return { entryId: id, versionId: id };
 }
 
-/** A version, whether it has a row of its own or is within its file's entry. */
+/** Reads a version, whether it has its own row or is embedded in its file's row. */
 export function readVersion(tables: TableReader, versionId: number): VersionRecord | undefined {
   const entry = tables.get(entryTable, [versionId]);
   return (entry && versionWithin(entry)) ?? tables.get(versionTable, [versionId]);
 }
 
-/** Stores a change of a version. This may change its file's entry, which the caller has to read again. */
+/** Stores a changed version. This can rewrite the file's row, so the caller must read that row again. */
 export function writeVersion(tables: Tables, versionId: number, version: VersionRecord): void {
   const entry = tables.get(entryTable, [versionId]);
   if (entry?.onlyVersion === undefined) return tables.set(versionTable, [versionId], version);
@@ -43,7 +46,7 @@ export function writeVersion(tables: Tables, versionId: number, version: Version
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
 }
 
-/** As `writeVersion`, but a version with a row of its own moves into its file's entry if it reads the same from there. */
+/** Stores a changed version like `writeVersion`, and embeds it in its file's row if no information is lost that way. */
 export function writeVersionCompactly(tables: Tables, versionId: number, version: VersionRecord): void {
   const entry = version.entryId === versionId ? tables.get(entryTable, [versionId]) : undefined;
   const onlyVersion = onlyVersionOf(version);
@@ -59,10 +62,10 @@ export function writeVersionCompactly(tables: Tables, versionId: number, version
   tables.delete(versionTable, [versionId]);
 }
 
-/** What an entry keeps of its version; undefined if the version needs a row of its own. */
+/** Returns the embedded form of a version, or undefined if the version needs its own row. */
 export function onlyVersionOf(version: VersionRecord): OnlyVersion | undefined {
   const { chunkIds, crc32, offsetBytes, authorId, appPasswordId } = version;
-  // Listing a folder reads entries, so they stay small.
+  // Listing a folder reads every file's row, so these rows must stay small.
   const isSmall =
     chunkIds.length <= 1 &&
     version.inlineContent.length === 0 &&
@@ -72,12 +75,15 @@ export function onlyVersionOf(version: VersionRecord): OnlyVersion | undefined {
   return isSmall && isPlain ? { chunkId: chunkIds[0] ?? 0, crc32, offsetBytes, authorId, appPasswordId } : undefined;
 }
 
-/** What an entry keeps of its current version as an object: enough for a listing, or all if the version is within it. */
+/**
+ * Returns the S3 attributes that a file's row copies from its current version. The metadata is included only if the
+ * version is embedded.
+ */
 export function objectFieldsInEntry(version: VersionRecord, onlyVersion: OnlyVersion | undefined): ObjectFields {
   return { ...objectFieldsOf(version), objectMetadata: onlyVersion && version.objectMetadata };
 }
 
-/** The version that an entry keeps, if any. */
+/** Returns the version that is embedded in a file's row, or undefined. */
 export function versionWithin(entry: EntryRecord): VersionRecord | undefined {
   if (entry.onlyVersion === undefined) return undefined;
   const { chunkId, crc32, offsetBytes, authorId, appPasswordId } = entry.onlyVersion;
@@ -104,7 +110,12 @@ export function versionWithin(entry: EntryRecord): VersionRecord | undefined {
   };
 }
 
-/** A file's versions, oldest first. */
+/** Returns the current version of a file. */
+export function currentVersionOf(tables: TableReader, { versionId }: EntryRecord): Version {
+  return { ...must(readVersion(tables, versionId), "a file has a version"), versionId };
+}
+
+/** Yields a file's versions, oldest first. */
 export function* versionsOf(tables: TableReader, entry: EntryRecord): Generator<Version, void, undefined> {
   let versionId = entry.oldestVersionId;
   for (let count = 0; count < entry.versionCount; count++) {
@@ -114,12 +125,15 @@ export function* versionsOf(tables: TableReader, entry: EntryRecord): Generator<
   }
 }
 
-/** A version that is known to be there. */
+/** Reads a version that must exist. */
 export function versionWithId(tables: TableReader, versionId: number): Version {
   return { ...must(readVersion(tables, versionId), "a file's versions form a chain"), versionId };
 }
 
-/** The version before this one, if any. In the long chains that versioning makes, that is one read. */
+/**
+ * Returns the previous version, or undefined for the oldest. In versioned buckets, where chains get long, this takes
+ * one read.
+ */
 export function versionBefore(tables: TableReader, entry: EntryRecord, version: Version): Version | undefined {
   if (version.versionId === entry.oldestVersionId) return undefined;
   if (version.olderVersionId !== undefined) return versionWithId(tables, version.olderVersionId);
@@ -127,8 +141,8 @@ export function versionBefore(tables: TableReader, entry: EntryRecord, version: 
 }
 
 /**
- * The older versions that count towards the quota, given all of a file, oldest first. Of versions that were restored from
- * each other only the newest counts.
+ * Returns the older versions that count towards the quota. Pass all versions of the file, oldest first. If several
+ * versions were restored from one another, only the newest of them counts.
  */
 export function countedOlder<V extends Pick<VersionRecord, "contentId">>(versions: readonly V[]): V[] {
   const newestOfContent = new Map(versions.map((version) => [version.contentId, version]));
@@ -137,12 +151,12 @@ export function countedOlder<V extends Pick<VersionRecord, "contentId">>(version
     .filter((one) => one.contentId === undefined || newestOfContent.get(one.contentId) === one);
 }
 
-/** The size of `countedOlder`. */
+/** Returns the total size of the older versions that count towards the quota. */
 export function olderBytesOf(versions: readonly Pick<VersionRecord, "contentId" | "sizeBytes">[]): number {
   return countedOlder(versions).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }
 
-/** The modification time that was given with a version, or else when it was stored. */
+/** Returns the modification time that the client supplied, or else the time at which the version was stored. */
 export function modificationTimeOf(version: VersionRecord): number {
   return version.modifiedAtMs === 0 ? version.createdAtMs : version.modifiedAtMs;
 }

@@ -6,21 +6,25 @@ import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { managedLink } from "../changes/link-access.ts";
 import { destination, fileDestination, type Destination, type FilePlace } from "../tree/access.ts";
+import { isHexId } from "../tree/ids.ts";
 import { namedUploadKey, namedUploadsSet, uploadTable, type UploadRecord } from "../tree/upload-tables.ts";
 
-/** The upload with an id that a request names, whoever started it. */
+/** Reads an upload by an id from a request, without checking access. */
 function readUpload(tables: TableReader, uploadId: string): UploadRecord | undefined {
-  return /^[0-9a-f]{32}$/.test(uploadId) ? tables.get(uploadTable, [uploadId]) : undefined;
+  return isHexId(uploadId) ? tables.get(uploadTable, [uploadId]) : undefined;
 }
 
-/** Whether an upload is hidden from an app password that may not delete permanently, because somebody else began it. */
-export function isOthers({ appPasswordId }: AccountPrincipal, upload: UploadRecord): boolean {
+/**
+ * Returns whether an upload is hidden from the principal. A restricted app password sees only the uploads that it
+ * started.
+ */
+export function isHiddenFrom({ appPasswordId }: AccountPrincipal, upload: UploadRecord): boolean {
   return appPasswordId !== undefined && upload.appPasswordId !== undefined && upload.appPasswordId !== appPasswordId;
 }
 
 /**
- * An upload of the account that asks; undefined if it has none with this id. Errors: `notFound` (outside of an app
- * password's folder, or see `isOthers`).
+ * Resolves one of the caller's own uploads, or undefined if they have none with this id. Errors: `notFound`, if the
+ * upload is outside an app password's folder or is hidden by `isHiddenFrom`.
  */
 export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> {
   return (tables, principal) => {
@@ -29,17 +33,17 @@ export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> 
     if (upload === undefined || writer === undefined || !mayUseOwn(writer.userId, "change", upload.ownerId))
       return ok(undefined);
     const isOutside = writer.folderId !== 0 && !destination(upload.parentId)(tables, principal).ok;
-    return isOutside || isOthers(writer, upload) ? notFound("upload") : ok(upload);
+    return isOutside || isHiddenFrom(writer, upload) ? notFound("upload") : ok(upload);
   };
 }
 
-/** Whether a principal may see and cancel an upload that a visitor sends through a link. */
+/** Returns whether a principal may see and cancel an upload that a visitor is sending through a link. */
 export function managesUpload(tables: TableReader, principal: Principal, upload: UploadRecord): boolean {
-  if (principal.kind !== "account" || isOthers(principal, upload)) return false;
+  if (principal.kind !== "account" || isHiddenFrom(principal, upload)) return false;
   return managedLink(upload.ownerId)(tables, principal).ok;
 }
 
-/** As `ownUpload`, or a visitor's upload through a link that the principal manages. */
+/** Resolves the caller's own upload, or a visitor's upload through a link that the caller manages. */
 export function cancellableUpload(uploadId: string): Resource<UploadRecord | undefined> {
   return (tables, principal) => {
     const upload = readUpload(tables, uploadId);
@@ -51,7 +55,9 @@ export function cancellableUpload(uploadId: string): Resource<UploadRecord | und
 /** An upload with its id. */
 export type FoundUpload = UploadRecord & { readonly uploadId: string };
 
-/** The uploads that the account's clients have given a name, as far as `ownUpload` allows them. Some may have expired. */
+/**
+ * Resolves the caller's uploads with a client-chosen name, as far as `ownUpload` allows. Some of them may have expired.
+ */
 export function ownUploadsNamed(clientName: string): Resource<readonly FoundUpload[]> {
   return (tables, principal) => {
     const prefix = namedUploadKey(clientName);
@@ -68,7 +74,10 @@ export function ownUploadsNamed(clientName: string): Resource<readonly FoundUplo
   };
 }
 
-/** Where a client says that a file will go; undefined if it does not say, or the folder is not there yet. Errors: `denied`. */
+/**
+ * Resolves the destination that a client announces. It is undefined if none is announced or the folder does not exist
+ * yet. Errors: `denied`.
+ */
 export function plannedDestination(file: FilePlace | undefined): Resource<Destination | undefined> {
   return (tables, principal) => {
     const found = file && fileDestination({ ...file, createParents: false })(tables, principal);
@@ -76,7 +85,10 @@ export function plannedDestination(file: FilePlace | undefined): Resource<Destin
   };
 }
 
-/** The `access` of a command that goes on with an upload. `target` is undefined if the file could not be stored now. */
+/**
+ * Returns the `access` declaration for a command that continues an upload. `target` is undefined if the writer can no
+ * longer store the file at its destination.
+ */
 export function accessToContinue(uploadId: string) {
   const target: Resource<Destination | undefined> = (tables, principal) => {
     const upload = readUpload(tables, uploadId);

@@ -1,34 +1,34 @@
 /**
- * Named uploads (ADR 60): the client names the upload, numbers its pieces as it likes, and says at the end where the file
- * goes. The segments of the pieces are ordinary parts, so these uploads are limited, listed and freed like all others.
+ * In a named upload (ADR 60), the client chooses the upload's name and the numbers of its pieces, and gives the
+ * destination only at the end. Pieces are stored as segments, which are ordinary parts, so the usual limits, listing
+ * and cleanup apply.
  */
-import { checkModifiedAt, checkName, formatBytes, ok, type AccountPrincipal } from "@holdfast/base";
+import { asAccount, checkModifiedAt, checkName, formatBytes, ok, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { invalid, notFound, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkFileChunks } from "../changes/check-content.ts";
 import { checksumOf } from "../changes/checksums.ts";
-import { checkPartialUpload, checkPlannedQuota, decideContent, type SaveContext } from "../changes/commit.ts";
+import { decideContent } from "../changes/commit.ts";
 import { named } from "../changes/new-entries.ts";
-import { checkUnfinishedUploads } from "../changes/quota.ts";
+import { checkUnfinishedUploads, quotaLimitOf } from "../changes/quota.ts";
+import type { SaveContext } from "../changes/save-space.ts";
+import { checkPartialUpload, checkPlannedQuota } from "../changes/upload-quota.ts";
 import type { VersionContent } from "../changes/version-content.ts";
 import { findFor, type Destination } from "../tree/access.ts";
 import { checkUploadLimit, checkUploadMetadata } from "../tree/account-limits.ts";
 import { holderOf, receivedIds } from "../tree/held-shares.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
+import { checkEntryName } from "../tree/lookup.ts";
 import { unfinishedTable, uploadPieceTable, type UploadRecord } from "../tree/upload-tables.ts";
 import type { FoundUpload } from "./access.ts";
 import {
   checkNewUpload,
   checkTinyParts,
-  chunkCountMax,
-  chunkSizeOf,
-  discarded,
   fileChunksMax,
   isOpen,
   partSizeBytesMax,
@@ -36,19 +36,20 @@ import {
   uploadLifetimeMs,
   type UploadContext,
 } from "./decide.ts";
+import { chunkCountMax, chunkSizeOf, discarded } from "./discard.ts";
 import { allSegments, completePieces, segmentsOf, totalBytes, type Piece, type Segment } from "./pieces.ts";
 
 const pieceNameLengthMax = 64;
 const noBytes = new Uint8Array(0);
 
 interface StartContext extends SaveContext {
-  /** The folder above which the writer sees nothing. */
+  /** The topmost folder that the writer can access. */
   readonly top: Destination;
   readonly target: Destination | undefined;
   readonly namesakes: readonly FoundUpload[];
 }
 
-/** An upload without pieces. If the client says where the file will go and how large it is, a refusal comes now. */
+/** Starts a named upload. If the client announces the destination and size, the quota is checked immediately. */
 export function decideStartNamedUpload(
   tables: TableReader,
   command: CommandOf<"startNamedUpload">,
@@ -57,10 +58,10 @@ export function decideStartNamedUpload(
   const { uploadId, clientName, sizeBytes, plannedFile } = command;
   const { writer, target } = context;
   const name = target && plannedFile && named(plannedFile, target).name;
-  const problem = checkName(clientName) ?? (name === undefined ? undefined : checkName(name));
-  if (problem !== undefined) return invalid(`The upload can't be started: ${problem}`);
+  const problem = checkEntryName(clientName) ?? (name === undefined ? undefined : checkEntryName(name));
+  if (problem !== undefined) return problem;
   if (context.namesakes.some((upload) => isOpen(upload, context)))
-    return refuse("nameTaken", `There is an upload named "${clientName}" already.`);
+    return refuse("nameTaken", `An upload named "${clientName}" already exists.`);
   const { folder } = target ?? context.top;
   const file = { parentId: folder.entryId, name: name ?? "", conflict: ConflictPolicy.REPLACE, sizeBytes };
   const refusal =
@@ -85,23 +86,24 @@ export function decideStartNamedUpload(
 }
 
 /**
- * Bytes without a known folder count against no quota yet. They may fill the largest quota that the writer could store
- * them under: their own, or that of somebody who lets them edit. Only who exceeds their own pays a read for each share.
+ * Limits the bytes of uploads whose destination is not known yet. They may use up to the largest quota that they could
+ * end up in: the writer's own, or that of an owner who lets the writer edit. Shares are read only if the writer's own
+ * quota is exceeded.
  */
 function checkUnplacedBytes(tables: TableReader, writer: AccountPrincipal, heldBytes: number): Refused | undefined {
-  const fits = (ownerId: number) => heldBytes <= (tables.get(usersTable, [ownerId])?.quotaBytes || Infinity);
+  const fits = (ownerId: number) => heldBytes <= quotaLimitOf(tables, ownerId);
   if (fits(writer.userId)) return undefined;
   for (const entryId of receivedIds(tables, holderOf(tables, writer.userId))) {
-    const shared = findFor(tables, { userId: writer.userId, folderId: 0 }, "edit", entryId);
+    const shared = findFor(tables, asAccount(writer.userId), "edit", entryId);
     if (shared !== undefined && fits(shared.ownerId)) return undefined;
   }
   return refuse(
     "quotaExceeded",
-    `This account's unfinished uploads would hold ${formatBytes(heldBytes)}, which is more than its quota. This was not stored. Cancel some on the Storage page, or ask an administrator for more.`,
+    `This account's unfinished uploads would use ${formatBytes(heldBytes)}, which is more than its storage quota. Cancel some uploads on the Storage page, or ask an administrator for a larger quota.`,
   );
 }
 
-/** A segment whose chunks are durable. */
+/** Adds a segment of a piece to a named upload. Its chunks are already durable. */
 export function decideStoreUploadPiece(
   tables: TableReader,
   command: CommandOf<"storeUploadPiece">,
@@ -112,7 +114,7 @@ export function decideStoreUploadPiece(
   return checkSegmentChunks(tables, command) ?? decideSegment(tables, command, { ...context, upload });
 }
 
-/** What is wrong with the chunks of a segment, which may be empty; otherwise undefined. */
+/** Returns a refusal if the chunks of a segment are inconsistent. An empty segment is allowed. */
 export function checkSegmentChunks(
   tables: TableReader,
   segment: Pick<IncomingSegment, "chunks" | "lengthBytes">,
@@ -122,7 +124,9 @@ export function checkSegmentChunks(
 
 type IncomingSegment = Omit<CommandOf<"storeUploadPiece">, "kind" | "userId">;
 
-/** Adds a segment, with `fields` in its event. A complete piece stays until its replacement is complete too. */
+/**
+ * Adds a segment, and includes `fields` in its event. A complete piece is kept until its replacement is complete too.
+ */
 export function decideSegment(
   tables: TableReader,
   command: IncomingSegment,
@@ -136,15 +140,11 @@ export function decideSegment(
   const completeId = tables.get(uploadPieceTable, [uploadId, pieceNumber])?.writeId;
   const stored = segmentsOf(tables, uploadId, pieceNumber);
   const own = stored.filter((one) => one.writeId === writeId);
-  if (own.some((one) => one.segment === segment)) return ok({ events: [], outcome: {} });
+  if (own.some((one) => one.segment === segment)) return unchanged;
   const isLast = pieceName !== undefined;
   const areOthersStored = own.length === segment && own.every((one) => (one.segment ?? 0) < segment);
   if (completeId === writeId || (isLast && !areOthersStored))
-    return refuse(
-      "precondition",
-      "This piece was sent twice at the same time. Nothing of it was kept; send it again.",
-      "ChunksRejected",
-    );
+    return refuse("precondition", "This piece was sent twice at the same time. Send it again.", "ChunksRejected");
   const dropped = stored.filter((one) => one.writeId !== writeId && (isLast || one.writeId !== completeId));
   const replacedBytes = totalBytes(stored) - totalBytes(own);
   const tooMuch = checkGrowth(tables, upload, lengthBytes - replacedBytes, context);
@@ -169,15 +169,15 @@ export function decideSegment(
 }
 
 function checkSegment({ number, writeId, pieceName }: IncomingSegment): Refused | undefined {
-  // Rows store them as optional numbers, which are one higher.
+  // Rows store optional numbers increased by one, so the largest safe integer is not allowed.
   if (writeId === 0 || Math.max(number, writeId) >= Number.MAX_SAFE_INTEGER)
-    return invalid("The number of a piece or of its write is out of range");
+    return invalid("The piece number or write id is out of range");
   if (pieceName !== undefined && (pieceName.length > pieceNameLengthMax || checkName(pieceName) !== undefined))
-    return invalid(`The name of a piece has 1 to ${pieceNameLengthMax} characters, like that of a file`);
+    return invalid(`The name of a piece must be a valid file name of 1 to ${pieceNameLengthMax} characters`);
   return undefined;
 }
 
-/** The refusal if an upload may not get another part, and `moreBytes` with it; otherwise undefined. */
+/** Returns a refusal if an upload cannot take another part that adds `moreBytes`. */
 function checkGrowth(
   tables: TableReader,
   upload: UploadRecord,
@@ -186,7 +186,7 @@ function checkGrowth(
 ): Refused | undefined {
   const { ownerId: userId, partCount } = upload;
   const storedBytes = upload.storedBytes + moreBytes;
-  // Each piece may end with a short chunk, which the estimate counts twice at worst.
+  // Each piece may end with a short chunk, so the estimate can be up to twice the real number of chunks.
   const chunkCount = chunkCountMax({ partCount, storedBytes }, chunkSizeOf(tables));
   if (upload.partLimit >= fileChunksMax || chunkCount > 2 * fileChunksMax) return tooLarge();
   const tooTiny = checkTinyParts(upload, storedBytes) ?? checkUploadMetadata(tables, userId);
@@ -200,7 +200,7 @@ function checkGrowth(
   );
 }
 
-/** The chunks of a piece become garbage. */
+/** Deletes a piece. Its chunks become garbage. */
 export function decideDeleteUploadPiece(
   tables: TableReader,
   { uploadId, number }: CommandOf<"deleteUploadPiece">,
@@ -211,13 +211,16 @@ export function decideDeleteUploadPiece(
   return stored.length === 0 ? notFound("piece") : ok({ events: dropping(uploadId, stored), outcome: {} });
 }
 
-/** The file of a commit. Without one it names no folder, and is refused for that. */
+/**
+ * Returns the file that a commit describes. If the command has none, it returns a file without a folder, which is
+ * refused.
+ */
 export function fileOf({ file, userId }: CommandOf<"commitNamedUpload">): Omit<CommandOf<"commitFile">, "kind"> {
   const nothing = { sizeBytes: 0, sha256: noBytes, chunks: [], inlineContent: noBytes, modifiedAtMs: 0 };
   return file ?? { ...nothing, userId, parentId: 0, name: "", conflict: ConflictPolicy.FAIL };
 }
 
-/** The pieces become a file, which takes their chunks over. */
+/** Joins the pieces into a file, which takes over their chunks. */
 export function decideCommitNamedUpload(
   tables: TableReader,
   command: CommandOf<"commitNamedUpload">,
@@ -235,12 +238,12 @@ export function decideCommitNamedUpload(
     const { sizeBytes } = content;
     const wrongBytes = [file.sizeBytes, upload.sizeBytes || sizeBytes].find((one) => one !== sizeBytes);
     if (wrongBytes !== undefined)
-      return invalid(`The pieces have ${sizeBytes} bytes, but ${wrongBytes} were announced. Send what is missing`);
+      return invalid(`The pieces have ${sizeBytes} bytes, but ${wrongBytes} were announced. Send the missing pieces`);
     return decideContent(tables, { ...attributes, ...content, parent }, context);
   });
 }
 
-/** Lets `decideFile` store the stated pieces as one content, and ends the upload. Its other pieces become garbage. */
+/** Joins the listed pieces, passes the content to `decideFile`, and ends the upload. Unlisted pieces become garbage. */
 export function decideJoinPieces(
   tables: TableReader,
   upload: FoundUpload,
@@ -253,14 +256,15 @@ export function decideJoinPieces(
   if (pieces.length !== statedPieces.length)
     return refuse(
       "precondition",
-      "A piece of the upload was deleted or replaced meanwhile. No file was stored.",
+      "A piece of the upload was deleted or replaced in the meantime, so no file was stored.",
       "PieceReplaced",
     );
   const segments = pieces.flatMap((piece) => piece.segments);
   const chunkIds = segments.flatMap((segment) => segment.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
   const inline = segments.find((segment) => segment.inlineContent !== undefined);
-  if (inline !== undefined && segments.length > 1) return invalid("A very small first part must be the only one");
+  if (inline !== undefined && segments.length > 1)
+    return invalid("A first part that is stored inline must be the only part");
   const committed = decideFile({
     sizeBytes: totalBytes(pieces),
     chunkIds,

@@ -12,7 +12,8 @@ import { childNamed } from "../tree/children.ts";
 import { entryTable } from "../tree/entries.ts";
 import { uploadExpirySet, uploadPartTable, uploadTable } from "../tree/upload-tables.ts";
 import { readVersion } from "../tree/versions.ts";
-import { decideExpireUploads, fileChunksMax, uploadLifetimeMs, uploadPartsMax } from "./decide.ts";
+import { fileChunksMax, uploadLifetimeMs, uploadPartsMax } from "./decide.ts";
+import { decideExpireUploads } from "./discard.ts";
 
 const uploadId = "0123456789abcdef0123456789abcdef";
 const partSizeBytes = 2 * testChunkSizeBytes;
@@ -55,20 +56,20 @@ function isGarbage(chunks: readonly WrittenChunk[]): boolean {
   return chunks.every((chunk) => world.tables.get(garbageTable, [chunk.chunkId]) !== undefined);
 }
 
-it("an account can begin a few uploads even if others have filled the cluster with theirs", () => {
+it("an account can start a few uploads even if others have reached the cluster's limit", () => {
   for (let count = 0; count < clusterUploadsMax; count++) orderedInsert(world.tables, uploadExpirySet, idKey(count));
   const begin = (number: number) => world.run(start({ uploadId: String(number).padStart(32, "0") }));
   for (let number = 0; number < 16; number++) expect(begin(number)).toEqual({ partSizeBytes });
   expect(begin(16)).toBe("quotaExceeded");
 });
 
-it("an upload has only a hundred tiny parts", () => {
+it("an upload can have at most a hundred tiny parts", () => {
   world.must(start());
   for (let number = 0; number < 100; number++) world.must(part(number, world.written(1)));
   expect(world.run(part(100, world.written(1)))).toBe("invalidArgument");
 });
 
-it("unfinished uploads hold at most twice the quota, and one that was abandoned blocks no other", () => {
+it("unfinished uploads use at most twice the quota, and an abandoned upload does not block the next", () => {
   world.must({ kind: "changeUser", userId, quotaBytes: 2 * partSizeBytes });
   const [first = "", second = "", third = "", fourth = ""] = ["a", "b", "c", "d"].map((digit) => digit.repeat(32));
   const store = (id: string, number: number) => world.run(part(number, world.written(partSizeBytes), { uploadId: id }));
@@ -99,7 +100,7 @@ describe("upload in parts", () => {
     expect(world.run(commit(partSizeBytes + 10))).toBe("notFound");
   });
 
-  it("makes an empty file without parts", () => {
+  it("creates an empty file from an upload without parts", () => {
     world.must(start());
     expect(world.must(commit(0)).name).toBe("f");
     expect(world.tables.get(usageTable, [userId])).toEqual({ fileCount: 1, bytes: 0 });
@@ -116,7 +117,7 @@ describe("upload in parts", () => {
     expect(world.must(commit(20)).entryId).toBeGreaterThan(0);
   });
 
-  it("changes nothing for the same content again", () => {
+  it("changes nothing when a part is sent again with the same content", () => {
     world.must(start());
     world.must(part(0, world.written(10)));
     expect(world.decide(part(0, world.written(10)))).toMatchObject({ value: { events: [] } });
@@ -138,22 +139,25 @@ describe("upload in parts", () => {
   it.each([
     ["large", 4, 30],
     ["small", 1 / 4, 120],
-  ])("of many chunks in %s parts is over at once when it is aborted, and freed part by part", (_, chunks, parts) => {
-    const lengthBytes = chunks * testChunkSizeBytes;
-    world.must(start({ partSizeBytes: lengthBytes }));
-    for (let number = 0; number < parts; number++) {
-      const sha256 = new Uint8Array(32).fill(number);
-      world.must(part(number, world.written(lengthBytes), { sha256, lengthBytes }));
-    }
-    world.largestBatchRows = 0;
-    world.must({ kind: "abortUpload", uploadId, userId });
-    expect(world.run(part(parts, world.written(10)))).toBe("notFound");
-    expect(world.run({ kind: "abortUpload", uploadId, userId })).toEqual({});
-    while (world.apply(decideExpireUploads(world.tables, { atMs: world.atMs, costMax: 20 })) > 0);
-    expect(world.tables.get(uploadTable, [uploadId])).toBeUndefined();
-    expect(world.view.rowsOf(garbageTable.tag)).toHaveLength(120);
-    expect(world.largestBatchRows).toBeLessThan(100);
-  });
+  ])(
+    "with many chunks in %s parts ends immediately when it is cancelled, and is freed part by part",
+    (_, chunks, parts) => {
+      const lengthBytes = chunks * testChunkSizeBytes;
+      world.must(start({ partSizeBytes: lengthBytes }));
+      for (let number = 0; number < parts; number++) {
+        const sha256 = new Uint8Array(32).fill(number);
+        world.must(part(number, world.written(lengthBytes), { sha256, lengthBytes }));
+      }
+      world.largestBatchRows = 0;
+      world.must({ kind: "abortUpload", uploadId, userId });
+      expect(world.run(part(parts, world.written(10)))).toBe("notFound");
+      expect(world.run({ kind: "abortUpload", uploadId, userId })).toEqual({});
+      while (world.apply(decideExpireUploads(world.tables, { atMs: world.atMs, costMax: 20 })) > 0);
+      expect(world.tables.get(uploadTable, [uploadId])).toBeUndefined();
+      expect(world.view.rowsOf(garbageTable.tag)).toHaveLength(120);
+      expect(world.largestBatchRows).toBeLessThan(100);
+    },
+  );
 
   it("expires", () => {
     world.must(start());
@@ -169,7 +173,7 @@ describe("upload in parts", () => {
   });
 });
 
-describe("refusals", () => {
+describe("validation of uploads", () => {
   it.each([
     ["short id", { uploadId: "abc" }],
     ["upper-case id", { uploadId: uploadId.toUpperCase() }],
@@ -178,11 +182,11 @@ describe("refusals", () => {
     ["part size 2 GiB", { partSizeBytes: 2 ** 31 }],
     ["too many parts", { sizeBytes: partSizeBytes * uploadPartsMax + 1 }],
     ["unknown policy", { conflict: 7 }],
-  ])("of a start with %s", (_why, change) => {
+  ])("refuses a start with %s", (_why, change) => {
     expect(world.run(start(change))).toBe("invalidArgument");
   });
 
-  it("of a start with more chunks than a file can have", () => {
+  it("refuses a start with more chunks than a file can have", () => {
     const sizeBytes = fileChunksMax * testChunkSizeBytes;
     expect(world.run(start({ sizeBytes: sizeBytes + 1, partSizeBytes: 64 * testChunkSizeBytes }))).toBe("tooLarge");
     expect(world.run(start({ sizeBytes, partSizeBytes: 64 * testChunkSizeBytes }))).toEqual({
@@ -190,7 +194,7 @@ describe("refusals", () => {
     });
   });
 
-  it("of a start elsewhere, twice, or under a taken name", () => {
+  it("refuses a start in an inaccessible folder, with an id in use, or with a name in use", () => {
     const stranger = world.user("bob@example.org");
     expect(world.run(start({ parentId: stranger.rootId }))).toBe("notFound");
     world.must(commitFile({ userId, parentId: rootId, name: "f" }));
@@ -199,7 +203,7 @@ describe("refusals", () => {
     expect(world.run(start({ conflict: ConflictPolicy.REPLACE }))).toBe("precondition");
   });
 
-  it("of parts that do not fit", () => {
+  it("refuses parts that do not fit the upload", () => {
     world.must(start());
     const chunks = world.written(10);
     expect(world.run(part(0, chunks, { uploadId: "f".repeat(32) }))).toBe("notFound");
@@ -214,21 +218,21 @@ describe("refusals", () => {
     expect(world.run(part(0, once))).toBe("precondition");
   });
 
-  it("not of parts of different lengths that add up to the size", () => {
+  it("accepts parts of different lengths that add up to the size", () => {
     world.must(start());
     for (const [number, lengthBytes] of [10, testChunkSizeBytes + 1, 3].entries())
       world.must(part(number, world.written(lengthBytes)));
     expect(world.run(commit(testChunkSizeBytes + 14))).toMatchObject({ name: "f" });
   });
 
-  it("of a chunk in two parts", () => {
+  it("refuses a chunk that is in two parts", () => {
     world.must(start());
     const chunks = world.written(10);
     world.must(part(0, chunks));
     expect(world.run(part(1, chunks))).toBe("precondition");
   });
 
-  it("of a commit with holes, short parts, other sizes, or without its folder", () => {
+  it("refuses a commit with missing or short parts, a wrong size, or a missing folder", () => {
     const folder = world.folder(userId, rootId, "folder");
     world.must(start({ parentId: folder, sizeBytes: 10 }));
     world.must(part(1, world.written(10)));
@@ -237,7 +241,7 @@ describe("refusals", () => {
     expect(world.run(commit(partSizeBytes + 10))).toBe("precondition");
     world.must(part(0, world.written(partSizeBytes), { sha256: new Uint8Array(32).fill(7) }));
     expect(world.run(commit(partSizeBytes + 11))).toBe("invalidArgument");
-    // The announced size was another one.
+    // A different size was announced.
     expect(world.run(commit(partSizeBytes + 10))).toBe("invalidArgument");
     world.must({ kind: "abortUpload", uploadId, userId });
     world.must(start({ parentId: folder }));
@@ -245,7 +249,7 @@ describe("refusals", () => {
     expect(world.run(commit(0))).toBe("notFound");
   });
 
-  it("of a commit whose name was taken meanwhile", () => {
+  it("refuses a commit if the name was taken in the meantime", () => {
     world.must(start());
     world.must(commitFile({ userId, parentId: rootId, name: "f" }));
     expect(world.run(commit(0))).toBe("nameTaken");

@@ -1,64 +1,73 @@
-import { checkModifiedAt, checkName, equalBytes, ok, refused, toHex, type Result } from "@holdfast/base";
+import { checkModifiedAt, dayMs, equalBytes, ok, phrase, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
-import { notInitialised, invalid, notFound, type Refused } from "../../kernel/refusals.ts";
-import { clusterTable } from "../../kernel/state.ts";
-import { orderedPage } from "../../store/ordered-index.ts";
-import type { TableReader } from "../../store/tables.ts";
-import { restOfTimeKey } from "../../store/time-key.ts";
-import { checkFileChunks } from "../changes/check-content.ts";
-import { checksumOf } from "../changes/checksums.ts";
 import {
-  checkCondition,
-  checkPartialUpload,
-  checkPlannedQuota,
-  decideContent,
-  type SaveContext,
-} from "../changes/commit.ts";
-import { freedAtOnceMax } from "../changes/purge.ts";
+  invalid,
+  notFound,
+  notInitialised,
+  refuse,
+  refuseVerbatim,
+  unchanged,
+  type Refused,
+} from "../../kernel/refusals.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { checkFileChunks } from "../changes/check-content.ts";
+import { checksumOf, malformedSha256, sha256Bytes } from "../changes/checksums.ts";
+import { decideContent } from "../changes/commit.ts";
 import { checkUnfinishedUploads } from "../changes/quota.ts";
+import type { SaveContext } from "../changes/save-space.ts";
 import { decideStoreObject } from "../changes/store-object.ts";
+import { checkPartialUpload, checkPlannedQuota } from "../changes/upload-quota.ts";
+import { checkExpectedVersion } from "../changes/write-target.ts";
 import type { Destination } from "../tree/access.ts";
 import { checkUploadLimit, checkUploadMetadata } from "../tree/account-limits.ts";
 import { childNamed } from "../tree/children.ts";
+import { isHexId } from "../tree/ids.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
-import { nameTaken } from "../tree/lookup.ts";
+import { checkEntryName, nameTaken } from "../tree/lookup.ts";
 import {
   hasPieces,
-  uploadExpirySet,
   uploadPartTable,
   uploadTable,
   type UploadPartRecord,
   type UploadRecord,
 } from "../tree/upload-tables.ts";
+import { discarded } from "./discard.ts";
 
-/** Parts of one upload. */
+/** The most parts that one upload can have. */
 export const uploadPartsMax = 10_000;
-/** Bytes of a part. */
+/** The largest size of a part. */
 export const partSizeBytesMax = 2 ** 30;
-/** Each part is a chunk that masters and nodes keep track of, so only this many parts of an upload may be tiny. */
+/**
+ * Each part needs at least one chunk, which masters and nodes must track, so only this many parts of an upload may be
+ * tiny.
+ */
 const tinyPartsMax = 100;
 const tinyPartBytes = 4096;
-/** Life of an upload from its start. */
-export const uploadLifetimeMs = 7 * 24 * 3_600_000;
-/** Chunks of one file, 128 GiB of 4 MiB chunks: a commit or a purge changes the row of each in one entry of the log. */
+/** How long after its start an upload expires. */
+export const uploadLifetimeMs = 7 * dayMs;
+/**
+ * The most chunks that one file can have, which is 128 GiB with 4 MiB chunks. A commit changes the row of every chunk
+ * in a single log entry.
+ */
 export const fileChunksMax = 32_768;
 
 const noBytes = new Uint8Array(0);
 
-/** What the commands that go on with an upload are given. */
+/** The context of commands that continue an upload. */
 export interface UploadContext extends DecideContext, SaveContext, MayDraft {
-  /** Undefined if the writer has none with that id. */
+  /** Undefined if the writer has no upload with the requested id. */
   readonly upload: UploadRecord | undefined;
-  /** Undefined if the writer may not store the file there any more. */
+  /** Undefined if the writer may no longer store the file at its destination. */
   readonly target: Destination | undefined;
 }
 
-/** An upload in parts; the gateway chose its id. */
+/** Starts an upload in parts, with an id that the gateway has chosen. */
 export function decideStartUpload(
   tables: TableReader,
   command: CommandOf<"startUpload">,
@@ -74,7 +83,7 @@ export function decideStartUpload(
   const isFail = conflict === ConflictPolicy.UNSPECIFIED || conflict === ConflictPolicy.FAIL;
   const { ifVersionId } = command;
   if (ifVersionId !== undefined) {
-    const unmet = checkCondition(tables, file);
+    const unmet = checkExpectedVersion(tables, file);
     if (unmet !== undefined) return unmet;
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
   const tooMuch =
@@ -100,21 +109,19 @@ export function decideStartUpload(
   return ok({ events: [started], outcome: { partSizeBytes } });
 }
 
-function checkUploadStart(
-  tables: TableReader,
-  command: CommandOf<"startUpload">,
-): { readonly ok: false; readonly error: Refusal } | undefined {
-  const unfit = checkNewUpload(tables, command);
-  if (unfit !== undefined) return unfit;
-  const problem = checkName(command.name);
-  if (problem !== undefined) return invalid(`The file can't be stored: ${problem}`);
+function checkUploadStart(tables: TableReader, command: CommandOf<"startUpload">): Refused | undefined {
+  const problem = checkNewUpload(tables, command) ?? checkEntryName(command.name);
+  if (problem !== undefined) return problem;
   const { partSizeBytes, sizeBytes, conflict } = command;
   if (partSizeBytes < 1 || partSizeBytes > partSizeBytesMax) {
-    return invalid("A part has at least one byte and at most 1 GiB");
+    return invalid("The part size must be between 1 byte and 1 GiB");
   }
   if (sizeBytes > partSizeBytes * uploadPartsMax) {
     return invalid(
-      `An upload has at most ${uploadPartsMax} parts, and this one needs larger ones. Where a proxy refuses them its limit must be raised (nginx: client_max_body_size)`,
+      phrase(
+        "An upload can have at most {limit} parts, so this file needs larger parts. If a proxy rejects larger parts, an administrator must raise its limit (in nginx: client_max_body_size).",
+        { limit: uploadPartsMax },
+      ),
     );
   }
   if (conflict > ConflictPolicy.FAIL_IF_DIFFERENT) return invalid("The conflict policy is unknown");
@@ -123,32 +130,37 @@ function checkUploadStart(
   return undefined;
 }
 
-/** The refusal of the id or the announced size of a new upload; otherwise undefined. */
+/** Returns a refusal if the id or the announced size of a new upload is not acceptable. */
 export function checkNewUpload(
   tables: TableReader,
   { uploadId, sizeBytes }: { readonly uploadId: string; readonly sizeBytes: number },
 ): Refused | undefined {
   const cluster = tables.get(clusterTable, []);
   if (cluster === undefined) return notInitialised();
-  if (!/^[0-9a-f]{32}$/.test(uploadId)) return invalid("An upload id is 32 hex digits");
+  if (!isHexId(uploadId)) return invalid("An upload id must be 32 hex digits");
   if (tables.get(uploadTable, [uploadId]) !== undefined)
-    return refused({ kind: "precondition", message: "This upload id is in use. Nothing was changed; make a new one." });
+    return refuse("precondition", "This upload id is already in use. Generate a new id.");
   return sizeBytes > cluster.chunkSizeBytes * fileChunksMax ? tooLarge() : undefined;
 }
 
-/** The refusal if one more part would leave an upload, which then holds `storedBytes`, with too many tiny ones. */
+/** Returns a refusal if another part would give an upload too many tiny parts. `storedBytes` includes the new part. */
 export function checkTinyParts({ partCount, partSizeBytes }: UploadRecord, storedBytes: number): Refused | undefined {
   const averageBytesMin = Math.min(tinyPartBytes, partSizeBytes / 2);
   if (partCount < tinyPartsMax || storedBytes >= partCount * averageBytesMin) return undefined;
-  return invalid(`An upload of more than ${tinyPartsMax} parts needs ${averageBytesMin} bytes a part on average`);
+  return invalid(
+    `In an upload of more than ${tinyPartsMax} parts, the average part must have at least ${averageBytesMin} bytes`,
+  );
 }
 
-/** The refusal of a file with too many chunks. */
+/** Returns the refusal for a file with too many chunks. */
 export function tooLarge(): Refused {
-  return refused({ kind: "tooLarge", message: `A file has at most ${fileChunksMax} chunks. Nothing was changed.` });
+  return refuse(
+    "tooLarge",
+    phrase("The file is too large. A file can have at most {limit} chunks.", { limit: fileChunksMax }),
+  );
 }
 
-/** Whether there is an upload, and it has neither expired nor been aborted. */
+/** Returns whether an upload exists and has neither expired nor been cancelled. */
 export function isOpen<U extends UploadRecord>(
   upload: U | undefined,
   { atMs }: { readonly atMs: number },
@@ -156,7 +168,7 @@ export function isOpen<U extends UploadRecord>(
   return upload !== undefined && upload.expiresAtMs > atMs;
 }
 
-/** A part whose chunks are durable. The same content again changes nothing. */
+/** Adds a part whose chunks are already durable. Sending the same content again changes nothing. */
 export function decideStoreUploadPart(
   tables: TableReader,
   command: CommandOf<"storeUploadPart">,
@@ -165,16 +177,16 @@ export function decideStoreUploadPart(
   const { uploadId, part, chunks, lengthBytes, sha256 } = command;
   const { upload, target } = context;
   if (!isOpen(upload, context) || hasPieces(upload)) return notFound("upload");
-  // One's own folder may come back from the trash before the commit.
+  // The writer's own folder may be in the trash for now, because it can still be restored before the commit.
   if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId) return notFound("folder");
-  if (part >= uploadPartsMax) return invalid(`An upload has at most ${uploadPartsMax} parts`);
-  if (sha256.length !== 32) return invalid("A part's SHA-256 has 32 bytes");
+  if (part >= uploadPartsMax) return invalid(`An upload can have at most ${uploadPartsMax} parts`);
+  if (sha256.length !== sha256Bytes) return malformedSha256;
   if (lengthBytes > upload.partSizeBytes) return invalid("The part is longer than the upload's part size");
   const problem = checkFileChunks(tables, { chunks, lengthBytes });
   if (problem !== undefined) return problem;
   const former = tables.get(uploadPartTable, [uploadId, part]);
   if (former !== undefined && former.lengthBytes === lengthBytes && equalBytes(former.sha256, sha256)) {
-    return ok({ events: [], outcome: {} });
+    return unchanged;
   }
   const storedBytes = upload.storedBytes - (former?.lengthBytes ?? 0);
   const ownerId = target?.folder.ownerId ?? upload.ownerId;
@@ -202,7 +214,7 @@ export function decideStoreUploadPart(
   });
 }
 
-/** The whole file becomes visible. */
+/** Completes an upload by storing its parts as a file. */
 export function decideCommitUpload(
   tables: TableReader,
   command: CommandOf<"commitUpload">,
@@ -212,11 +224,12 @@ export function decideCommitUpload(
   const { upload, target } = context;
   if (!isOpen(upload, context) || hasPieces(upload)) return notFound("upload");
   if (target === undefined) return notFound("folder");
-  if (sha256.length !== 0 && sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
+  if (sha256.length !== 0 && sha256.length !== sha256Bytes) return malformedSha256;
   const parts = collectParts(tables, command, upload);
   if (!parts.ok) return parts;
-  if (upload.storedBytes !== sizeBytes) return invalid("The size is not the sum of the parts");
-  if (upload.sizeBytes !== 0 && upload.sizeBytes !== sizeBytes) return invalid("The size is not the announced one");
+  if (upload.storedBytes !== sizeBytes) return invalid("The size does not match the total size of the parts");
+  if (upload.sizeBytes !== 0 && upload.sizeBytes !== sizeBytes)
+    return invalid("The size does not match the size that was announced");
   const otherParts = checkParts(parts.value, command.partSha256s);
   if (otherParts !== undefined) return otherParts;
   const chunkIds = parts.value.flatMap((part) => part.chunkIds);
@@ -255,19 +268,23 @@ export function decideCommitUpload(
   return ok({ events: [...events, ended], outcome });
 }
 
-/** The refusal if the client names its parts and others are stored; otherwise undefined. */
+/** Returns a refusal if the client lists the hashes of its parts and they differ from the stored parts. */
 function checkParts(parts: readonly UploadPartRecord[], stated: readonly Uint8Array[]): DecideResult | undefined {
   if (stated.length === 0) return undefined;
   if (stated.length !== parts.length) return invalid(`The upload has ${parts.length} parts, not ${stated.length}`);
   const other = parts.findIndex((part, number) => !equalBytes(part.sha256, stated[number] ?? noBytes));
   if (other < 0) return undefined;
-  return refused({
-    kind: "checksumMismatch",
-    message: `Part ${other} of the upload has another SHA-256 than was stated. No file was stored; send the part again.`,
-  });
+  return refuseVerbatim(
+    "checksumMismatch",
+    phrase("Part {number} of the upload does not match its SHA-256 hash, so no file was stored. Send the part again.", {
+      number: other,
+    }),
+  );
 }
 
-/** Parts may have any length. A short one is only named as the problem when bytes are missing. */
+/**
+ * Returns all parts in order. Parts may have any length, so a short part is reported only if the upload lacks bytes.
+ */
 function collectParts(
   tables: TableReader,
   { uploadId, sizeBytes }: CommandOf<"commitUpload">,
@@ -277,78 +294,16 @@ function collectParts(
   for (let number = 0; number < upload.partLimit; number++) {
     const part = tables.get(uploadPartTable, [uploadId, number]);
     const isLast = number === upload.partLimit - 1;
-    if (
-      part === undefined ||
-      (upload.storedBytes < sizeBytes && !isLast && part.lengthBytes !== upload.partSizeBytes)
-    ) {
-      return refused({
-        kind: "precondition",
-        message: `Part ${number} of the upload is missing or too short. Nothing is lost; send it and commit again.`,
-      });
-    }
+    const mustBeFull = upload.storedBytes < sizeBytes && !isLast;
+    if (part === undefined || (mustBeFull && part.lengthBytes !== upload.partSizeBytes))
+      return refuseVerbatim(
+        "precondition",
+        phrase(
+          "Part {number} of the upload is missing or too short. The other parts are kept. Send it, and then complete the upload again.",
+          { number },
+        ),
+      );
     parts.push(part);
   }
   return ok(parts);
-}
-
-/** Given up; its chunks become garbage, those of a large one in steps of `decideExpireUploads`. */
-export function decideAbortUpload(
-  tables: TableReader,
-  { uploadId }: CommandOf<"abortUpload">,
-  { upload }: Pick<UploadContext, "upload">,
-): DecideResult {
-  // An upload that was aborted before may still be being freed; there is nothing more to do.
-  if (upload === undefined || upload.expiresAtMs === 0) return ok({ events: [], outcome: {} });
-  return ok({ events: [discarded(tables, uploadId, upload)], outcome: {} });
-}
-
-/** The end of an upload whose chunks no file takes. */
-export function discarded(tables: TableReader, uploadId: string, upload: UploadRecord): DomainEvent {
-  const isLarge = chunkCountMax(upload, chunkSizeOf(tables)) > freedAtOnceMax;
-  return isLarge ? { kind: "uploadGivenUp", uploadId } : { kind: "uploadEnded", uploadId, isCommitted: false };
-}
-
-/**
- * The next step of ending uploads whose time is over: a large one loses its parts first, from the last one. Cost, which
- * `costMax` bounds: one for each event and for each chunk. For a controller.
- */
-export function decideExpireUploads(
-  tables: TableReader,
-  options: { readonly atMs: number; readonly costMax: number },
-): Decision {
-  const events: DomainEvent[] = [];
-  // There is none before the cluster's first event, and no upload either.
-  const chunkSizeBytes = chunkSizeOf(tables);
-  let left = options.costMax;
-  for (const key of orderedPage(tables, uploadExpirySet, { offset: 0, limit: options.costMax })) {
-    const uploadId = toHex(restOfTimeKey(key));
-    const upload = tables.get(uploadTable, [uploadId]);
-    if (upload === undefined || upload.expiresAtMs > options.atMs) break;
-    let { partLimit, partCount, storedBytes } = upload;
-    while (chunkCountMax({ partCount, storedBytes }, chunkSizeBytes) > freedAtOnceMax && left > 0) {
-      partLimit -= 1;
-      const part = tables.get(uploadPartTable, [uploadId, partLimit]);
-      partCount -= part === undefined ? 0 : 1;
-      storedBytes -= part?.lengthBytes ?? 0;
-      left -= 1 + (part?.chunkIds.length ?? 0);
-      events.push({ kind: "uploadPartDropped", uploadId, part: partLimit });
-    }
-    if (left <= 0) break;
-    left -= 1 + chunkCountMax({ partCount, storedBytes }, chunkSizeBytes);
-    events.push({ kind: "uploadEnded", uploadId, isCommitted: false });
-  }
-  return { events, outcome: {} };
-}
-
-/** Chunks of what is stored, at most: each part may end with one that is not full. */
-export function chunkCountMax(
-  { partCount, storedBytes }: Pick<UploadRecord, "partCount" | "storedBytes">,
-  chunkSizeBytes: number,
-): number {
-  return partCount + Math.floor(storedBytes / chunkSizeBytes);
-}
-
-/** The cluster's chunk size in bytes; 0 before its first event. */
-export function chunkSizeOf(tables: TableReader): number {
-  return tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
 }

@@ -39,14 +39,14 @@ export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarte
     orderedInsert(tables, namedUploadsSet(event.ownerId), namedUploadKey(event.clientName, uploadId));
 }
 
-/** Adds a part or replaces it. Returns the chunks of the replaced part, which are not needed any more. */
+/** Adds or replaces a part. Returns the chunks of the replaced part that are no longer needed. */
 export function evolveUploadPartStored(
   tables: Tables,
   event: EventOf<"uploadPartStored">,
   { atMs }: EvolveContext,
 ): readonly number[] {
   const { uploadId, part, chunkIds, lengthBytes, sha256, crc32, pieceNumber, writeId, segment } = event;
-  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
+  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that exists");
   const former = tables.get(uploadPartTable, [uploadId, part]);
   tables.set(uploadPartTable, [uploadId, part], {
     chunkIds,
@@ -80,7 +80,7 @@ function addToPiece(tables: Tables, event: EventOf<"uploadPartStored">): void {
   tables.set(uploadPieceTable, [uploadId, pieceNumber], { ...piece, ...completed, parts: [...piece.parts, part] });
 }
 
-/** A piece that loses one of its segments is not complete any more. */
+/** Removes a segment from its piece. A complete piece that loses one of its segments becomes incomplete. */
 function removeFromPiece(
   tables: Tables,
   { uploadId, part }: EventOf<"uploadPartDropped">,
@@ -95,9 +95,9 @@ function removeFromPiece(
   else tables.set(uploadPieceTable, [uploadId, pieceNumber], { ...piece, writeId, parts });
 }
 
-/** Marks an upload as aborted: it counts as expired, and is the first to be cleaned up. */
+/** Marks an upload as cancelled by setting its expiry time to 0, so that it is the first to be cleaned up. */
 export function evolveUploadGivenUp(tables: Tables, { uploadId }: EventOf<"uploadGivenUp">): void {
-  const upload = must(tables.get(uploadTable, [uploadId]), "an upload that is given up is there");
+  const upload = must(tables.get(uploadTable, [uploadId]), "an upload that is given up exists");
   orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
   orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(0, uploadId));
@@ -105,10 +105,10 @@ export function evolveUploadGivenUp(tables: Tables, { uploadId }: EventOf<"uploa
   updateUploadTotals(tables, uploadId, upload, { ...upload, expiresAtMs: 0 });
 }
 
-/** Removes a part. Returns its chunks, which are not needed any more. */
+/** Removes a part. Returns its chunks, which are no longer needed. */
 export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPartDropped">): readonly number[] {
   const { uploadId, part } = event;
-  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
+  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that exists");
   const stored = tables.get(uploadPartTable, [uploadId, part]);
   tables.delete(uploadPartTable, [uploadId, part]);
   if (stored !== undefined) removeFromPiece(tables, event, stored);
@@ -121,10 +121,13 @@ export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPa
   return stored?.chunkIds ?? [];
 }
 
-/** Removes an upload. Returns the chunks that it still holds. After a commit these are only the ones that it shared. */
+/**
+ * Removes an upload, and returns the chunks that it still holds. After a commit, these are only the chunks that it
+ * shared.
+ */
 export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">): readonly number[] {
   const { uploadId, isCommitted } = event;
-  const upload = must(tables.get(uploadTable, [uploadId]), "an upload that ends is there");
+  const upload = must(tables.get(uploadTable, [uploadId]), "an upload that ends exists");
   const chunkIds: number[] = [];
   for (let part = 0; part < upload.partLimit; part++) {
     const stored = tables.get(uploadPartTable, [uploadId, part]);
@@ -142,7 +145,7 @@ export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">)
   return chunkIds;
 }
 
-/** Writes or deletes an upload's row, and keeps `unfinishedTable` in step. */
+/** Writes or deletes an upload's row, and updates `unfinishedTable` to match. */
 function changeUpload(
   tables: Tables,
   uploadId: string,
@@ -151,7 +154,7 @@ function changeUpload(
 ): void {
   if (after === undefined) tables.delete(uploadTable, [uploadId]);
   else tables.set(uploadTable, [uploadId], after);
-  // The totals of a new upload depend on a row that is written after this one.
+  // For a new upload the caller updates the totals, because they depend on a row that is written later.
   if (before !== undefined) updateUploadTotals(tables, uploadId, before, after);
   const { ownerId, isCounted } = must(before ?? after, "an upload changes");
   const bytes = (after?.storedBytes ?? 0) - (before?.storedBytes ?? 0);

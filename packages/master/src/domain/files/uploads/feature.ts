@@ -1,5 +1,5 @@
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { formatBytes } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import {
   batchCostMax,
@@ -26,13 +26,8 @@ import {
   decideStoreUploadPiece,
   fileOf,
 } from "./decide-named.ts";
-import {
-  decideAbortUpload,
-  decideCommitUpload,
-  decideExpireUploads,
-  decideStartUpload,
-  decideStoreUploadPart,
-} from "./decide.ts";
+import { decideCommitUpload, decideStartUpload, decideStoreUploadPart } from "./decide.ts";
+import { decideAbortUpload, decideExpireUploads } from "./discard.ts";
 import {
   evolveUploadEnded,
   evolveUploadGivenUp,
@@ -42,7 +37,7 @@ import {
 } from "./evolve.ts";
 import { getUpload, listUploads } from "./queries.ts";
 
-/** Uploads in parts, which go on after any interruption. */
+/** Uploads in parts, which can be resumed after any interruption. */
 export const uploadsFeature = [
   defineCommand("startUpload", {
     since: "first",
@@ -50,7 +45,8 @@ export const uploadsFeature = [
     identify: (start) => [start.uploadId, start.sizeBytes, ...identifyPlace(start)],
     access: (start) => (start.object === undefined ? accessToStore(start) : accessToUpload(start.object)),
     decide: (tables, start, context) => {
-      // An object waits in its bucket, where nothing is in its way.
+      // An S3 upload is attached to its bucket until it is committed, so its name must not conflict with anything
+      // there.
       const file = start.object === undefined ? start : { ...start, conflict: ConflictPolicy.KEEP_BOTH };
       return decideIn(tables, context, (now, parent) =>
         decideStartUpload(now, named(file, context.target), parent, context),
@@ -64,7 +60,7 @@ export const uploadsFeature = [
     access: ({ uploadId }) => accessToContinue(uploadId),
     decide: decideStoreUploadPart,
   }),
-  // Its parts are stored already; refusing it on a full disk would keep them for nothing.
+  // This is allowed on a full disk, because the parts are already stored and a refusal would save no space.
   defineCommand("commitUpload", {
     since: "first",
     onFullDisk: "allow",
@@ -144,13 +140,13 @@ export const uploadsFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveUploadGivenUp,
-    describe: () => "Large upload given up",
+    describe: () => "Large upload cancelled",
   }),
   defineEvent("uploadEnded", {
     ...unannounced,
     since: "first",
     evolve: (tables, event, context) => releaseForUpload(tables, evolveUploadEnded(tables, event), context),
-    describe: (event) => (event.isCommitted ? "Upload finished" : "Upload given up"),
+    describe: (event) => (event.isCommitted ? "Upload finished" : "Upload cancelled"),
   }),
 
   defineQuery("getUpload", {
@@ -175,13 +171,13 @@ export const uploadsFeature = [
   }),
 ];
 
-/** A long file has the same identity whether it is committed at once or as an upload. */
+/** Gives a commit the same identity as a `commitFile` of the same file, because a retry may use either command. */
 function identifyCommit(commit: CommandOf<"commitUpload">): RequestIdentity {
   const { wholeFile, sizeBytes, sha256, partSha256s } = commit;
   return {
     aspects: [
       wholeFile === undefined ? undefined : identifyPlace(wholeFile),
-      // A gateway asks for the outcome of an earlier attempt before it has read the file.
+      // The content is unknown when a gateway asks for the outcome of an earlier attempt before it has read the file.
       sizeBytes === 0 && sha256.length === 0 ? undefined : identifyContent(commit),
       partSha256s.length === 0 ? undefined : partSha256s,
     ],

@@ -7,26 +7,26 @@ import {
   type UploadPieceRecord,
 } from "../tree/upload-tables.ts";
 
-/** A part of a named upload, with its number among the parts. */
+/** A stored part of a named upload, together with its part number. */
 export type Segment = UploadPartRecord & { readonly part: number };
 
 /** See `holdfast.master.v1.StoredPiece`. */
 export interface Piece extends Omit<UploadPieceRecord, "parts"> {
   readonly number: number;
   readonly lengthBytes: number;
-  /** In order. */
+  /** The segments, in order. */
   readonly segments: readonly Segment[];
 }
 
-/** All that is stored under a number, also by a write that is not complete. */
+/** Returns all segments that are stored under a piece number, including those of an incomplete write. */
 export function segmentsOf(tables: TableReader, uploadId: string, number: number): readonly Segment[] {
   return (tables.get(uploadPieceTable, [uploadId, number])?.parts ?? []).map((part) => ({
-    ...must(tables.get(uploadPartTable, [uploadId, part]), "a piece names parts that are there"),
+    ...must(tables.get(uploadPartTable, [uploadId, part]), "a piece names parts that exist"),
     part,
   }));
 }
 
-/** Every stored part of an upload. Costs a read for each part that it has had. */
+/** Returns every stored part of an upload. It takes one read for each part that the upload has ever had. */
 export function allSegments(
   tables: TableReader,
   { uploadId, partLimit }: { readonly uploadId: string; readonly partLimit: number },
@@ -37,7 +37,7 @@ export function allSegments(
   });
 }
 
-/** The complete pieces of a named upload, by ascending number. */
+/** Returns the complete pieces of a named upload, sorted by number. */
 export function completePieces(
   tables: TableReader,
   upload: { readonly uploadId: string; readonly partLimit: number },
@@ -53,7 +53,7 @@ export function completePieces(
   return pieces.toSorted((one, other) => one.number - other.number);
 }
 
-/** The sum of the lengths. */
+/** Returns the total length of pieces, segments or extents. */
 export function totalBytes(runs: readonly { readonly lengthBytes: number }[]): number {
   return runs.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
 }

@@ -38,18 +38,18 @@ import {
   uploadTable,
   type UploadRecord,
 } from "../tree/upload-tables.ts";
-import { isOthers, managesUpload, type FoundUpload } from "./access.ts";
+import { isHiddenFrom, managesUpload, type FoundUpload } from "./access.ts";
 import { isOpen, uploadLifetimeMs } from "./decide.ts";
 import { completePieces } from "./pieces.ts";
 
 interface Found {
   readonly upload: UploadRecord | undefined;
-  /** Set if it is asked for by its client's name. */
+  /** The uploads with the requested client name. Set only if the request asks by name. */
   readonly namesakes: readonly FoundUpload[] | undefined;
   readonly view: View;
 }
 
-/** An upload in progress with its durable parts, or its complete pieces. */
+/** Returns an unfinished upload with its stored parts or, for a named upload, its complete pieces. */
 export function getUpload(
   tables: TableReader,
   request: GetUploadRequest,
@@ -87,7 +87,10 @@ export function getUpload(
   });
 }
 
-/** A page of an account's unfinished uploads, and of those that visitors send to its folders and its team folders. */
+/**
+ * Returns a page of an account's unfinished uploads, including those that visitors are sending to its folders and team
+ * folders.
+ */
 export function listUploads(
   tables: TableReader,
   request: ListUploadsRequest,
@@ -102,7 +105,7 @@ export function listUploads(
   const uploads = keys.flatMap((key) => {
     const uploadId = toHex(restOfTimeKey(key));
     const upload = tables.get(uploadTable, [uploadId]);
-    if (upload === undefined || upload.expiresAtMs <= nowMs || isOthers(account, upload)) return [];
+    if (upload === undefined || upload.expiresAtMs <= nowMs || isHiddenFrom(account, upload)) return [];
     if (account.folderId !== 0 && view.find(upload.parentId) === undefined) return [];
     const isThroughLink = upload.ownerId !== account.userId;
     if (isThroughLink && !managesUpload(tables, account, upload)) return [];
@@ -138,8 +141,8 @@ function senderOf(tables: TableReader, { ownerId: linkId, appPasswordId }: Uploa
 }
 
 /**
- * Where an upload goes, as who began it is shown that. A file that is shared by itself is in "Shared with me". The id of
- * somebody else's folder that they can't see is 0.
+ * Returns an upload's destination as the uploader sees it. A file that is shared on its own appears in "Shared with
+ * me". The folder id is 0 if the folder belongs to somebody else and is not visible to the uploader.
  */
 function shownPlace(
   tables: TableReader,

@@ -1,8 +1,12 @@
-/** What is derived from the rows of unfinished uploads: their metadata, and the lists of uploads through links. */
+/**
+ * Maintains the rows that are derived from unfinished uploads: their metadata totals, and the lists of uploads through
+ * links.
+ */
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { rowBytes } from "../tree/metadata-bytes.ts";
 import {
+  isCancelled,
   linkUploadsSet,
   multipartUploadTable,
   uploadExpiryKey,
@@ -13,9 +17,12 @@ import {
 /** The metadata of an upload, or of one part with its chunk, in bytes. */
 export const partMetadataBytes = 2 * rowBytes;
 
-/** The metadata of an upload and its parts, in bytes. An aborted upload has none, because it is about to be deleted. */
+/**
+ * Returns the metadata of an upload and its parts, in bytes. A cancelled upload counts as 0, because it is about to be
+ * deleted.
+ */
 export function uploadMetadataBytes(tables: TableReader, uploadId: string, upload: UploadRecord | undefined): number {
-  if (upload === undefined || upload.expiresAtMs === 0) return 0;
+  if (upload === undefined || isCancelled(upload)) return 0;
   const write = upload.isMultipart === true ? tables.get(multipartUploadTable, [uploadId])?.objectWrite : undefined;
   return (1 + upload.partCount) * partMetadataBytes + (write?.length ?? 0);
 }
@@ -35,6 +42,6 @@ export function updateUploadTotals(
   if (before?.receiverId === after?.receiverId && before?.expiresAtMs === after?.expiresAtMs) return;
   if (before?.receiverId !== undefined)
     orderedRemove(tables, linkUploadsSet(before.receiverId), uploadExpiryKey(before.expiresAtMs, uploadId));
-  if (after?.receiverId !== undefined && after.expiresAtMs !== 0)
+  if (after?.receiverId !== undefined && !isCancelled(after))
     orderedInsert(tables, linkUploadsSet(after.receiverId), uploadExpiryKey(after.expiresAtMs, uploadId));
 }

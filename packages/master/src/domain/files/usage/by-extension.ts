@@ -7,21 +7,21 @@ import type { View } from "../tree/access.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { largeFilesSet } from "../tree/usage.ts";
 
-/** So many of the largest files count for themselves, and as many again stand for the rest. */
+/** This many of the largest files are counted exactly. A sample of the same size represents all the others. */
 const sampleFiles = 1000;
-/** Files read before other work gets a turn. */
+/** The query yields to other work after this many files. */
 const sliceFiles = 100;
 const extensionsMax = 200;
 
 interface UsageByExtension {
-  /** Largest first. */
+  /** The total size for each extension, largest first. */
   readonly extensions: { readonly extension: string; readonly bytes: number }[];
   readonly isEstimate: boolean;
 }
 
 /**
- * The size of an account's large files outside the trash, by the ends of their names. It reads a limited sample of the
- * index by size, so nothing has to be counted when a file is stored (ADR 43).
+ * Estimates the size of an account's large files outside the trash by file extension. It reads a bounded sample of the
+ * size index, so no totals have to be updated when a file is stored (ADR 43).
  */
 export function* usageByExtension(
   tables: TableReader,
@@ -46,7 +46,10 @@ export function* usageByExtension(
   return { extensions: extensions.sort((one, other) => other.bytes - one.bytes).slice(0, extensionsMax), isEstimate };
 }
 
-/** The first files of a set, then the middle one of each of `size` runs. The files of a run have about the same size. */
+/**
+ * Yields the first `size` files of a set, then divides the rest into `size` runs and yields the middle file of each.
+ * The set is sorted by size, so that file represents its run well.
+ */
 function* sampleOf(
   tables: TableReader,
   set: OrderedSet,

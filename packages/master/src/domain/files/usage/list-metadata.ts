@@ -20,7 +20,7 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { shownEntry, shownFormerPath } from "../tree/shown.ts";
 import { sumsOf } from "../tree/sums.ts";
 
-/** Entries that are read before other work gets a turn. */
+/** The query yields to other work after this many entries. */
 const sliceEntries = 200;
 
 interface Holder {
@@ -29,7 +29,10 @@ interface Holder {
   readonly metadataBytes: number;
 }
 
-/** See `holdfast.master.v1.ListMetadataRequest`. It skips folders whose total is too small to change the answer. */
+/**
+ * Lists the entries with the most metadata (see `ListMetadataRequest`). It skips folders whose total is too small to
+ * matter.
+ */
 export function* listMetadata(
   tables: TableReader,
   request: ListMetadataRequest,
@@ -82,7 +85,7 @@ function withTotal(tables: TableReader, entryId: number): Holder {
 
 function toWire(tables: TableReader, view: View, { entryId, entry, metadataBytes }: Holder) {
   return create(MetadataUseSchema, {
-    entry: shownEntry(tables, view, must(view.find(entryId), "whoever manages a folder can read everything in it")),
+    entry: shownEntry(tables, view, must(view.find(entryId), "a folder's manager can read everything in it")),
     path: shownFormerPath(tables, view, entryId),
     metadataBytes: BigInt(metadataBytes),
     propertyBytes: BigInt(propertyBytes(propertiesOf(tables, entryId, entry))),

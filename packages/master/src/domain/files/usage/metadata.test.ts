@@ -99,7 +99,7 @@ test("every kind of metadata is refused at the limit, but a new small file and a
   checkAgreement(world);
 });
 
-test("a folder copy that multiplies properties ends at the limit", () => {
+test("a folder copy that multiplies properties stops at the limit", () => {
   const { world, userId, rootId, setProperty, usedBytes } = smallAccount();
   const entryId = world.folder(userId, rootId, "original");
   for (let number = 0; number < 150; number++)
@@ -123,7 +123,7 @@ test("metadata follows a transfer, which is refused if the receiver has no room 
   expect([usedBytes(), metadataBytesOf(world.tables, giver.userId)]).toEqual([1_000_000, 0]);
 });
 
-test("an editor's metadata counts for the owner, whose figures the editor is not told", () => {
+test("an editor's metadata counts towards the owner's limit, and refusals do not reveal that limit to the editor", () => {
   const { world, userId, rootId, fill, setProperty } = smallAccount();
   const { userId: editorId } = world.user("bob@example.org");
   const entryId = world.folder(userId, rootId, "shared");
@@ -159,7 +159,9 @@ test("the owner can list what uses the most metadata, but an editor cannot", () 
     world.ask(asAccount(userId), "listMetadata", request).entries.map((one) => `${one.path} ${one.metadataBytes}`);
   expect(listed({ limit: 3 })).toEqual(["/shared/inner/f3000 3000", "/shared/inner/f500 500", "/shared 250"]);
   expect(listed({ onlyWithProperties: true }).at(2)).toBe("/shared/inner/f10 10");
-  expect(() => world.ask(asAccount(editorId), "listMetadata", { entryId: BigInt(entryId) })).toThrow("may not");
+  expect(() => world.ask(asAccount(editorId), "listMetadata", { entryId: BigInt(entryId) })).toThrow(
+    "Only the owner and managers",
+  );
 });
 
 test("an account that has filled somebody's limit of received shares does not keep others from sharing", () => {

@@ -30,7 +30,7 @@ it("the largest files don't include files in the trash", () => {
   expect(entries.map(({ entry }) => entry?.name)).toEqual(["first", "second"]);
 });
 
-it("usage by extension is exact for few files, and without the trash", () => {
+it("usage by extension is exact for a few files, and excludes the trash", () => {
   large("a.JPG", 70_000);
   large("b.jpg", 80_000);
   large(".hidden", 66_000);
@@ -44,7 +44,7 @@ it("usage by extension is exact for few files, and without the trash", () => {
   });
 });
 
-it("of many files the largest are counted, and the rest is estimated from a sample", () => {
+it("with many files, the largest are counted exactly and the rest are estimated from a sample", () => {
   large("film.mp4", 200_000);
   for (let count = 0; count < 12; count++) large(`${count}.jpg`, 66_000);
   let readCount = 0;
@@ -67,7 +67,7 @@ it("the largest files are ordered by the size that is shown, which includes olde
   expect(entries.map(({ bytes }) => bytes)).toEqual([150_000n, 100_000n]);
 });
 
-it("the usage tells of the last recovery", () => {
+it("the usage reports the id floor of the last recovery", () => {
   expect(world.ask(asAccount(userId), "getUsage", {}).idFloor).toBeUndefined();
   world.tables.set(counterTable, [idFloorCounter], { value: 1000 });
   expect(world.ask(asAccount(userId), "getUsage", {}).idFloor).toBe(1000n);

@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, ok, refused, type AccountPrincipal } from "@holdfast/base";
+import { formatBytes, HoldfastError, ok, phrase, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast/proto/master/v1/versions";
 import { messageOf } from "@holdfast/proto/plain";
@@ -11,8 +11,8 @@ import {
   defineEvent,
   defineQuery,
   unannounced,
-  type Resource,
   type QueryContext,
+  type Resource,
 } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { firstVisitorWriterId, ownAccount, purgingAccount } from "../../kernel/resources.ts";
@@ -31,7 +31,7 @@ import { holdForVersion, releaseForVersions } from "../changes/holders.ts";
 import { isLost } from "../changes/lost-content.ts";
 import { versionPurged } from "../changes/purge.ts";
 import { contentOf } from "../changes/version-content.ts";
-import { noteSave } from "../recent/feature.ts";
+import { noteSave } from "../recent/list.ts";
 import { lockActivity, lockNotification } from "../s3/activity.ts";
 import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../tree/access.ts";
 import { journalObject } from "../tree/change-journal.ts";
@@ -45,13 +45,13 @@ import {
   modificationTimeOf,
   readVersion,
   versionsOf,
-  type Version,
   versionWithId,
+  type Version,
 } from "../tree/versions.ts";
 import { saveActivity } from "./activity.ts";
 import { decidePurgeOlderVersions } from "./purge-older.ts";
 
-/** Well below `recentVersionsMax`, so that recent versions always have room. */
+/** The most pinned versions per file. It is well below `recentVersionsMax`, so that recent versions always fit. */
 export const pinnedVersionsMax = 20;
 const nameLengthMax = 100;
 
@@ -60,7 +60,7 @@ interface FileVersion {
   readonly version: Version;
 }
 
-/** A version of a file to which the principal may do this. */
+/** Resolves a version of a file on which the principal may perform an action. */
 function fileVersion(
   action: "edit" | "purge",
   { entryId, versionId }: Pick<Version, "entryId" | "versionId">,
@@ -74,7 +74,10 @@ function fileVersion(
   };
 }
 
-/** The new version is modified now: programs that compare times must not take it for outdated. */
+/**
+ * Stores an older version's content as a new version. Its modification time is now, so that apps do not consider it
+ * outdated.
+ */
 function decideRestoreVersion(
   tables: TableReader,
   command: CommandOf<"restoreVersion">,
@@ -84,11 +87,11 @@ function decideRestoreVersion(
   const { name, versionId } = entry;
   if (versionId === command.versionId)
     return ok({ events: [], outcome: { entryId: command.entryId, versionId, name } });
-  if (isLost(tables, version.chunkIds)) {
-    const message =
-      "The content of this version is lost, so it can't be restored. Nothing was changed; choose another one.";
-    return refused({ kind: "precondition", message });
-  }
+  if (isLost(tables, version.chunkIds))
+    return refuse(
+      "precondition",
+      phrase("The content of this version is lost, so it can't be restored. Choose another version."),
+    );
   const file = {
     parent: locateFolder(tables, entry.parentId),
     name,
@@ -107,31 +110,39 @@ function decidePinVersion(
   const { entryId, versionId, isKept } = command;
   const name = isKept ? (command.name ?? version.name) : "";
   if (name.length > nameLengthMax || /\p{Cc}/u.test(name))
-    return invalid(`The name of a version is one line of at most ${nameLengthMax} characters`);
+    return invalid(
+      phrase("The name of a version must be one line of at most {limit} characters.", { limit: nameLengthMax }),
+    );
   if (writer.appPasswordId !== undefined && version.name !== "" && name !== version.name)
-    return refuse("denied", "This app password may not delete permanently, so it can't rename a pinned version.");
+    return refuse(
+      "denied",
+      "This app password is not allowed to delete permanently, so it can't rename a pinned version.",
+    );
   const others = [...versionsOf(tables, entry)].filter((one) => one.isKept && one.versionId !== versionId);
-  if (isKept && others.length >= pinnedVersionsMax) {
-    const message = `At most ${pinnedVersionsMax} versions of a file can be pinned. Nothing was changed; unpin another one first.`;
-    return refused({ kind: "precondition", message });
-  }
+  if (isKept && others.length >= pinnedVersionsMax)
+    return refuse(
+      "precondition",
+      phrase("At most {limit} versions of a file can be pinned. Unpin another version first.", {
+        limit: pinnedVersionsMax,
+      }),
+    );
   return ok({ events: [{ kind: "versionKept", entryId, versionId, isKept, name }], outcome: { entryId } });
 }
 
 function decidePurgeVersion({ entry, version }: FileVersion): DecideResult {
-  if (entry.versionId === version.versionId) {
-    const message =
-      "The current version can't be deleted. Nothing was changed; restore another one first, or delete the file.";
-    return refused({ kind: "precondition", message });
-  }
+  if (entry.versionId === version.versionId)
+    return refuse(
+      "precondition",
+      phrase("The current version can't be deleted. Restore another version first, or delete the file."),
+    );
   return ok({ events: [versionPurged(version)], outcome: { entryId: version.entryId } });
 }
 
-/** A file's versions, newest first. A viewer gets only the current one. */
+/** Lists a file's versions, newest first. Viewers get only the current version. */
 function listVersions(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListVersionsResponse {
   const { entry } = found;
   if (entry.kind !== entryKind.file)
-    throw new HoldfastError("invalidArgument", "A folder has no versions; its files do.");
+    throw new HoldfastError("invalidArgument", "Only files have versions. Choose a file instead of a folder.");
   const hasHistory = mayReadHistory(view.principal, found);
   const all = hasHistory ? [...versionsOf(tables, entry)] : [versionWithId(tables, entry.versionId)];
   const counted = new Set(countedOlder(all));
@@ -151,7 +162,7 @@ function listVersions(tables: TableReader, { found, view, nowMs }: QueryContext 
   return messageOf(ListVersionsResponseSchema, { versions });
 }
 
-/** The versions of a file. */
+/** The version history of files: listing, restoring, pinning and deleting versions. */
 export const versionsFeature = [
   defineCommand("restoreVersion", {
     since: "first",
@@ -167,7 +178,7 @@ export const versionsFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, versionId, isKept, name }) => [entryId, versionId, isKept, name],
-    // A version that is not pinned can be pushed out.
+    // Unpinning requires permission to delete permanently, because an unpinned version can be deleted automatically.
     access: (pin) => ({ writer: ownAccount, file: fileVersion(pin.isKept ? "edit" : "purge", pin) }),
     decide: (tables, pin, { file, writer }) => decidePinVersion(tables, pin, file, writer),
   }),
@@ -224,7 +235,7 @@ export const versionsFeature = [
     passesLocks: true,
     evolve: (tables, event, context) =>
       releaseForVersions(tables, evolveVersionPurged(tables, event, context), context),
-    describe: (event, tables) => `An old version of ${entryName(tables, event.entryId)} given up`,
+    describe: (event, tables) => `An older version of ${entryName(tables, event.entryId)} deleted`,
     journal: ({ entryId }) => ({ entryId }),
     activity: [],
   }),
@@ -238,13 +249,15 @@ export const versionsFeature = [
     ...unannounced,
     since: "first",
     evolve: (tables, event) => void orderedInsert(tables, evictingSet, evictingKey(event)),
-    describe: (event, tables) => `Many older versions of ${userName(tables, event.ownerId)} give way to an upload`,
+    describe: (event, tables) =>
+      `Started deleting older versions of ${userName(tables, event.ownerId)} to free up space`,
   }),
   defineEvent("evictionEnded", {
     ...unannounced,
     since: "first",
     evolve: (tables, event) => void orderedRemove(tables, evictingSet, evictingKey(event)),
-    describe: (event, tables) => `Older versions of ${userName(tables, event.ownerId)} have given way`,
+    describe: (event, tables) =>
+      `Finished deleting older versions of ${userName(tables, event.ownerId)} to free up space`,
   }),
 
   defineQuery("listVersions", {

@@ -5,11 +5,11 @@ import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { purgeEvents, versionPurged } from "../changes/purge.ts";
 import { contentOf } from "../changes/version-content.ts";
-import { skippingRecent } from "../recent/feature.ts";
+import { skippingRecent } from "../recent/list.ts";
 import { lineageOf } from "../tree/lookup.ts";
-import { uploadTable } from "../tree/upload-tables.ts";
+import { isCancelled, uploadTable } from "../tree/upload-tables.ts";
 import { modificationTimeOf, readVersion, versionsOf } from "../tree/versions.ts";
-import { discarded } from "../uploads/decide.ts";
+import { discarded } from "../uploads/discard.ts";
 
 /** See `holdfast.fsck.v1.GiveUpRequest`. */
 export interface GiveUpRequest {
@@ -18,7 +18,7 @@ export interface GiveUpRequest {
   readonly includeAway: boolean;
 }
 
-/** The events, and the counts of `holdfast.fsck.v1.GiveUpResponse`. */
+/** The events to commit, and the counts for `holdfast.fsck.v1.GiveUpResponse`. */
 export interface GivenUp {
   readonly events: DomainEvent[];
   deletedFileCount: number;
@@ -27,7 +27,9 @@ export interface GivenUp {
   uploadCount: number;
 }
 
-/** Decides what `FsckService.GiveUp` does. It touches only what is named and still can't be read. */
+/**
+ * Decides `FsckService.GiveUp`. It deletes only the listed versions and uploads, and only if they are still unreadable.
+ */
 export function decideGiveUp(tables: TableReader, request: GiveUpRequest): GivenUp {
   const given: GivenUp = {
     events: [],
@@ -36,7 +38,7 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
     olderVersionCount: 0,
     uploadCount: 0,
   };
-  const isBeyondHope = (chunkId: number): boolean => {
+  const isUnreadable = (chunkId: number): boolean => {
     const row = tables.get(chunkTable, [chunkId]);
     const availability = row === undefined ? "readable" : chunkAvailability(tables, chunkId, row);
     return availability === "lost" || (availability === "away" && request.includeAway);
@@ -48,10 +50,10 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
     if (entry === undefined) continue;
     const versions = [...versionsOf(tables, entry)];
     const named = versions.filter(
-      (one) => request.versionIds.includes(one.versionId) && one.chunkIds.some(isBeyondHope),
+      (one) => request.versionIds.includes(one.versionId) && one.chunkIds.some(isUnreadable),
     );
     if (named.some(({ versionId }) => versionId === entry.versionId)) {
-      const fallback = versions.findLast(({ chunkIds }) => !chunkIds.some(isBeyondHope));
+      const fallback = versions.findLast(({ chunkIds }) => !chunkIds.some(isUnreadable));
       if (fallback === undefined) {
         given.events.push(...purgeEvents(tables, entryId, entry));
         given.deletedFileCount++;
@@ -62,7 +64,8 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
         entryId,
         versionId: newVersionIds[given.revertedFileCount++] ?? 0,
         ...contentOf(fallback),
-        // Its own date, so that a program with the newer content sees that this is older.
+        // The version keeps its old time, so that a client that still has the newer content sees that this content is
+        // older.
         modifiedAtMs: modificationTimeOf(fallback),
         authorId: fallback.authorId,
         restoredVersionId: fallback.versionId,
@@ -72,11 +75,11 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
     given.olderVersionCount += named.filter(({ versionId }) => versionId !== entry.versionId).length;
   }
   const uploadIds = request.uploadChunkIds
-    .filter(isBeyondHope)
+    .filter(isUnreadable)
     .map((id) => tables.get(chunkTable, [id])?.holderUploadId);
   for (const uploadId of new Set(uploadIds)) {
     const upload = uploadId ? tables.get(uploadTable, [uploadId]) : undefined;
-    if (!uploadId || upload === undefined || upload.expiresAtMs === 0) continue;
+    if (!uploadId || upload === undefined || isCancelled(upload)) continue;
     given.events.push(discarded(tables, uploadId, upload));
     given.uploadCount++;
   }

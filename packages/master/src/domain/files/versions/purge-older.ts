@@ -1,4 +1,4 @@
-import { must, ok, type AccountPrincipal } from "@holdfast/base";
+import { dayMs, must, ok, phrase, type AccountPrincipal } from "@holdfast/base";
 import type { OlderVersions } from "@holdfast/proto/master/v1/usage";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { DecideResult } from "../../kernel/decision.ts";
@@ -13,14 +13,13 @@ import { ownersOf } from "../tree/new-owners.ts";
 import { versionRank } from "../tree/version-retention.ts";
 import { versionsOf, type Version } from "../tree/versions.ts";
 
-const dayMs = 86_400_000;
 const offeredAgesDays = [30, 7, 0];
-/** Versions that one decision or one count looks at. */
+/** The most versions that one decision or one count examines. */
 const examinedMax = 2000;
-/** Versions read before other work gets a turn. */
+/** The query yields to other work after this many versions. */
 const sliceVersions = 100;
 
-/** Deletes one batch of an account's older versions that are not pinned, and were replaced before a time. */
+/** Deletes one batch of an account's unpinned older versions that were replaced before a given time. */
 export function decidePurgeOlderVersions(
   tables: TableReader,
   account: AccountPrincipal,
@@ -32,14 +31,20 @@ export function decidePurgeOlderVersions(
     if (chosen.length === purgeBatchCostMax || ++examinedCount > examinedMax) break;
     if (findFor(tables, account, "purge", version.entryId)?.ownerId === account.userId) chosen.push(version);
   }
-  // The versions of files that were deleted permanently stay in the index until these are freed.
+  // Versions of permanently deleted files stay in the index until a controller has freed these files.
   if (chosen.length === 0 && examinedCount > examinedMax)
-    return refuse("tooBusy", "Files that you deleted permanently are still being freed. Try again in a moment.");
+    return refuse(
+      "tooBusy",
+      phrase("Files that you deleted permanently are still being cleaned up. Try again in a moment."),
+    );
   const events = purgesOfOneBatch(chosen);
   return ok({ events, outcome: { purgedCount: events.length } });
 }
 
-/** What `decidePurgeOlderVersions` would delete outside the trash, for each age that the page offers. */
+/**
+ * Counts the versions outside the trash that `decidePurgeOlderVersions` would delete, for each age that the web app
+ * offers.
+ */
 export function* countOlderVersions(
   tables: TableReader,
   { userId, view, nowMs }: { readonly userId: number; readonly view: View; readonly nowMs: number },
@@ -57,7 +62,8 @@ export function* countOlderVersions(
       if (found?.ownerId !== userId) continue;
       const { entry } = found;
       count.versionCount++;
-      // Versions that were restored from each other free their bytes only together.
+      // Versions that were restored from one another share their content, so its size counts only once all of them are
+      // deleted.
       const sharing = contentId === undefined ? [] : [...versionsOf(tables, entry)];
       if (sharing.every((one) => one.contentId !== contentId || seenIds.has(one.versionId))) count.bytes += sizeBytes;
     }
@@ -74,5 +80,5 @@ function* replacedBefore(
   for (const ownerId of ownersOf(tables, userId))
     for (const rank of Object.values(versionRank))
       for (const versionId of indexedVersionIds(tables, evictableSet(ownerId), { rank, replacedBeforeMs }))
-        yield { ...must(tables.get(versionTable, [versionId]), "an indexed version is there"), versionId };
+        yield { ...must(tables.get(versionTable, [versionId]), "an indexed version exists"), versionId };
 }

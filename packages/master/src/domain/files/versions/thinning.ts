@@ -6,11 +6,14 @@ import { locate } from "../tree/locate.ts";
 import { thinnedOut } from "../tree/version-retention.ts";
 import { versionsOf } from "../tree/versions.ts";
 
-/** Deletes as many dispensable versions of one file as fit into a batch. Files in the trash stay as they are. */
+/**
+ * Deletes as many of a file's old versions as its age rules allow and one batch can hold. Files in the trash are
+ * skipped.
+ */
 export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined || locate(tables, entryId)?.isInTrash !== false) return { events: [], outcome: {} };
-  // Versions without an author are from before the upgrade, when nobody could see or keep them.
+  // Versions without an author predate the version history. They are kept, because nobody has had a chance to pin them.
   const dispensable = thinnedOut([...versionsOf(tables, entry)], nowMs).filter(
     ({ authorId }) => authorId !== undefined,
   );

@@ -29,7 +29,7 @@ const sizes = () => versions().map(({ sizeBytes }) => sizeBytes);
 const idOf = (number: number) => must(versions()[number - 1], "the version").versionId;
 const keep = (versionId: number) => world.run({ kind: "keepVersion", ...file, versionId, isKept: true });
 
-test("at the limit the oldest version that is not kept goes, even if it is the one being restored", () => {
+test("at the limit, the oldest unpinned version is deleted, even if it is being restored", () => {
   store(recentVersionsMax);
   keep(idOf(1));
   world.must({ kind: "restoreVersion", ...file, versionId: idOf(2) });
@@ -45,7 +45,7 @@ test("a restored version names its origin", () => {
   expect(listed.map(({ originVersionId }) => originVersionId)).toEqual([BigInt(idOf(1)), undefined, undefined]);
 });
 
-test("thinning out by hand frees what it announced, and spares pinned, recent and other people's versions", () => {
+test("deleting older versions manually frees the announced space, and keeps pinned, recent and other people's versions", () => {
   store(4);
   keep(idOf(2));
   world.atMs += 10 * dayMs;
@@ -65,13 +65,13 @@ test("thinning out by hand frees what it announced, and spares pinned, recent an
   checkAgreement(world);
 });
 
-test("restoring content that is current makes no version", () => {
+test("restoring content that is already current creates no version", () => {
   store(2);
   for (let count = 0; count < 3; count++) world.must({ kind: "restoreVersion", ...file, versionId: idOf(1) });
   expect(sizes()).toEqual([1, 2, 1]);
 });
 
-test("a lost file is not copied, nor moved onto another", () => {
+test("a lost file cannot be copied or moved onto another file", () => {
   store(1);
   const { chunkIds } = must(versions()[0], "the version");
   for (const nodeId of [1, 2, 3])
@@ -101,7 +101,7 @@ test("a lost version is not restored over a file that can be read", () => {
   expect(sizes()).toEqual([1, 2]);
 });
 
-test("content is equal by the hashes of its chunks, and only while the current version has its replicas", () => {
+test("content is compared by the hashes of its chunks, and counts as equal only while the current version has enough replicas", () => {
   const save = (hashByte: number) => {
     const chunks = world.written(5).map((chunk) => ({ ...chunk, sha256: new Uint8Array(32).fill(hashByte) }));
     world.must(commitFile({ userId: 1, parentId: 1, conflict: 2, sizeBytes: 5, sha256: new Uint8Array(32), chunks }));
@@ -114,7 +114,7 @@ test("content is equal by the hashes of its chunks, and only while the current v
   checkAgreement(world);
 });
 
-test("storing a file again mends a false SHA-256 that an earlier release took from a client", () => {
+test("storing a file again corrects a wrong SHA-256 that an earlier release accepted from a client", () => {
   for (const statedByte of [9, 1]) {
     const chunks = world.written(5).map((chunk) => ({ ...chunk, sha256: new Uint8Array(32).fill(1) }));
     const sha256 = new Uint8Array(32).fill(statedByte);
@@ -123,13 +123,13 @@ test("storing a file again mends a false SHA-256 that an earlier release took fr
   expect(versions().at(-1)?.sha256[0]).toBe(1);
 });
 
-test("only so many versions can be pinned", () => {
+test("the number of pinned versions is limited", () => {
   store(recentVersionsMax);
   for (let number = 1; number <= pinnedVersionsMax; number++) expect(keep(idOf(number))).toEqual({ entryId: 2 });
   expect([keep(idOf(pinnedVersionsMax + 1)), keep(idOf(1))]).toEqual(["precondition", { entryId: 2 }]);
 });
 
-test("somebody else's version can't be reached, not through one's own file either", () => {
+test("another user's version is inaccessible, even through the id of the caller's own file", () => {
   store(2);
   const { userId, rootId } = world.user("bob@example.org");
   for (const entryId of [file.entryId, world.file(userId, rootId, "own")])
@@ -137,7 +137,7 @@ test("somebody else's version can't be reached, not through one's own file eithe
       expect(world.run({ kind, userId, entryId, versionId: idOf(1) })).toBe("notFound");
 });
 
-test("a file's only version lives in its entry until it is kept or replaced, and reads the same", () => {
+test("a file's only version is embedded in its row until it is pinned or replaced, and reads the same either way", () => {
   const rowCount = () => world.view.rowsOf(versionTable.tag).length;
   const content = { userId: 1, parentId: 1, sizeBytes: 5, modifiedAtMs: 7, clientChecksums: "MD5:ab" };
   const kept = world.must(commitFile({ ...content, name: "kept", chunks: world.written(5) }));
@@ -157,7 +157,7 @@ test("a file's only version lives in its entry until it is kept or replaced, and
   checkAgreement(world);
 });
 
-test("versions that were stored before authors were recorded are never thinned out", () => {
+test("versions that were stored before authors were recorded are never deleted because of their age", () => {
   store(4);
   for (const version of versions()) writeVersion(world.tables, version.versionId, { ...version, authorId: undefined });
   const thin = (days: number) => world.apply(decideThinVersions(world.tables, file.entryId, days * dayMs));
@@ -183,7 +183,7 @@ test.each([
   expect(left([0, 0.5, 1, 8, 29], today)).toEqual(expected);
 });
 
-test("an earlier thinning takes nothing that a later one would leave", () => {
+test("deleting old versions earlier never removes a version that a later run would keep", () => {
   fc.assert(
     fc.property(fc.uniqueArray(fc.nat(200), { size: "medium" }), fc.nat(450), (quarters, earlier) => {
       const days = quarters.map((quarter) => quarter / 4).toSorted((a, b) => a - b);

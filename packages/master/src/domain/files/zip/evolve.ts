@@ -6,9 +6,9 @@ import type { TableReader, Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import { linkTable } from "../tree/links.ts";
 import { locate } from "../tree/locate.ts";
-import { archiveKey, archivesSet, archiveTable, linkArchivesSet } from "./state.ts";
+import { allArchivesSet, archiveKey, archivesSet, archiveTable, linkArchivesSet } from "./state.ts";
 
-/** Stores the list of a zip's contents. */
+/** Stores the manifest of a zip download. */
 export function evolveArchiveSaved(tables: Tables, event: EventOf<"archiveKept">): void {
   const { archiveId, ownerId, manifest, expiresAtMs } = event;
   const linkOwnerId = hasLevel(tables, featureLevels.isolation) ? linkOwnerOf(tables, ownerId) : undefined;
@@ -19,21 +19,22 @@ export function evolveArchiveSaved(tables: Tables, event: EventOf<"archiveKept">
       linkArchivesSet(linkOwnerId),
       concatBytes([archiveKey(expiresAtMs, archiveId), idKey(ownerId)]),
     );
-  for (const group of [ownerId, 0]) orderedInsert(tables, archivesSet(group), archiveKey(expiresAtMs, archiveId));
+  for (const set of [archivesSet(ownerId), allArchivesSet])
+    orderedInsert(tables, set, archiveKey(expiresAtMs, archiveId));
 }
 
-/** Nobody can go on with the download. */
+/** Deletes the manifest of a zip download, after which the download cannot be resumed. */
 export function evolveArchiveEnded(tables: Tables, { archiveId }: EventOf<"archiveEnded">): void {
   const archive = tables.get(archiveTable, [archiveId]);
   if (archive === undefined) return;
   tables.delete(archiveTable, [archiveId]);
   const key = archiveKey(archive.expiresAtMs, archiveId);
-  for (const group of [archive.ownerId, 0]) orderedRemove(tables, archivesSet(group), key);
+  for (const set of [archivesSet(archive.ownerId), allArchivesSet]) orderedRemove(tables, set, key);
   if (archive.linkOwnerId !== undefined)
     orderedRemove(tables, linkArchivesSet(archive.linkOwnerId), concatBytes([key, idKey(archive.ownerId)]));
 }
 
-/** The owner of a link's entry; undefined if the id is not that of a link. */
+/** Returns the owner of a link's entry, or undefined if the id does not belong to a link. */
 export function linkOwnerOf(tables: TableReader, linkId: number): number | undefined {
   const link = tables.get(linkTable, [linkId]);
   return link && locate(tables, link.entryId)?.ownerId;

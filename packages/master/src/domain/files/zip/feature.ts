@@ -1,4 +1,4 @@
-import { mayUseOwn, ok, toHex, type AccountPrincipal } from "@holdfast/base";
+import { dayMs, mayUseOwn, ok, phrase, toHex, type AccountPrincipal } from "@holdfast/base";
 import { GetArchiveResponseSchema } from "@holdfast/proto/master/v1/archives";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -22,21 +22,25 @@ import { earliestTimeMs, idAtEnd, restOfTimeKey } from "../../store/time-key.ts"
 import { decideSaveChecksums, evolveVersionChecksummed } from "../changes/checksums.ts";
 import { requireReadable } from "../content/layout.ts";
 import { ownView } from "../tree/access.ts";
+import { isHexId } from "../tree/ids.ts";
 import { linkTable } from "../tree/links.ts";
 import { evolveArchiveEnded, evolveArchiveSaved, linkOwnerOf } from "./evolve.ts";
-import { archivesSet, archiveTable, linkArchivesSet, type ArchiveRecord } from "./state.ts";
+import { allArchivesSet, archivesSet, archiveTable, linkArchivesSet, type ArchiveRecord } from "./state.ts";
 import { getTree } from "./tree.ts";
 
-/** How long a download can be taken up again. */
-export const archiveLifetimeMs = 24 * 3_600_000;
-/** Archives that an account has at most; one more ends the oldest. */
+/** How long a zip download can be resumed. */
+export const archiveLifetimeMs = dayMs;
+/** The most archives per account or link. Creating another deletes the oldest. */
 export const archivesMax = 20;
-/** Archives of all links of one owner; one more ends the oldest of the link that has the most. */
+/**
+ * The most archives across all links of one owner. Creating another deletes the oldest archive of the link that has the
+ * most.
+ */
 export const linkArchivesMax = 100;
-/** Bytes of a manifest: some 300,000 files. */
+/** The largest manifest, which is enough for about 300,000 files. */
 const manifestBytesMax = 6 * 2 ** 20;
 
-/** Fixes what a zip holds. */
+/** Stores the manifest of a zip download, so that a resumed download gets exactly the same bytes. */
 export function decideSaveArchive(
   tables: TableReader,
   command: CommandOf<"keepArchive">,
@@ -44,10 +48,11 @@ export function decideSaveArchive(
 ): DecideResult {
   const { archiveId, manifest } = command;
   const ownerId = context.account.userId;
-  if (!/^[0-9a-f]{32}$/.test(archiveId)) return invalid("An archive id is 32 hex digits");
-  if (tables.get(archiveTable, [archiveId]) !== undefined) return invalid("The archive id is in use");
+  if (!isHexId(archiveId)) return invalid("An archive id must be 32 hex digits");
+  if (tables.get(archiveTable, [archiveId]) !== undefined) return invalid("The archive id is already in use");
   if ((tables.get(usersTable, [ownerId]) ?? tables.get(linkTable, [ownerId])) === undefined) return notFound("account");
-  if (manifest.length > manifestBytesMax) return invalid("The archive has too many files; choose fewer");
+  if (manifest.length > manifestBytesMax)
+    return invalid(phrase("There are too many files for one zip file. Select fewer files."));
   const events: DomainEvent[] = [];
   const own = archivesSet(ownerId);
   const excess = Math.max(0, orderedCount(tables, own) + 1 - archivesMax);
@@ -67,13 +72,13 @@ function roomAmongLinks(tables: TableReader, linkOwnerId: number | undefined): r
     .map((key) => ({ kind: "archiveEnded", archiveId: toHex(restOfTimeKey(key.subarray(0, -8))) }));
 }
 
-/** The end of archives whose time is over, at most so many. For a controller. */
+/** Decides the controller's next step, which deletes up to `eventsMax` expired archives. */
 export function decideExpireArchives(
   tables: TableReader,
   options: { readonly atMs: number; readonly eventsMax: number },
 ): Decision {
   const events: DomainEvent[] = [];
-  for (const key of orderedPage(tables, archivesSet(0), { offset: 0, limit: options.eventsMax })) {
+  for (const key of orderedPage(tables, allArchivesSet, { offset: 0, limit: options.eventsMax })) {
     const archiveId = toHex(restOfTimeKey(key));
     const archive = tables.get(archiveTable, [archiveId]);
     if (archive === undefined || archive.expiresAtMs > options.atMs) break;
@@ -82,18 +87,22 @@ export function decideExpireArchives(
   return { events, outcome: {} };
 }
 
-/** What a zip holds, for the account that asked for it. Errors: `notFound`. */
+/** Resolves an archive for the account or link that created it. Errors: `notFound`. */
 function ownArchive(archiveId: string): Resource<ArchiveRecord> {
   return (tables, principal) => {
-    const archive = /^[0-9a-f]{32}$/.test(archiveId) ? tables.get(archiveTable, [archiveId]) : undefined;
+    const archive = isHexId(archiveId) ? tables.get(archiveTable, [archiveId]) : undefined;
     const isOwn = archive !== undefined && mayUseOwn(writerOf(principal)?.userId ?? 0, "read", archive.ownerId);
     return isOwn ? ok(archive) : notFound("archive");
   };
 }
 
-/** Downloads of several files as one zip. They go on with a full disk, so that people can take their files with them. */
+/**
+ * Downloads of several files as one zip file. They keep working on a full disk, so that people can always get their
+ * files out.
+ */
 export const zipFeature = [
-  // These two name no entries: what they store was read by the same principal.
+  // These two commands need no access check on entries, because they store only what the same principal has already
+  // read.
   defineCommand("keepArchive", {
     since: "first",
     onFullDisk: "allow",
@@ -115,20 +124,20 @@ export const zipFeature = [
     evolve: evolveArchiveSaved,
     describe: ({ ownerId }, tables) =>
       tables.get(linkTable, [ownerId]) === undefined
-        ? `Download of several files by ${userName(tables, ownerId)} begun`
-        : `Download of several files through link ${ownerId} begun`,
+        ? `Download of several files by ${userName(tables, ownerId)} started`
+        : `Download of several files through link ${ownerId} started`,
   }),
   defineEvent("archiveEnded", {
     ...unannounced,
     since: "first",
     evolve: evolveArchiveEnded,
-    describe: () => "Download of several files is over",
+    describe: () => "Download of several files expired",
   }),
   defineEvent("versionChecksummed", {
     ...unannounced,
     since: "first",
     evolve: evolveVersionChecksummed,
-    describe: () => "Checksum of a file found out",
+    describe: () => "The checksum of a file was computed",
   }),
 
   defineQuery("getTree", {
@@ -150,7 +159,7 @@ export const zipFeature = [
 
   defineController("archive-expiry", {
     interval: "expiryIntervalMs",
-    dueAtMs: (tables) => earliestTimeMs(tables, archivesSet(0)),
+    dueAtMs: (tables) => earliestTimeMs(tables, allArchivesSet),
     decide: (tables, { atMs }) => decideExpireArchives(tables, { atMs, eventsMax: batchCostMax }),
   }),
 ];

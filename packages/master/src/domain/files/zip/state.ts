@@ -10,7 +10,10 @@ export interface ArchiveRecord {
   readonly ownerId: number;
   readonly manifest: Uint8Array;
   readonly expiresAtMs: number;
-  /** Set if `ownerId` is a link: who owned the link's entry at the time. From feature level 10. */
+  /**
+   * Set if `ownerId` is a link: the owner of the link's entry when the download started. Recorded from feature level
+   * 10.
+   */
   readonly linkOwnerId?: number | undefined;
 }
 
@@ -22,17 +25,20 @@ export const archiveTable = defineTable({
   value: record<ArchiveRecord>({ ownerId: uint, manifest: blob, expiresAtMs: uint, linkOwnerId: later(optionalUint) }),
 });
 
-/** An account's archives by expiry time; those of all accounts for owner 0. Keys by `archiveKey`. */
+/** The archives of an account or a link, sorted by expiry time; keys by `archiveKey`. */
 export function archivesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.archives, group: ownerId };
 }
+
+/** The archives of all owners. No owner has the id 0. */
+export const allArchivesSet = archivesSet(0);
 
 /** The archives with this `linkOwnerId`; keys: their `archiveKey`, then the id of the link. */
 export function linkArchivesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.linkArchives, group: ownerId };
 }
 
-/** The expiry time, then the 16 bytes of the id. */
+/** Returns a key that consists of the expiry time and the 16 bytes of the archive id. */
 export function archiveKey(expiresAtMs: number, archiveId: string): Uint8Array {
   return oldestFirstKey(expiresAtMs, must(fromHex(archiveId), "an archive id is hex"));
 }

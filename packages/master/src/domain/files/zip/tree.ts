@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, must, phrase } from "@holdfast/base";
 import {
   GetTreeResponseSchema,
   TreeEntrySchema,
@@ -19,13 +19,13 @@ import type { EntryRecord } from "../tree/entry-record.ts";
 import { shownEntry } from "../tree/shown.ts";
 import { readVersion } from "../tree/versions.ts";
 
-/** Entries of one answer, which must fit into one message. */
+/** The most entries in one answer, which must fit into one message. */
 const entriesMax = 200_000;
-/** Entries read before other work gets a turn. */
+/** The query yields to other work after this many entries. */
 const sliceEntries = 500;
 const pageEntries = 1000;
 
-/** Files and folders with everything below them. */
+/** Returns the requested files and folders with everything below them. */
 export function* getTree(
   tables: TableReader,
   request: GetTreeRequest,
@@ -46,7 +46,9 @@ export function* getTree(
       if (entries.length === entriesMax)
         throw new HoldfastError(
           "tooLarge",
-          `More than ${entriesMax} files and folders are too many at once. Choose fewer.`,
+          phrase("You can download at most {limit} files and folders at once. Select fewer items.", {
+            limit: entriesMax,
+          }),
         );
       entries.push(entry);
       if (entries.length % sliceEntries === 0) yield;
@@ -55,7 +57,7 @@ export function* getTree(
   return create(GetTreeResponseSchema, { entries, index, guestEntryIds });
 }
 
-/** Depth first, with one iterator for each open folder. */
+/** Yields a subtree depth first, keeping one iterator for each open folder. */
 function* walk(tables: TableReader, topId: number): Generator<TreeEntry, void, undefined> {
   const open: Iterator<number, undefined>[] = [[topId].values()];
   for (let siblings = open.at(-1); siblings !== undefined; siblings = open.at(-1)) {
@@ -64,7 +66,7 @@ function* walk(tables: TableReader, topId: number): Generator<TreeEntry, void, u
       open.pop();
       continue;
     }
-    const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder is there");
+    const entry = must(tables.get(entryTable, [entryId]), "a folder's child exists");
     yield treeEntry(tables, entryId, entry, open.length - 1);
     if (entry.childCount > 0) open.push(childIds(tables, entryId, entry.childCount));
   }

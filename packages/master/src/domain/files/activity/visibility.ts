@@ -1,0 +1,147 @@
+/** Determines which activity concerns an entry, and how much of it a reader may know. */
+import { roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+import type { ActivityKind } from "../../kernel/activity.ts";
+import { usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { View } from "../tree/access.ts";
+import { entryKind } from "../tree/entries.ts";
+import { holderOf, shareOf } from "../tree/held-shares.ts";
+import { memoised } from "../tree/ids.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { originalLocation } from "../tree/lookup.ts";
+import { readVersion } from "../tree/versions.ts";
+import { visitorActorId } from "./actors.ts";
+import type { SeenItem } from "./sentences.ts";
+import type { ActivityItem } from "./state.ts";
+
+/** The account that asks, and the entry whose activity it wants. */
+export interface Asking {
+  readonly account: AccountPrincipal;
+  readonly view: View;
+  readonly found: LocatedEntry;
+}
+
+/** The folders of an action that the reader may know. `source` is set only for a move. */
+type KnownFolders = Pick<SeenItem, "folder" | "source">;
+
+/**
+ * Filters the activity that happened under one owner. To learn of an action in a folder, the reader must be able to read
+ * the folder now. A guest must also have held a share of it at the time of the action.
+ */
+export class ActivityFilter {
+  readonly #tables: TableReader;
+  readonly #readerId: number;
+  readonly #subject: LocatedEntry;
+  readonly #isOwner: boolean;
+  readonly #find: View["find"];
+  /** Maps a trashed folder to the folder that it came from, and any other folder to itself. */
+  readonly #outsideTrash: (folderId: number) => number;
+  readonly #sharedSinceMs: (entryId: number) => number | undefined;
+  /** Several ranges of added files can include the subject, but it was added only once. */
+  #isAdditionListed = false;
+
+  constructor(tables: TableReader, { account, view, found }: Asking, ownerId: number) {
+    const holder = holderOf(tables, account.userId);
+    this.#tables = tables;
+    this.#readerId = account.userId;
+    this.#subject = found;
+    this.#isOwner = ownerId === account.userId;
+    this.#find = memoised(view.find);
+    this.#outsideTrash = memoised((parentId) => originalLocation(tables, { originParentId: 0, parentId }).folderId);
+    this.#sharedSinceMs = memoised((entryId) => shareOf(tables, holder, entryId)?.atMs);
+  }
+
+  /** Returns the part of an item that concerns the subject and that the reader may know, or undefined if there is none. */
+  visiblePartOf(kind: ActivityKind, actorId: number, stored: ActivityItem): SeenItem | undefined {
+    const subject = this.#subject;
+    const isAddition = isAmongAdded(this.#tables, subject, { actorId, item: stored });
+    if (isAddition && this.#isAdditionListed) return undefined;
+    const item = isAddition ? narrowToFile(stored, subject) : stored;
+    if (subject.entry.kind === entryKind.file && item.entryId !== subject.entryId) return undefined;
+    const known = this.#knownFolders(kind, item);
+    if (!this.#concernsSubject(kind, item, known)) return undefined;
+    const entry = this.#find(item.entryId);
+    const nearest = entry ?? known.folder;
+    const isManaged = nearest !== undefined && roleOf(this.#readerId, nearest) >= roles.manager;
+    if (kind.visibleTo === "managers" && !isManaged) return undefined;
+    if (kind.visibleTo === "owner" && roleOf(this.#readerId, subject) !== roles.owner) return undefined;
+    this.#isAdditionListed ||= isAddition;
+    // A range of ids does not prove that a file was added to this folder.
+    const isFolderCertain = !isAddition || stored.entryId === item.entryId || subject.entry.parentId === item.folderId;
+    return {
+      ...item,
+      ...(kind.isMove === true && knownNames(item, known)),
+      folder: isFolderCertain && known.folder?.entryId === item.folderId ? known.folder : undefined,
+      source: known.source?.entryId === item.sourceFolderId ? known.source : undefined,
+      isReadable: entry !== undefined,
+      isManaged,
+    };
+  }
+
+  #knownFolders(kind: ActivityKind, item: ActivityItem): KnownFolders {
+    const ifKnown = (folderId: number, sharedIds: readonly number[]) =>
+      folderId !== 0 && this.#hadAccess(kind, item, sharedIds) ? this.#find(this.#outsideTrash(folderId)) : undefined;
+    const sharedAboveIds = item.sharedIds.filter((id) => id !== item.entryId);
+    return {
+      folder: ifKnown(item.folderId, sharedAboveIds),
+      source: ifKnown(item.sourceFolderId, item.sourceSharedIds),
+    };
+  }
+
+  /** Returns whether the reader can tell that an action happened to the subject, or to something below it. */
+  #concernsSubject(kind: ActivityKind, item: ActivityItem, { folder, source }: KnownFolders): boolean {
+    const { entryId, sharedIds } = item;
+    const ownShareIds = sharedIds.filter((id) => id === entryId);
+    // Guests cannot see the folder that contains a shared entry, so they are not told when the entry is moved.
+    const knewEntry = kind.isMove !== true && this.#hadAccess(kind, item, ownShareIds);
+    if (entryId === this.#subject.entryId && (knewEntry || folder !== undefined || source !== undefined)) return true;
+    if (this.#isWithinSubject(folder) || this.#isWithinSubject(source)) return true;
+    return knewEntry && sharedIds[0] === entryId && this.#isWithinSubject(this.#find(entryId));
+  }
+
+  /** Returns whether the reader was the owner, or held a share of one of these entries, at the time of an action. */
+  #hadAccess({ grantsAccess }: ActivityKind, { atMs }: ActivityItem, sharedIds: readonly number[]): boolean {
+    // A grantee sees the action that created their share, but nothing else from the same millisecond.
+    const beforeMs = grantsAccess === true ? atMs + 1 : atMs;
+    return this.#isOwner || sharedIds.some((id) => (this.#sharedSinceMs(id) ?? Infinity) < beforeMs);
+  }
+
+  #isWithinSubject(located: LocatedEntry | undefined): boolean {
+    const { entryId } = this.#subject;
+    return located !== undefined && (located.entryId === entryId || located.ancestorIds.includes(entryId));
+  }
+}
+
+/** A reader who can see only the source or the target of a move learns only the name that the entry had there. */
+function knownNames({ name, formerName }: ActivityItem, { folder, source }: KnownFolders) {
+  if (folder === undefined) return { name: formerName, formerName: "" };
+  return { name, formerName: source === undefined ? "" : formerName };
+}
+
+/**
+ * Returns whether a file is among the added files of an item. The id range alone is not enough, because it can span
+ * other people's files.
+ */
+function isAmongAdded(
+  tables: TableReader,
+  { entryId, entry }: LocatedEntry,
+  { actorId, item }: { readonly actorId: number; readonly item: ActivityItem },
+): boolean {
+  const { firstFileId, lastFileId } = item;
+  if (entry.kind !== entryKind.file || entryId < firstFileId || entryId > lastFileId) return false;
+  if (entryId === firstFileId || entryId === lastFileId) return true;
+  const first = readVersion(tables, entry.oldestVersionId);
+  if (first?.createdAtMs !== entry.createdAtMs) return false;
+  // The author of a visitor's file is the link, which is not an account.
+  const authorId = first.authorId ?? 0;
+  return actorId === visitorActorId ? tables.get(usersTable, [authorId]) === undefined : authorId === actorId;
+}
+
+/**
+ * Returns the item for one file in a range of added files. It gets the lowest sequence number, because a file's
+ * creation precedes all its other activity.
+ */
+function narrowToFile(item: ActivityItem, { entryId, entry }: LocatedEntry): ActivityItem {
+  const name = entryId === item.entryId ? item.name : entry.name;
+  return { ...item, entryId, name, count: 1, folderCount: 0, datedAtMs: entry.createdAtMs, sequence: 0 };
+}

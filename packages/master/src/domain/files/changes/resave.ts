@@ -1,0 +1,55 @@
+/** Saving a file with the content that it already has creates no version. Only its time and checksums are updated. */
+import { must, type AccountPrincipal } from "@holdfast/base";
+import type { DecideContext, Decision } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { isVersioningEnabled } from "../tree/bucket-versioning.ts";
+import type { EntryRecord } from "../tree/entry-record.ts";
+import { pushedOut } from "../tree/version-retention.ts";
+import { currentVersionOf, readVersion, versionsOf } from "../tree/versions.ts";
+import { purgesOfOneBatch } from "./purge.ts";
+import { compareContent, type IncomingContent } from "./same-content.ts";
+
+/** The context that is needed to compare incoming content with a stored version. */
+export type ComparisonContext = Pick<DecideContext, "comparison" | "writeCopiesMin">;
+
+/**
+ * Decides a save if its content equals the file's current version, or if the gateway must first compare the two. Returns
+ * undefined if the content is new.
+ */
+export function decideResave(
+  tables: TableReader,
+  entry: EntryRecord,
+  incoming: IncomingContent & { readonly modifiedAtMs: number },
+  context: ComparisonContext & { readonly writer: AccountPrincipal },
+): Decision | undefined {
+  if (!mayBeResave(tables, entry, incoming.sizeBytes)) return undefined;
+  const current = currentVersionOf(tables, entry);
+  const verdict = compareContent(tables, { incoming, current }, context);
+  if (verdict === "different") return undefined;
+  if (verdict !== "same") return { events: [], outcome: { comparison: verdict } };
+  const { entryId, versionId } = current;
+  const { modifiedAtMs, clientChecksums } = incoming;
+  // The event is written even if nothing differs. Otherwise no outcome is stored, and a late retry could undo a newer save.
+  const resaved = { kind: "versionResaved", entryId, modifiedAtMs, clientChecksums } as const;
+  // A restricted app password may delete its own versions, so the owner takes over a version by saving it too.
+  const isTakenOver = current.appPasswordId !== undefined && context.writer.appPasswordId === undefined;
+  return {
+    events: isTakenOver ? [{ ...resaved, isTakenOver }, ...purgesAfterTakeover(tables, entry)] : [resaved],
+    outcome: { entryId, versionId, name: entry.name, isUnchanged: true, isReplaced: true },
+  };
+}
+
+/** Returns whether content of this size could turn out to be the file's current version, and so need no space. */
+export function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number): boolean {
+  if (entry.sizeBytes !== sizeBytes) return false;
+  // In a versioned bucket every write creates a version, and a listed version never changes.
+  return !isVersioningEnabled(tables, entry.parentId) && readVersion(tables, entry.versionId)?.listedAs === undefined;
+}
+
+/** A version that the owner takes over counts towards the owner's limit of recent versions, which may delete an older one. */
+function purgesAfterTakeover(tables: TableReader, entry: EntryRecord): readonly DomainEvent[] {
+  const versions = [...versionsOf(tables, entry)];
+  const current = must(versions.pop(), "a file has a version");
+  return purgesOfOneBatch(pushedOut([...versions, { ...current, appPasswordId: undefined }]));
+}

@@ -1,0 +1,84 @@
+/** Checks that a new file or version fits into its owner's limits, and chooses the older versions that it displaces. */
+import { must, ok, type AccountPrincipal, type Result } from "@holdfast/base";
+import type { Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { Refused } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { checkEntryLimit } from "../tree/account-limits.ts";
+import { isVersioningEnabled } from "../tree/bucket-versioning.ts";
+import type { EntryRecord } from "../tree/entry-record.ts";
+import { pushedOut, recentVersionsMax } from "../tree/version-retention.ts";
+import { olderBytesOf, versionsOf, type Version } from "../tree/versions.ts";
+import { decideRoom } from "./eviction.ts";
+import { purgesOfOneBatch } from "./purge.ts";
+import { checkQuota, fitsQuota } from "./quota.ts";
+
+/** The time of a save, and the principal who makes it. */
+export interface SaveContext {
+  readonly atMs: number;
+  /** The restrictions of the writer's app password determine which older versions may be deleted to free up space. */
+  readonly writer: AccountPrincipal;
+}
+
+/** A version that is about to be added to a file. */
+interface NewVersion {
+  readonly ownerId: number;
+  /** The file before the save. */
+  readonly entry: EntryRecord;
+  readonly sizeBytes: number;
+  /** False if the quota already counts the content, as it does for a restored version. */
+  readonly needsSpace: boolean;
+}
+
+/** Returns a refusal unless a new file fits without deleting older versions. */
+export function checkSpaceForFile(tables: TableReader, ownerId: number, sizeBytes: number): Refused | undefined {
+  return checkEntryLimit(tables, ownerId, 1) ?? checkQuota(tables, ownerId, sizeBytes);
+}
+
+/** Returns the events that free up space for a new file. Errors: `quotaExceeded`. */
+export function decideSpaceForFile(
+  tables: TableReader,
+  ownerId: number,
+  sizeBytes: number,
+  { writer, atMs }: SaveContext,
+): Result<readonly DomainEvent[], Refusal> {
+  return checkEntryLimit(tables, ownerId, 1) ?? decideRoom(tables, { ownerId, writer, atMs }, sizeBytes);
+}
+
+/**
+ * Returns the events that delete older versions for a new version: first those beyond the file's limit of recent versions,
+ * then as many others as the quota requires. Errors: `quotaExceeded`.
+ */
+export function decideSpaceForVersion(
+  tables: TableReader,
+  added: NewVersion,
+  context: SaveContext,
+): Result<readonly DomainEvent[], Refusal> {
+  const { ownerId, entry, sizeBytes, needsSpace } = added;
+  const fits = !needsSpace || fitsQuota(tables, ownerId, sizeBytes);
+  if (fits && entry.versionCount < recentVersionsMax) return ok([]);
+  const request = { ownerId, writer: context.writer, atMs: context.atMs };
+  if (isVersioningEnabled(tables, entry.parentId)) return needsSpace ? decideRoom(tables, request, sizeBytes) : ok([]);
+  const all = versionsAfterSave(tables, added, context);
+  const surplus = pushedOut(all);
+  const purges = purgesOfOneBatch(surplus);
+  if (!needsSpace) return ok(purges);
+  const purged = new Set(surplus.slice(0, purges.length));
+  const remaining = all.filter((version) => !purged.has(version));
+  const freedBytes = olderBytesOf(all) - olderBytesOf(remaining);
+  const save = { entryId: must(all[0], "a file has a version").entryId, versions: remaining };
+  const evictions = decideRoom(tables, { ...request, save }, sizeBytes - freedBytes);
+  return evictions.ok ? ok([...purges, ...evictions.value]) : evictions;
+}
+
+/** Returns a file's versions followed by a stand-in for the new version, which has no id yet. */
+function versionsAfterSave(
+  tables: TableReader,
+  { entry, sizeBytes }: NewVersion,
+  { atMs: createdAtMs, writer: { appPasswordId } }: SaveContext,
+): readonly Version[] {
+  const stored = [...versionsOf(tables, entry)];
+  const current = must(stored.at(-1), "a file has a version");
+  const unset = { versionId: 0, contentId: undefined, listedAs: undefined };
+  return [...stored, { ...current, ...unset, sizeBytes, createdAtMs, appPasswordId }];
+}

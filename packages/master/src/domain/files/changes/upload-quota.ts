@@ -1,0 +1,56 @@
+/** Quota checks for a file that has not been uploaded completely, so that a client learns of a refusal early. */
+import type { Refused } from "../../kernel/refusals.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { checkMetadataLimit } from "../tree/account-limits.ts";
+import { nameTaken } from "../tree/lookup.ts";
+import { chunkListBytes } from "../tree/metadata-bytes.ts";
+import { withWriterIn } from "../tree/version-retention.ts";
+import { fitsQuota, olderVersionBytes, quotaRefusal } from "./quota.ts";
+import { mayBeResave } from "./resave.ts";
+import { decideSpaceForFile, decideSpaceForVersion, type SaveContext } from "./save-space.ts";
+import { mayReplace, replacedBy, type WriteTarget } from "./write-target.ts";
+
+type PlannedFile = WriteTarget & { readonly sizeBytes: number };
+
+/**
+ * Returns the refusal that committing a file of this size would get now because of the owner's limits. No version is
+ * deleted until the commit. A file that may turn out to equal the current version is allowed.
+ */
+export function checkPlannedQuota(
+  tables: TableReader,
+  ownerId: number,
+  file: PlannedFile,
+  requestContext: SaveContext,
+): Refused | undefined {
+  const context = withWriterIn(ownerId, requestContext);
+  const { sizeBytes } = file;
+  const entry = replacedBy(tables, file)?.entry;
+  if (entry !== undefined && mayBeResave(tables, entry, sizeBytes)) return undefined;
+  if (entry !== undefined && !mayReplace(file)) return nameTaken(file.name);
+  const purges =
+    entry === undefined
+      ? decideSpaceForFile(tables, ownerId, sizeBytes, context)
+      : decideSpaceForVersion(tables, { ownerId, entry, sizeBytes, needsSpace: true }, context);
+  if (!purges.ok) return purges;
+  // Deleting versions also frees metadata, so in that case only the commit can check the metadata limit.
+  if (purges.value.length > 0) return undefined;
+  const chunkSizeBytes = tables.get(clusterTable, [])?.chunkSizeBytes;
+  if (chunkSizeBytes === undefined) return undefined;
+  return checkMetadataLimit(tables, ownerId, chunkListBytes(Math.ceil(sizeBytes / chunkSizeBytes)));
+}
+
+/**
+ * Returns a refusal if the first `sizeBytes` of an upload would not fit even after deleting all older versions. It runs for
+ * every part, so it reads only totals.
+ */
+export function checkPartialUpload(
+  tables: TableReader,
+  ownerId: number,
+  file: PlannedFile,
+  { writer }: SaveContext,
+): Refused | undefined {
+  const freedBytesMax = olderVersionBytes(tables, ownerId) + (replacedBy(tables, file)?.entry.sizeBytes ?? 0);
+  if (fitsQuota(tables, ownerId, file.sizeBytes - freedBytesMax)) return undefined;
+  return quotaRefusal(tables, { ownerId, moreBytes: file.sizeBytes, writer });
+}

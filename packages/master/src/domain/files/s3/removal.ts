@@ -1,0 +1,87 @@
+/** Chooses between permanent deletion and the trash for S3 deletions, and removes implied folders that become empty. */
+import { must, type AccountPrincipal } from "@holdfast/base";
+import type { Draft } from "../../kernel/draft.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { purgeEvents } from "../changes/purge.ts";
+import { isDeletableByS3 } from "../changes/store-object.ts";
+import { findFor } from "../tree/access.ts";
+import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
+import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { locateFolder, trashing, type LocatedEntry } from "../tree/locate.ts";
+import { versionsOf } from "../tree/versions.ts";
+
+/** Up to this many implied folders are removed one by one when their last object is deleted. */
+const singleRemovalsMax = 8;
+
+/** The state of a command that removes objects from a bucket. */
+export interface Removal {
+  readonly draft: Draft;
+  readonly writer: AccountPrincipal;
+  readonly bucket: LocatedEntry;
+  /** Returns whether an app password or an upload refers to a folder. */
+  readonly isInUse: (folderId: number) => boolean;
+}
+
+/**
+ * Removes an object, and the implied folders that it leaves empty. An implied folder that is shared or otherwise in use
+ * stays and becomes an ordinary folder. If `events` is given, these events remove the object.
+ */
+export function removeWithImplied(removal: Removal, object: LocatedEntry, events?: readonly DomainEvent[]): void {
+  const { draft, writer, isInUse } = removal;
+  const { tables } = draft;
+  const emptiedIds = emptiedWith(removal, object);
+  const isUsed = object.entry.kind === entryKind.folder && isInUse(object.entryId);
+  draft.add(events ?? removalEvents(tables, object, { writer, isUsed }));
+  // Each removal updates all folders above it, so a long path is removed in one step, by removing its outermost folder.
+  const isWhole = emptiedIds.length > singleRemovalsMax;
+  const isPathNeeded = isWhole && !emptiedIds.every((id) => isDispensableFolder(rowOf(tables, id)));
+  for (const folderId of isWhole ? emptiedIds.slice(-1) : emptiedIds)
+    draft.add(removalEvents(tables, locateFolder(tables, folderId), { writer, isUsed: isPathNeeded }));
+}
+
+/** Returns the implied folders that contain nothing but this object and are not otherwise needed, innermost first. */
+function emptiedWith({ draft, bucket, isInUse }: Removal, object: LocatedEntry): readonly number[] {
+  const folderIds: number[] = [];
+  for (let id = object.entry.parentId; ;) {
+    const folder = rowOf(draft.tables, id);
+    const isEmptied = folder.isImplied === true && folder.childCount === 1 && id !== bucket.entryId;
+    const isNeeded = [folder.hasLocks, folder.hasVersioning, folder.hasBucketSettings].includes(true);
+    if (!isEmptied || hasAdditions(folder) || isNeeded || isInUse(id)) return folderIds;
+    folderIds.push(id);
+    id = folder.parentId;
+  }
+}
+
+function rowOf(tables: TableReader, folderId: number): EntryRecord {
+  return must(tables.get(entryTable, [folderId]), "an object is in a folder");
+}
+
+/**
+ * Returns the events that remove an entry. S3 permanently deletes only what was stored through S3, and moves everything
+ * else to the trash. A folder also goes to the trash if a trashed item came from it, because restoring that item needs
+ * the folder. Guests too may permanently delete an empty folder that S3 created, since nothing is lost.
+ */
+export function removalEvents(
+  tables: TableReader,
+  found: LocatedEntry,
+  { writer, isUsed }: { readonly writer: AccountPrincipal; readonly isUsed: boolean },
+): readonly DomainEvent[] {
+  const { entryId, entry } = found;
+  const isDispensable =
+    entry.kind === entryKind.folder
+      ? isDispensableFolder(entry)
+      : findFor(tables, writer, "purge", entryId) !== undefined &&
+        [...versionsOf(tables, entry)].every(isDeletableByS3);
+  const isPermanent = isDispensable && !isUsed && !hasAdditions(entry);
+  return isPermanent ? purgeEvents(tables, entryId, entry) : [trashing(found, writer.userId)];
+}
+
+function isDispensableFolder({ isFromS3, trashedChildCount }: EntryRecord): boolean {
+  return isFromS3 === true && trashedChildCount === undefined;
+}
+
+/** Returns whether an entry has shares, links, properties or delete markers, which a permanent deletion would lose. */
+function hasAdditions(entry: EntryRecord): boolean {
+  return hasSharesOrLinks(entry) || entry.hasProperties !== undefined || entry.hiddenCount !== undefined;
+}
