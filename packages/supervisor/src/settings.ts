@@ -308,6 +308,7 @@ ${clusterSettings.help()}
 
 For details, see docs/reference/settings.md, or /help/reference/settings in the
 web app.
+
 Examples:
   npm start -- --port 8081 --data /srv/holdfast
   npm start -- --host 0.0.0.0 --advertise-host 192.168.1.20  # for your network`;

@@ -10,7 +10,7 @@ export const metadataLs = defineCommand({
   summary: "list the files and folders that use the most metadata",
   details:
     'Metadata includes custom properties, S3 tags, older versions, shares and links. "holdfast df" shows your limit.',
-  arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder with everything in it" } },
+  arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder including its contents" } },
   examples: ["holdfast metadata ls"],
   async run({ path }, { output }) {
     const session = await openSession();
@@ -32,7 +32,7 @@ export const metadataClear = defineCommand({
   name: "metadata clear",
   summary: "delete the custom properties that WebDAV apps have stored",
   details: "Contents, versions, shares and links are not changed. This cannot be undone.",
-  arguments: { path: { value: remoteEntry, help: "a file, or a folder with everything in it" } },
+  arguments: { path: { value: remoteEntry, help: "a file, or a folder including its contents" } },
   examples: ["holdfast metadata clear /Projects"],
   async run({ path }, { output, signal }) {
     const session = await openSession();
