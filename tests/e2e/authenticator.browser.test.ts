@@ -32,28 +32,28 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await page.keyboard.press("Enter");
   }
 
-  test("is set up with its secret, asked for at the next sign-in, and replaced by a recovery code", async () => {
+  test("can be set up, is required at the next sign-in, and can be bypassed with a recovery code", async () => {
     const { page, problems } = await openVisitor(browser, { url: cluster.origin, width: 390, height: 844 });
     await signIn(page, account);
     await goWithin(page, "/security");
     await page.getByRole("button", { name: "Set up an authenticator app" }).click();
-    await page.getByRole("img", { name: "QR code with the secret" }).waitFor();
+    await page.getByRole("img", { name: "QR code with the secret key" }).waitFor();
     expect(await axeFindings(page)).toEqual([]);
     const secret = await page.getByTestId("authenticator-secret").innerText();
-    await page.getByLabel("The code that the app shows now").fill("000000");
+    await page.getByLabel("Code from your authenticator app").fill("000000");
     await page.keyboard.press("Enter");
     await page.getByText(/The code does not match/).waitFor();
-    await page.getByLabel("The code that the app shows now").fill(codeOf(secret, 0));
+    await page.getByLabel("Code from your authenticator app").fill(codeOf(secret, 0));
     await page.keyboard.press("Enter");
     const [recoveryCode = ""] = (await page.getByTestId("secret").innerText()).split("\n");
-    await page.getByRole("button", { name: "I have kept them" }).click();
+    await page.getByRole("button", { name: "I have saved them" }).click();
     await page.getByText("10 recovery codes left").waitFor();
 
     const other = await openVisitor(browser, { url: cluster.origin });
     await givePassword(other.page);
-    await other.page.getByText("Your authenticator app shows six digits for Holdfast.").waitFor();
+    await other.page.getByText("Enter the six-digit code that your authenticator app shows for Holdfast.").waitFor();
     await untilFocused(other.page.getByRole("textbox"));
-    // Every code works once, so the app's next one.
+    // Each code works only once, so use the app's next code.
     await other.page.keyboard.type(codeOf(secret, 1));
     await other.page.getByRole("grid").waitFor();
     await other.leave();
@@ -72,7 +72,10 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
   });
 });
 
-/** What an app shows so many steps from now (RFC 6238). Written anew, so that the page is not compared with itself. */
+/**
+ * Computes the code that an authenticator app shows `stepsFromNow` periods from now (RFC 6238). It is implemented
+ * separately here, so that the test does not compare the product with itself.
+ */
 function codeOf(secret: string, stepsFromNow: number): string {
   const digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
   const bits = Array.from(secret.replaceAll(/\s/g, "")).map((digit) =>

@@ -153,7 +153,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
   test("the storage page lists large files, and has no accessibility violations", async () => {
     await client.put("large.txt", Buffer.alloc(100_000, "x"), { conflict: "replace" });
     await goWithin(page, "/storage");
-    await page.getByText("Files below 66 kB are not listed.").waitFor();
+    await page.getByText("Files smaller than 66 kB are not listed.").waitFor();
     await page.getByRole("rowheader", { name: "large.txt" }).waitFor(limits);
     expect(await axeFindings(page)).toEqual([]);
   });

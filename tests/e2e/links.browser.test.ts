@@ -8,10 +8,10 @@ import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, type Visi
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { openLinks } from "./src/links.ts";
 
-/** Not localhost, so the visitor's browser has no secure context. */
+/** This host is not localhost, so the visitor's browser has no secure context. */
 const host = "nas.example.org";
 
-/** The tests run in order: the owner makes links to one folder, and a visitor on a phone uses them. */
+/** The tests run in order: the owner creates links to one folder, and a visitor on a phone uses them. */
 describe.skipIf(mustSkipBrowser("links"))("links", () => {
   let shown: ClusterPage;
   let owner: Visitor;
@@ -34,7 +34,7 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
   });
 
   const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
-  const lastAddress = async () => new URL(await owner.page.getByLabel("Address").last().inputValue()).pathname;
+  const lastAddress = async () => new URL(await owner.page.getByLabel("Link URL").last().inputValue()).pathname;
   async function set(chip: string, label: string, value: string): Promise<void> {
     await button(owner.page, chip).click();
     await owner.page.getByLabel(label).fill(value);
@@ -42,16 +42,16 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     await owner.page.getByLabel(label).waitFor({ state: "detached" });
   }
 
-  test("lines 16 and 19: the owner sets an end, a password and a limit, and finds the address again", async () => {
+  test("the owner sets an expiry date, a password and a visitor limit, and can see the URL again", async () => {
     const { page } = owner;
-    // Only the router's own history entries let it undo a Back.
+    // The router can undo a Back navigation only between history entries that it created.
     await page.getByRole("link", { name: "Recent" }).click();
     await page.getByRole("treeitem", { name: "My files" }).getByText("My files").first().click();
     await (await openLinks(page, "Design")).getByRole("switch").click();
     address = await lastAddress();
-    await set("End date", "Last day", "2099-01-17");
+    await set("Expiry date", "Expiry date", "2099-01-17");
     // A typed password survives Back, Escape, a click beside the dialog, Close, Copy and a failed save.
-    const password = page.getByLabel("New password of the link");
+    const password = page.getByLabel("New link password");
     await button(page, "Password").click();
     await password.fill("open sesame");
     await page.evaluate(() => history.back());
@@ -63,27 +63,27 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     const refusal = { status: 403, json: { code: "permission_denied", message: "Saving is refused." } };
     await page.route("**/UpdateLink", (route) => route.fulfill(refusal), { times: 1 });
     await button(page, "Save").click();
-    await page.locator("form [aria-live]", { hasNotText: "Visitors who are there now" }).last().waitFor();
+    await page.locator("form [aria-live]", { hasNotText: "Current visitors" }).last().waitFor();
     await button(page, "Copy").waitFor();
     await button(page, "Save").click();
     await button(page, "Copied").waitFor();
     await button(page, "Password set").waitFor();
-    await set("Visitor limit", "Visitors at most", "1");
+    await set("Visitor limit", "Maximum number of visitors", "1");
     await page.keyboard.press("Escape");
     await openLinks(page, "Design");
-    await button(page, "Ends 17 Jan").click();
-    await page.getByText("It works until 17 Jan 2099, 23:59").waitFor();
+    await button(page, "Expires 17 Jan").click();
+    await page.getByText("The link works until 17 Jan 2099, 23:59").waitFor();
     expect(await lastAddress()).toBe(address);
-    await page.getByText("This address works only on this computer").waitFor();
+    await page.getByText("This link works only on this computer").waitFor();
     if (inject("isSoak")) expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
   });
 
-  test("lines 13 and 15: after the password a visitor is asked before any bytes, then views and downloads", async () => {
+  test("a visitor enters the password and confirms before any content loads, then views and downloads", async () => {
     const { page } = visitor;
     await page.goto(address);
     await page.getByLabel("Password", { exact: true }).fill("open sesame");
     await page.keyboard.press("Enter");
-    await page.getByText("Opening it takes the last place").waitFor();
+    await page.getByText("can be opened by only 1 more visitor").waitFor();
     expect(requested.filter((path) => path.includes("/api/") || path.includes("DriveService"))).toEqual([]);
     await button(page, "Open the folder").tap();
     await rowOf(page, "2026").tap();
@@ -107,14 +107,14 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     expect(calls.filter((path) => !path.startsWith(address) || !allowed.test(path.slice(address.length)))).toEqual([]);
   });
 
-  test("a visitor whose folder is gone finds the way back", async () => {
+  test("a visitor who opens a missing folder can return to the shared folder", async () => {
     const { page } = visitor;
     await page.goto(`${address}/f/999999`);
     await button(page, "Back to the shared item").tap();
     await rowOf(page, "2026").waitFor();
   });
 
-  test("a link that an administrator ends is gone for a visitor who is there", async () => {
+  test("a link that an administrator revokes stops working for a current visitor", async () => {
     const { page } = owner;
     await page.keyboard.press("Escape");
     await page.keyboard.press("Escape");
@@ -126,7 +126,7 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     await visitor.page.getByRole("heading", { name: "This link does not work" }).waitFor();
   });
 
-  test("line 18: a sender sees nothing of the folder, gives a name and is thanked, and the owner sees who it was", async () => {
+  test("a visitor uploads without seeing the folder's contents, and the owner sees the visitor's name", async () => {
     await goWithin(owner.page, "/");
     await (await openLinks(owner.page, "Design")).getByRole("button", { name: "Upload-only link" }).click();
     const { page } = visitor;
@@ -135,16 +135,16 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     const choosing = page.waitForEvent("filechooser");
     await button(page, "Choose files").tap();
     await (await choosing).setFiles({ name: "2026", mimeType: "text/plain", buffer: Buffer.from("A quote.") });
-    await page.getByText("1 file (8 B) has arrived").waitFor();
+    await page.getByText("1 file (8 B) was uploaded").waitFor();
     expect(await shown.names("/Design")).toEqual(["2026", "2026 (2)"]);
     await owner.page.keyboard.press("Escape");
-    await (await openLinks(owner.page, "Design")).getByText("Who used it").click();
-    await owner.page.getByText("Jonna · Sent 1 file (8 B)").waitFor();
+    await (await openLinks(owner.page, "Design")).getByText("Visit history").click();
+    await owner.page.getByText("Jonna · Uploaded 1 file (8 B)").waitFor();
     expect([...owner.problems, ...visitor.problems]).toEqual([]);
   });
 
   if (inject("isSoak"))
-    test("line 18: a folder that is chosen again after a reload arrives once", async () => {
+    test("a folder that is chosen again after a reload is uploaded only once", async () => {
       const { page } = visitor;
       const folder = await mkdtemp(join(tmpdir(), "holdfast-link-"));
       onTestFinished(() => rm(folder, { recursive: true }));

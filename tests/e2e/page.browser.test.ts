@@ -29,7 +29,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await page.getByLabel("E-mail").fill(seedAccount.email);
     await page.getByLabel("Password").fill("wrong");
     await page.getByRole("button", { name: "Sign in" }).click();
-    await page.getByRole("alert").getByText("E-mail or password is not right.").waitFor();
+    await page.getByRole("alert").getByText("The e-mail address or password is incorrect.").waitFor();
     await page.getByLabel("Password").fill(seedAccount.password);
     await page.getByRole("button", { name: "Sign in" }).click();
     await page.getByRole("heading", { name: "Trash" }).waitFor();
@@ -77,7 +77,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await page.evaluate(() => {
       document.querySelector('[data-name="Design"]')?.dispatchEvent(new MouseEvent("dblclick", { bubbles: true }));
     });
-    await page.getByText("Your session ended").waitFor();
+    await page.getByText("You have been signed out").waitFor();
     await leave();
   });
 
@@ -99,7 +99,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
   test("an invalid set-up link shows an error message", async () => {
     const { page, leave } = await shown.visit();
     await page.goto("/setup");
-    await page.getByText("one-time link").waitFor();
+    await page.getByText("open the setup link").waitFor();
     await page.goto("/setup?token=wrong");
     await page.getByLabel("E-mail").fill("first@example.org");
     await page.getByLabel("Password").fill("a long pass phrase");

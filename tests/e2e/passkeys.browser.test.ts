@@ -18,7 +18,7 @@ describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
     await ensureBuiltPage();
     cluster = await startPageCluster();
     browser = await launchBrowser({ isWhole: true });
-    // Browsers allow no passkeys for 127.0.0.1.
+    // Browsers do not allow passkeys for an IP address.
     visitor = await openVisitor(browser, { url: cluster.origin.replace("127.0.0.1", "localhost") });
     ({ page } = visitor);
     await addAuthenticator(page);
@@ -36,16 +36,16 @@ describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
   };
 
-  test("is added on the security page, and opens the account without a password", async () => {
+  test("can be added on the Security page, and signs in without a password", async () => {
     await page.goto(new URL("/security", page.url()).href);
     await page.getByRole("button", { name: "Add a passkey" }).click();
-    await page.getByRole("button", { name: "Remove the passkey of Chrome on Linux" }).waitFor();
+    await page.getByRole("button", { name: "Remove the passkey “Chrome on Linux”" }).waitFor();
     await signOut();
-    // The authenticator answers at once, as soon as the e-mail field offers passkeys.
+    // The virtual authenticator responds as soon as the e-mail field offers passkeys.
     await page.getByRole("button", { name: /^Account/ }).waitFor();
   });
 
-  test("is made once for a device, with algorithms that every Node.js can check", async () => {
+  test("is created only once per device, with algorithms that every Node.js version can verify", async () => {
     await page.goto(new URL("/security", page.url()).href);
     await page.getByRole("button", { name: "Add a passkey" }).first().click();
     await page.getByText("This device already has a passkey").first().waitFor();
@@ -53,10 +53,10 @@ describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
     expect(JSON.parse(options)).toMatchObject({ pubKeyCredParams: [{ alg: -8 }, { alg: -7 }, { alg: -257 }] });
   });
 
-  test("opens nothing after it was removed", async () => {
+  test("no longer signs in after it was removed", async () => {
     await page.goto(new URL("/security", page.url()).href);
-    await page.getByRole("button", { name: "Remove the passkey of Chrome on Linux" }).click();
-    await page.getByText("Passkey of Chrome on Linux removed").waitFor();
+    await page.getByRole("button", { name: "Remove the passkey “Chrome on Linux”" }).click();
+    await page.getByText("Passkey “Chrome on Linux” removed").waitFor();
     await signOut();
     await page.getByRole("alert").getByText("This passkey does not belong to an active account").waitFor();
   });

@@ -77,11 +77,11 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await invited.page.getByLabel("Password").fill(eva.password);
     await invited.page.getByRole("button", { name: "Show password" }).click();
     await expect.poll(() => invited.page.getByLabel("Password").getAttribute("type")).toBe("text");
-    await invited.page.getByRole("button", { name: "Start" }).click();
+    await invited.page.getByRole("button", { name: "Get started" }).click();
     await invited.page.getByRole("grid").waitFor();
     const second = await openVisitor(browser, { url: cluster.origin });
     await second.page.goto(link);
-    await second.page.getByRole("heading", { name: "This link does not work any more" }).waitFor();
+    await second.page.getByRole("heading", { name: "This link no longer works" }).waitFor();
     await second.leave();
   });
 
@@ -131,13 +131,13 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
   test("a forgotten password is replaced by a link from the outbox", async () => {
     const { page, context } = await openVisitor(browser, { url: cluster.origin, ...phone });
     await page.goto("/signin");
-    await page.getByRole("link", { name: "Forgotten password?" }).click();
+    await page.getByRole("link", { name: "Forgot your password?" }).click();
     // The sign-in page has such a field too, and stays until the next one is loaded.
-    await page.getByRole("heading", { name: "Forgotten password" }).waitFor();
+    await page.getByRole("heading", { name: "Reset your password" }).waitFor();
     await page.getByLabel("E-mail").fill(eva.email);
     expect(await axeFindings(page)).toEqual([]);
     await page.keyboard.press("Enter");
-    await page.getByText(`If ${eva.email} has an account here`).waitFor();
+    await page.getByText(`If there is an account for ${eva.email}`).waitFor();
     const linkInOutbox = async (): Promise<string | undefined> => {
       const messages = await apiOf(cluster.gateway, cluster.caller, cluster.scope())
         .listOutbox({ withTexts: true })
@@ -170,7 +170,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await other.page.getByLabel("E-mail").fill(eva.email);
     await other.page.getByLabel("Password", { exact: true }).fill("a third passphrase");
     await other.page.keyboard.press("Enter");
-    await other.page.getByText("We sent six digits to e•••@example.org").waitFor();
+    await other.page.getByText("We sent a six-digit code to e•••@example.org").waitFor();
     await other.page.getByRole("button", { name: "Send a code to +49•••78" }).waitFor();
     await other.leave();
   });

@@ -4,7 +4,7 @@ import { prepareSearch } from "../../packages/gateway/src/testing/searching-gate
 import { mustSkipBrowser, rowOf, untilFocused, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
-describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
+describe.skipIf(mustSkipBrowser("search"))("search in the web app", () => {
   let shown: ClusterPage;
   let visitor: Visitor;
   let search: Awaited<ReturnType<typeof prepareSearch>>;
@@ -35,7 +35,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     const entered = Promise.withResolvers<void>();
     await page.route(/\/Search$/, (route) => entered.promise.then(() => route.fallback()));
     await page.keyboard.type("VÉR.ts ser");
-    // Enter comes before the results.
+    // Press Enter before the results have loaded.
     await page.keyboard.press("Enter");
     entered.resolve();
     await page.locator("[data-name='server.ts']:focus-within").waitFor();
@@ -51,7 +51,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
       Buffer.from(`${"Pack the tent. ".repeat(9)}Take the <b>Ferry</b> at six. ${"Then walk. ".repeat(30)}`),
     );
     await field.fill("ferry");
-    await page.getByRole("status").getByText("Still reading files…").waitFor();
+    await page.getByRole("status").getByText("Still indexing files…").waitFor();
     search.workers.heldNames.clear();
     await result.filter({ hasText: "Take the <b>Ferry</b> at six" }).locator("mark", { hasText: "Ferry" }).waitFor();
     await field.fill("no such name");
@@ -61,7 +61,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     await expect.poll(() => field.inputValue()).toBe("");
   });
 
-  test("the menu of a search result downloads it, and leads to its folder", async () => {
+  test("the menu of a search result can download the file and open its folder", async () => {
     const { page } = visitor;
     await page.getByRole("searchbox").fill("server.ts");
     const results = page.getByRole("grid", { name: "Results" });
@@ -75,7 +75,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     await rowOf(page, "server.ts").waitFor();
   });
 
-  test("results are sorted, trashed and restored with the same keys and buttons as a folder's entries", async () => {
+  test("results can be sorted, moved to the trash and restored like the items in a folder", async () => {
     const { page } = visitor;
     const names = () => page.locator("[role=row] [data-part=name]").allInnerTexts();
     const photos = ["IMG_2231.jpg", "IMG_2232.jpg"];
@@ -98,7 +98,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     for (const name of photos) await rowOf(page, name).waitFor();
   });
 
-  test("filters are kept in the address, the viewer steps through results, and a typo shows similar names", async () => {
+  test("filters are kept in the URL, the viewer steps through results, and a typo shows similar names", async () => {
     const { page } = visitor;
     const field = page.getByRole("searchbox");
     await field.press("Enter");
@@ -123,7 +123,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     await untilFocused(page.getByRole("grid", { name: "Results" }).locator("[data-row='1'][aria-selected=true]"));
   });
 
-  test("sorting and select all also cover the results that were not loaded yet", async () => {
+  test("sorting and Select all include the results that have not been loaded yet", async () => {
     const { page } = visitor;
     const folderId = await shown.makeFolder("Pile");
     await Promise.all(Array.from({ length: 60 }, (_, number) => shown.makeFolder(`sheaf ${number}`, folderId)));

@@ -1,3 +1,5 @@
+import { create } from "@bufbuild/protobuf";
+import { ListSuspendedResponseSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
@@ -31,7 +33,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
 
   const item = (name: string) => page.getByRole("listitem").filter({ hasText: name });
 
-  /** From now on sessions are 11 minutes old, until the password is given again in one. */
+  /** Makes sessions appear 11 minutes old, until the user confirms their password. */
   function ageSessions(): void {
     const { masters, commands } = cluster;
     const { getSession } = masters.queries;
@@ -45,15 +47,15 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     masters.queries = { ...masters.queries, getSession: aged };
   }
 
-  test("is reached by keyboard, and shows this device by name", async () => {
+  test("can be opened with the keyboard, and shows the name of this device", async () => {
     await page.getByRole("button", { name: /^Account/ }).focus();
     await page.keyboard.press("Enter");
     await untilFocused(page.getByRole("menu"));
     await page.getByRole("menuitem", { name: "Security" }).press("Enter");
     await page.getByRole("heading", { name: "Security" }).waitFor();
-    // The menu gives the focus back only when it has closed.
+    // The menu returns the focus only after it has closed.
     await untilFocused(page.getByRole("button", { name: /^Account/ }));
-    await page.getByText("Your account has no two-factor authentication").waitFor();
+    await page.getByText("Two-factor authentication is turned off").waitFor();
     await item("Chrome on Linux").getByText("This device").waitFor();
     await page
       .getByRole("region", { name: "Recent activity" })
@@ -62,18 +64,18 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
       .waitFor();
   });
 
-  test("an app password for one folder is made by keyboard after the password is given again, and works", async () => {
+  test("an app password for one folder requires the account password, works, and can be revoked", async () => {
     await page.getByRole("button", { name: "New app password" }).focus();
     await page.keyboard.press("Enter");
     await untilFocused(page.getByRole("dialog").getByRole("textbox"));
     await page.keyboard.type("Photo frame");
     await page.getByRole("dialog").getByRole("treeitem", { name: "Holidays 2026" }).click();
     await page.getByLabel("Can delete files and versions permanently").press("Space");
-    await page.getByLabel("Can only read").press("Space");
+    await page.getByLabel("Read-only").press("Space");
     await expect.poll(() => page.getByLabel("Can delete files and versions permanently").isChecked()).toBe(false);
-    await page.getByLabel("Works for").selectOption("90 days");
-    await page.getByRole("button", { name: "Make the password" }).press("Enter");
-    await untilFocused(page.getByRole("dialog", { name: "Is it you?" }).locator("input[type=password]"));
+    await page.getByLabel("Expires").selectOption("After 90 days");
+    await page.getByRole("button", { name: "Create app password" }).press("Enter");
+    await untilFocused(page.getByRole("dialog", { name: "Confirm your password" }).locator("input[type=password]"));
     await page.keyboard.type("wrong password");
     await page.keyboard.press("Enter");
     await page.getByRole("alert").getByText("current password is incorrect").waitFor();
@@ -102,33 +104,33 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await item("Photo frame")
       .getByText(/^Used just now/)
       .waitFor();
-    await page.getByRole("button", { name: "End Photo frame" }).press("Enter");
-    await page.getByText("App password “Photo frame” ended").waitFor();
+    await page.getByRole("button", { name: "Revoke Photo frame" }).press("Enter");
+    await page.getByText("App password “Photo frame” revoked").waitFor();
     expect((await put()).status).toBe(401);
   });
 
-  test("an S3 key is made and ended in a list of its own, with a word while S3 is off", async () => {
+  test("an S3 key can be created and revoked, with a notice if S3 is turned off", async () => {
     await page.getByRole("button", { name: "New S3 key" }).press("Enter");
     await untilFocused(page.getByRole("dialog").getByLabel("Name"));
     await page.keyboard.type("restic");
     await page.keyboard.press("Enter");
-    await page.getByRole("dialog").getByText("S3 is off at this address").waitFor();
+    await page.getByRole("dialog").getByText("S3 is turned off on this server").waitFor();
     const [accessKeyId = "none"] = /HF\w{18}/.exec(await page.getByTestId("secret").innerText()) ?? [];
     await page.getByRole("button", { name: "Done" }).press("Enter");
     await page.getByRole("region", { name: "S3 keys" }).getByText(accessKeyId).waitFor();
-    await page.getByRole("button", { name: "End restic" }).press("Enter");
-    await page.getByText("S3 key “restic” ended").waitFor();
+    await page.getByRole("button", { name: "Revoke restic" }).press("Enter");
+    await page.getByText("S3 key “restic” revoked").waitFor();
     Object.assign(cluster.gateway, { s3Listener: () => ({ port: 9000, isSecure: false, publicUrl: "" }) });
   });
 
-  test("a phone is connected by keyboard with a QR code, and is seen to arrive", async () => {
+  test("a phone connects with a QR code, and the page reports the connection", async () => {
     await page.getByRole("link", { name: "Connect a device" }).press("Enter");
     await page.getByText("A phone can’t reach 127.0.0.1").waitFor();
     await page.getByRole("radio", { name: /^Finder/ }).press("ArrowRight");
-    await page.getByText("Windows won’t sign in at this address").waitFor();
+    await page.getByText("Windows can’t sign in at this URL").waitFor();
     await page.getByRole("radio", { name: /^Phone/ }).press("Space");
     await page.getByRole("button", { name: "Show the QR code" }).press("Enter");
-    await untilFocused(page.getByRole("group", { name: "What to enter" }));
+    await untilFocused(page.getByRole("group", { name: "Connection details" }));
     await page.getByRole("img", { name: /^QR code/ }).waitFor();
     const link = (await page.locator("a[href^='nc:']").getAttribute("href")) ?? "";
     const [, user, password, server] = /^nc:\/\/login\/user:(\w+)&password:([\w-]+)&server:(.*)$/.exec(link) ?? [];
@@ -140,10 +142,10 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     expect(await axeFindingsInBothThemes(page)).toEqual([]);
   });
 
-  test("an S3 program gets a key with its commands, and is seen to arrive", async () => {
+  test("an S3 client gets a key and example commands, and the page reports the connection", async () => {
     await page.getByRole("radio", { name: /^S3/ }).press("Space");
-    await page.getByRole("button", { name: "Make a key" }).press("Enter");
-    await untilFocused(page.getByRole("group", { name: "What to enter" }));
+    await page.getByRole("button", { name: "Create S3 key" }).press("Enter");
+    await untilFocused(page.getByRole("group", { name: "Connection details" }));
     const { s3Keys } = cluster.gateway;
     const key = await s3Keys.find(await page.getByTestId("Access key").innerText(), undefined, cluster.scope());
     await page.getByRole("radio", { name: "aws", exact: true }).press("ArrowRight");
@@ -152,7 +154,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await expect.poll(() => commands.innerText()).toContain("endpoint=http://127.0.0.1:9000");
     await page.getByText("Waiting for the device").waitFor();
     if (key !== undefined) s3Keys.noteUse(key, "192.0.2.7");
-    await page.getByRole("status").getByText("S3 program is connected").waitFor();
+    await page.getByRole("status").getByText("S3 client is connected").waitFor();
     expect(await axeFindings(page)).toEqual([]);
   });
 
@@ -167,7 +169,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await phone.page.getByLabel("Password", { exact: true }).fill(seedAccount.password);
     await phone.page.keyboard.press("Enter");
     await phone.page.getByText("Nextcloud on iOS").waitFor();
-    await phone.page.getByText("If somebody sent you this link").waitFor();
+    await phone.page.getByText("If someone sent you this link").waitFor();
     expect(await axeFindings(phone.page)).toEqual([]);
     await phone.page.getByRole("button", { name: "Connect", exact: true }).tap();
     await phone.page.getByRole("heading", { name: "Connected" }).waitFor();
@@ -177,7 +179,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await phone.context.close();
   });
 
-  test("has no findings of axe, in both themes and on a phone", async () => {
+  test("passes the accessibility checks in both themes and on a phone", async () => {
     const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     await page.goto("/security");
     await page.getByText("This device").waitFor();
@@ -194,7 +196,24 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await page.keyboard.press("Escape");
   });
 
-  test("the other devices are signed out together, and a new password is asked for by the old one", async () => {
+  test("the buttons of suspended shares of the same folder have different accessible names", async () => {
+    const { masters } = cluster;
+    const { listSuspended } = masters.queries;
+    const credentials = ["Ada", "Ben"].map((detail) => ({
+      credentialId: detail,
+      kind: "share",
+      name: "/Trips",
+      detail,
+    }));
+    const suspended = create(ListSuspendedResponseSchema, { credentials });
+    masters.queries = { ...masters.queries, listSuspended: async () => suspended };
+    await page.reload();
+    for (const name of [/^Confirm .Trips.*Ada/, /^Confirm .Trips.*Ben/, /^Revoke .Trips.*Ada/])
+      await page.getByRole("button", { name }).waitFor();
+    masters.queries = { ...masters.queries, listSuspended };
+  });
+
+  test("all other devices can be signed out, and changing the password requires the current password", async () => {
     for (let count = 0; count < 3; count++) await cluster.signIn();
     await page.reload();
     await page.getByRole("button", { name: /^Sign out the other/ }).click();
@@ -203,9 +222,9 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     const change = async (oldPassword: string, newPassword: string): Promise<void> => {
       await page.getByLabel("Current password").fill(oldPassword);
       await page.getByLabel("New password").fill(newPassword);
-      await page.getByRole("button", { name: "Change the password" }).last().click();
+      await page.getByRole("button", { name: "Change password" }).last().click();
     };
-    await page.getByRole("button", { name: "Change the password" }).click();
+    await page.getByRole("button", { name: "Change password" }).click();
     await change("wrong password", "a newer password");
     await page.getByRole("alert").getByText("current password is incorrect").waitFor();
     await change(seedAccount.password, "short");

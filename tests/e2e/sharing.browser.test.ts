@@ -4,14 +4,14 @@ import { dropFiles, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.t
 import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { makeLink } from "./src/links.ts";
 
-describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
+describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
   let shown: ClusterPage;
   beforeAll(async () => {
     shown = await startClusterPage();
   });
   afterAll(() => shown.stop());
 
-  test("lines 1, 2, 4 and 10 to 12: two people share a folder, work in it, and stop", async () => {
+  test("an owner shares a folder, changes the other user's role, and removes their access", async () => {
     const parent = String((await shown.find("/Design/2026"))?.entryId);
     const store = (text: string) => shown.cluster.put("plan.txt", Buffer.from(text), { parent, conflict: "replace" });
     await store("first");
@@ -35,10 +35,10 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await dialog.getByText(`Shared with ${guest.email}.`).waitFor();
     expect(await axeFindings(owner, "[role=dialog]")).toEqual([]);
 
-    await rowOf(page, "2026").getByText(`${seedAccount.email} · you can view`).click();
+    await rowOf(page, "2026").getByText(`${seedAccount.email} · You can view`).click();
     await page.keyboard.press("Delete");
     await page.getByText("2026 is now hidden for you. Nothing was deleted.").waitFor();
-    await page.getByText("All is hidden").waitFor();
+    await page.getByText("All shared items are hidden").waitFor();
     await page.getByRole("button", { name: "Undo" }).click();
     await rowOf(page, "2026").dblclick();
     await rowOf(page, "plan.txt").click();
@@ -50,25 +50,25 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await page.getByText("You can’t add items to 2026").waitFor();
 
     await choose("menuitemradio", "Can edit");
-    await expect.poll(offered).toMatch(/Trash$/);
+    await expect.poll(offered).toMatch(/Move to trash$/);
     await dropFiles(page, [{ name: "plan.txt", text: "the guest's" }]);
     await page.getByRole("button", { name: "Replace" }).click();
     await store("the owner's");
     await page.getByRole("button", { name: "Upload 1 file" }).click();
-    await page.getByText(`${seedAccount.email} also replaced “plan.txt” meanwhile`).waitFor();
+    await page.getByText(`“plan.txt” was also replaced by ${seedAccount.email} in the meantime`).waitFor();
 
     await rowOf(page, "plan.txt")
       .getByRole("link")
       .dragTo(page.getByRole("treeitem", { name: "My files" }));
     const question = page.getByRole("dialog", { name: "Move “plan.txt” to My files?" });
-    await question.getByText(`The original goes to the trash of ${seedAccount.email}`).waitFor();
+    await question.getByText(`The original goes to ${seedAccount.email}’s trash`).waitFor();
     await question.getByText(`This move removes access for ${seedAccount.email}.`).waitFor();
     await question.getByRole("button", { name: "Move" }).click();
     await rowOf(page, "plan.txt").waitFor({ state: "detached" });
     await expect.poll(() => page.getByRole("button", { name: "Undo" }).count()).toBe(0);
 
     await choose("menuitemradio", "Can manage");
-    await dialog.getByText("can manage now").waitFor();
+    await dialog.getByText("can now manage").waitFor();
     await makeLink(page, "Drafts");
     const selected = page.getByRole("toolbar", { name: "Selected items" });
     await rowOf(page, "Drafts").click();
@@ -90,7 +90,18 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     expect(visitors.flatMap(({ problems }) => problems)).toEqual([]);
   });
 
-  test("a lock appears at once, says why a change is refused, and is broken by the owner", async () => {
+  test("the share dialog reports a failure to load team folders or the access review", async () => {
+    const { page, leave } = await shown.enter({ path: `/f/${(await shown.find("/Design"))?.entryId}` });
+    const refusal = { status: 403, json: { code: "permission_denied", message: "Refused." } };
+    await page.route(/\/(ListTeamFolders|ReviewAccess)$/, (route) => route.fulfill(refusal));
+    await page.getByRole("button", { name: "Share", exact: true }).click();
+    const alerts = page.getByRole("dialog").getByRole("alert");
+    await alerts.filter({ hasText: "Your team folders could not be loaded." }).waitFor();
+    await alerts.filter({ hasText: "former managers could not be checked." }).waitFor();
+    await leave();
+  });
+
+  test("a lock appears immediately, explains why a change is refused, and can be broken by the owner", async () => {
     const { gateway, caller, scope } = shown.cluster;
     const parentId = await shown.makeFolder("Open documents");
     await shown.cluster.put("budget.txt", Buffer.from("first"), { parent: String(parentId) });
@@ -113,12 +124,12 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await page.getByText('"budget.txt" was locked by you on "Office laptop"').waitFor();
 
     await dropFiles(page, [{ name: "budget.txt", text: "second" }]);
-    const taken = page.getByRole("region", { name: "Names that are taken" });
-    await taken.getByText("It is locked").waitFor();
+    const taken = page.getByRole("region", { name: "Name conflicts" });
+    await taken.getByText("The existing file is locked").waitFor();
     await expect
       .poll(() => taken.getByRole("group").getByRole("button").allInnerTexts())
       .toEqual(["Keep both", "Skip"]);
-    await taken.getByRole("button", { name: "Skip it" }).click();
+    await taken.getByRole("button", { name: "Skip this file" }).click();
 
     await row.click();
     await page.keyboard.press("Alt+Enter");

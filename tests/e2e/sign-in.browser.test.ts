@@ -32,7 +32,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await cluster.stop();
   });
 
-  /** A new account that gave its password and is asked for the code. */
+  /** Creates an account and enters its password, so that the page asks for a code. */
   async function passwordGiven(
     email: string,
     options: Partial<Parameters<typeof openVisitor>[1]> = {},
@@ -50,7 +50,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await page.getByRole("heading", { name: "Enter the code" }).waitFor();
     return visitor;
   }
-  /** The code of the `count`th message to an address, as an administrator sees it. Messages are sent in the background. */
+  /** Waits for the `count`th message to a recipient, and reads its code from the administrator's outbox. */
   async function codeFor(to: string, count = 1): Promise<string> {
     const textsTo = async (): Promise<readonly string[]> => {
       const { messages } = await apiOf(cluster.gateway, cluster.caller, cluster.scope()).listOutbox({
@@ -63,9 +63,9 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     return must(/^\d{3} \d{3}/.exec(newest)?.[0], "a message begins with its code");
   }
 
-  test("works by keyboard alone, after a wrong code", async () => {
+  test("works with the keyboard alone, even after an incorrect code", async () => {
     const { page, problems } = await passwordGiven("mirte@example.org");
-    await page.getByText("We sent six digits to m•••@example.org").waitFor();
+    await page.getByText("We sent a six-digit code to m•••@example.org").waitFor();
     const code = await codeFor("mirte@example.org");
     await untilFocused(page.getByRole("textbox"));
     await page.keyboard.type(`${code.slice(0, -1)}${(Number(code.at(-1)) + 1) % 10}`);
@@ -78,7 +78,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     expect(problems).toEqual([]);
   });
 
-  test("is possible with the help of an administrator where nothing can be sent", async () => {
+  test("an administrator can read the code from the outbox if it could not be sent", async () => {
     const { page } = await passwordGiven("joost@example.org");
     const admin = await openVisitor(browser, { url: cluster.origin });
     onTestFinished(() => admin.context.close());
@@ -93,24 +93,24 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await page.getByRole("grid").waitFor();
   });
 
-  test("offers another factor and another code, on a phone too, and going back", async () => {
+  test("on a phone, the user can switch to another factor or go back to the password", async () => {
     const { page } = await passwordGiven("sanne@example.org", {
       width: 390,
       height: 844,
       isTouch: true,
       theme: "dark",
     });
-    await page.getByText(/You can ask for another code in \d+ s/).waitFor();
+    await page.getByText(/You can request another code in \d+ s/).waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
     await page.getByRole("button", { name: "Send a code to +49•••78" }).tap();
-    await page.getByText("We sent six digits to +49•••78").waitFor();
-    await page.getByRole("button", { name: "Sign in as somebody else" }).tap();
+    await page.getByText("We sent a six-digit code to +49•••78").waitFor();
+    await page.getByRole("button", { name: "Sign in with another account" }).tap();
     await page.getByLabel("E-mail").waitFor();
     await page.getByLabel("E-mail").fill("sanne@example.org");
     await page.getByLabel("Password", { exact: true }).fill(password);
     await page.getByRole("button", { name: "Sign in" }).tap();
-    // As a phone fills in what it finds in a message.
+    // A phone's autofill can insert the whole message, not just the code.
     await page.getByLabel("Code").fill(`Your code: ${await codeFor("sanne@example.org", 2)}`);
     await page.getByRole("grid").waitFor();
   });

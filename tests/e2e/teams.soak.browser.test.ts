@@ -5,7 +5,7 @@ import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
 import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
-/** The pages for what `packages/cli/src/commands/team.io.test.ts` does on the command line. The tests run in order. */
+/** The web app's counterpart of `packages/cli/src/commands/team.io.test.ts`. The tests run in order. */
 describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", () => {
   let shown: ClusterPage;
   let admin: Page;
@@ -30,7 +30,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
   };
   const idOf = async (path: string) => must(await shown.find(path), "the entry is there").entryId;
 
-  test("a group manages a team folder, and its member has the trash", async () => {
+  test("a member of a group that manages a team folder can restore from its trash", async () => {
     await press(admin, "New group");
     await fill("Name", "Board");
     await submit("Create group");
@@ -55,7 +55,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await expect.poll(() => shown.names("/Shared with me/Studio")).toEqual(["Drafts"]);
   });
 
-  test("line 5: a folder is offered and accepted, and its former owner's open page follows", async () => {
+  test("a folder is offered and accepted, and the former owner's open page updates", async () => {
     await goWithin(member, "/shared");
     await goWithin(admin, `/f/${await idOf("/Recipes")}`);
     await press(admin, "Share");
@@ -69,7 +69,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await admin.getByRole("navigation", { name: "Breadcrumb" }).getByText("Shared with me").waitFor();
   });
 
-  test("line 5: the administrator sees what an account shares, and ends it with the account", async () => {
+  test("an administrator sees an account's shares, and removes them when disabling the account", async () => {
     await goWithin(admin, "/admin/people");
     await choose(guest.email, "Groups");
     await admin.getByRole("checkbox", { name: "Board" }).uncheck();

@@ -25,10 +25,10 @@ const sha256 = (bytes: Uint8Array | undefined) =>
     .update(bytes ?? new Uint8Array())
     .digest("hex");
 
-/** Of the sizes and rates below. In a soak, parts have their usual 8 MiB. */
+/** The unit of the sizes and rates in these tests. In a soak run, parts have their usual size of 8 MiB. */
 const unitBytes = inject("isSoak") ? 2 ** 20 : 2 ** 15;
 
-describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
+describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
   let shown: ClusterPage;
   let visitor: Visitor;
   let folder: string;
@@ -51,7 +51,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await visitor.leave();
   });
 
-  /** Draws all rows of the top folder. It makes every frame costly. */
+  /** Enlarges the window so that all rows of the root folder are rendered. This makes every frame slower. */
   const showAllRows = () => visitor.page.setViewportSize({ width: 1280, height: 1800 });
   const stored = (name: string) => shown.read(`/${name}`);
   const uploadCommands = (kind: string) => shown.cluster.commands.filter((name) => name === kind).length;
@@ -92,7 +92,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await expect.poll(async () => (await stored("dropped two.txt"))?.length).toBe(2);
   });
 
-  test("a dropped folder keeps its tree, empty folders too", async () => {
+  test("a dropped folder keeps its structure, including empty folders", async () => {
     await mkdir(join(folder, "tree/a/b"), { recursive: true });
     await mkdir(join(folder, "tree/nothing"));
     // Chromium lists a folder in pages of 100.
@@ -109,7 +109,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await rowOf(visitor.page, "top.txt").waitFor();
   });
 
-  test("a large file goes in parts, shows progress, pauses, resumes, and arrives byte for byte", async () => {
+  test("a large file is uploaded in parts, shows progress, can be paused and resumed, and is stored intact", async () => {
     const bytes = randomBytes(30 * unitBytes + 1);
     await writeFile(join(folder, "large.bin"), bytes);
     const { page } = visitor;
@@ -126,9 +126,9 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     expect(sha256(await stored("large.bin"))).toBe(sha256(bytes));
   });
 
-  // `npm test` has retries in upload-queue.test.ts.
+  // In `npm test`, upload-queue.test.ts covers retries.
   if (inject("isSoak"))
-    test("failed requests are retried without the user", async () => {
+    test("failed requests are retried automatically", async () => {
       let failCount = 0;
       const fail = { status: 503, json: { kind: "unavailable", message: "No node takes it now. Nothing was stored." } };
       await visitor.page.route(/api\/v1\/files\?/, (route) =>
@@ -136,7 +136,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
       );
       await writeFile(join(folder, "stubborn.txt"), "third time lucky");
       await choose(visitor.page, join(folder, "stubborn.txt"));
-      await visitor.page.getByText("Trying again soon").waitFor();
+      await visitor.page.getByText("Retrying soon").waitFor();
       await visitor.page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
       expect((await stored("stubborn.txt"))?.toString()).toBe("third time lucky");
     });
@@ -152,7 +152,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await choose(page, join(folder, "resumed.bin"));
     const partCount = () => uploadCommands("storeUploadPart") - partsAtFirst;
     await expect.poll(partCount).toBe(2);
-    // Three parts are sent at once, so the page asks for the fifth when it knows of both.
+    // Three parts are sent in parallel, so the request for the fifth part shows that the first two are confirmed.
     await expect.poll(() => passCount).toBe(-3);
     page.on("dialog", (dialog) => void dialog.accept().catch(() => undefined));
     await page.reload();
@@ -171,9 +171,9 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     ["before the upload is resumed", "127.0.0.1", true],
     ["during an upload over plain HTTP", "drive.lan", false],
   ] as const;
-  // `npm test` has a change during an upload in upload-queue.test.ts.
+  // In `npm test`, upload-queue.test.ts covers a change during an upload.
   test.each(inject("isSoak") ? changes : changes.slice(0, 1))(
-    "a file that changes %s and keeps its size and date is stored as it is then",
+    "a file that changes %s but keeps its size and date is stored with its new content",
     async (name, host, isReloaded) => {
       if (host !== "127.0.0.1") {
         await visitor.leave();
@@ -247,7 +247,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await gateway.files(caller, scope()).remove({ path: "/Tagged" }, { isPermanent: true });
   });
 
-  test("the user is asked once about names with other content, after the comparison; other uploads continue", async () => {
+  test("the user is asked once about conflicting files after they are compared, while other uploads continue", async () => {
     const { page } = visitor;
     await shown.cluster.store("same.txt", Buffer.from("as it is"));
     const compared = Promise.withResolvers<void>();
@@ -258,12 +258,12 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
       { name: "todo.txt", text: "newer too" },
       { name: "unrelated.txt", text: "u" },
     ]);
-    const table = page.getByRole("region", { name: "Names that are taken" });
-    await table.getByText("2 names are already here").waitFor();
+    const table = page.getByRole("region", { name: "Name conflicts" });
+    await table.getByText("2 files already exist").waitFor();
     await expect.poll(async () => (await stored("unrelated.txt"))?.length).toBe(1);
     await table.getByRole("button", { name: "Comparing…", disabled: true }).waitFor();
     compared.resolve();
-    await page.getByText("Same content. Nothing to upload.").waitFor();
+    await page.getByText("An identical file already exists").waitFor();
     expect(await axeFindings(page)).toEqual([]);
     const choice = table.getByRole("group", { name: "What to do with todo.txt" });
     await choice.getByRole("button", { name: "Replace" }).click();
@@ -293,7 +293,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await page.getByText(/files? uploaded$/).waitFor();
   });
 
-  test("over plain HTTP an upload that was cut short says so, only then and only to its owner", async () => {
+  test("over plain HTTP, an upload is reported as interrupted only after it stopped, and only to its owner", async () => {
     const url = shown.cluster.origin.replace("127.0.0.1", "drive.lan");
     await visitor.leave();
     visitor = await shown.visit({ url });
@@ -309,7 +309,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await page.route(/api\/v1\/files\?/, (route) => (passCount-- > 0 ? route.continue() : undefined));
     await dropPaths(page, [join(folder, "Manual")]);
     await page.getByText("3 of 7 files").waitFor();
-    // What a tab leaves behind that crashed: a record, and nobody who answers for it.
+    // Simulate a crashed tab, which leaves a saved batch that no open tab is running.
     await page.evaluate(() => {
       const [, text] = Object.entries<string>(localStorage).find(([key]) => key.startsWith("holdfast.batch.")) ?? [];
       const crashed = text?.replace(/"batchKey":"\w+"/, '"batchKey":"0"').replace("Manual", "Crashed");
@@ -338,12 +338,12 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await cardsOf(page).waitFor();
     await dropPaths(page, [join(folder, "Manual")]);
     await page.getByText("4 files uploaded").waitFor();
-    await page.getByText("3 identical files were already here").waitFor();
+    await page.getByText("3 identical files already exist").waitFor();
     await expect.poll(() => cardsOf(page).count()).toBe(0);
     expect(await shown.names("/Shelf/Manual")).toHaveLength(7);
   });
 
-  // `npm test` cancels in upload-queue.test.ts, and on the storage page above.
+  // In `npm test`, upload-queue.test.ts and the Storage page test cover cancelling.
   if (inject("isSoak"))
     test("a cancelled upload leaves nothing behind", async () => {
       const { page } = visitor;

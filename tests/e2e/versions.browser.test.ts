@@ -165,10 +165,10 @@ describe.skipIf(mustSkipBrowser("versions"))("version history, folder sizes and 
     await page.getByRole("button", { name: "Empty the trash" }).click();
     await page.getByRole("button", { name: "Delete permanently" }).click();
     await page.getByText("No files").waitFor();
-    await page.getByRole("button", { name: "Thin out" }).click();
+    await page.getByRole("button", { name: "Delete older versions" }).click();
     await page.getByRole("radio", { name: "All older versions", checked: true }).waitFor();
     await page.getByRole("button", { name: "Delete permanently" }).click();
-    await page.getByRole("heading", { name: "Nothing to clear up" }).waitFor();
+    await page.getByRole("heading", { name: "Nothing to clean up" }).waitFor();
     expect(await shown.read("/diary.txt")).toHaveLength(8);
   });
 });

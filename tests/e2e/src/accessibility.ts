@@ -7,7 +7,7 @@ const axePath = createRequire(import.meta.resolve("@axe-core/playwright")).resol
 
 const standards = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
 const allRules = { type: "tag", values: standards } as const;
-/** Those of `allRules` that look at colours. */
+/** The rules in `allRules` that depend on colours. */
 const colourRules = { type: "rule", values: ["color-contrast", "link-in-text-block"] } as const;
 
 /** Returns all findings of axe for the page or a part of it. */
@@ -22,20 +22,20 @@ export async function axeFindings(
     const ending = document.getAnimations().filter(({ effect }) => Number(effect?.getComputedTiming().endTime) < 1000);
     await Promise.allSettled(ending.map(({ finished }) => finished));
   });
-  // AxeBuilder would send and compile its 1.3 MB twice in every call. Once for a document is enough.
+  // AxeBuilder would send and compile its 1.3 MB script twice in every call, although once per document is enough.
   const isOneFrame = page.frames().length === 1;
   if (isOneFrame && !(await page.evaluate(() => "axe" in window))) await page.evaluate(readFileSync(axePath, "utf8"));
   const { violations } = await new AxeBuilder(isOneFrame ? { page, axeSource: "undefined" } : { page })
     // The page has no frames of other origins, for which axe would open a second tab.
     .setLegacyMode()
-    // Axe does not describe the thousands of elements that pass.
+    // Report only violations, so that axe does not describe the thousands of elements that pass.
     .options({ resultTypes: ["violations"], runOnly: { type: rules.type, values: [...rules.values] } })
     .include(part)
     .analyze();
   return violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.target.join(" ")).join(", ")}`);
 }
 
-/** The same for a visitor whose system goes dark and light again. Each finding begins with its theme. */
+/** Like `axeFindings`, but checks both the dark and the light theme. Each finding starts with the name of its theme. */
 export async function axeFindingsInBothThemes(page: Page, part?: string): Promise<string[]> {
   const findings: string[] = [];
   for (const colorScheme of ["dark", "light"] as const) {

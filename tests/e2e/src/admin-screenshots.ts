@@ -4,7 +4,7 @@ import path from "node:path";
 import { signIn, startLocalCluster, testUser } from "@holdfast/tests-conformance";
 import { launchBrowser, openVisitor, signInByCookie } from "./browser.ts";
 
-/** Creates the pictures of the Admin page from a real cluster: `node tests/e2e/src/admin-screenshots.ts [folder]`. */
+/** Takes screenshots of the Admin pages on a real cluster: `node tests/e2e/src/admin-screenshots.ts [folder]`. */
 const folder = path.resolve(process.argv[2] ?? path.join(import.meta.dirname, "../../../docs/images"));
 await mkdir(folder, { recursive: true });
 const cluster = await startLocalCluster({
@@ -14,7 +14,7 @@ const browser = await launchBrowser({ isWhole: true });
 try {
   const edge = await signIn(cluster.origin);
   for (let number = 1; number <= 24; number++) await edge.put(`Film ${number}.mp4`, randomBytes(3_000_000));
-  // Slow enough to be seen.
+  // Slow down the repair, so that the screenshot shows it in progress.
   const command = { command: { case: "setTuning" as const, value: { repairBytesPerSecond: 600_000n } } };
   await edge.admin.changeFleet({ requestId: randomBytes(16).toString("hex"), command });
   const visitor = await openVisitor(browser, { url: cluster.origin });

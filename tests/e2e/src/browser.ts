@@ -10,7 +10,7 @@ const candidates = [
   "/usr/bin/chromium-browser",
   "/usr/bin/google-chrome",
 ];
-/** The same engine without tabs and toolbars, which a whole Chromium draws for every visitor even when it is headless. */
+/** Chromium without tabs and toolbars. The full browser renders those for every visitor, even in headless mode. */
 const headlessShell = "/usr/bin/chromium-headless-shell";
 const flags = [
   "--no-sandbox",
@@ -22,12 +22,18 @@ const flags = [
   "--disable-sync",
 ];
 
-/** In `npm test` a page is gone before optimized code pays. Soaks and measurements run scripts as a user's browser does. */
+/**
+ * In `npm test`, pages close before optimising their scripts would pay off. Soak runs and benchmarks use the normal
+ * optimiser.
+ */
 const isShortLived = process.env["VITEST"] !== undefined && process.env["SOAK_SEED"] === undefined;
 
-/** A whole Chromium loads these pages of its own for every visitor, which takes two seconds. */
+/** The full Chromium loads these internal pages for every visitor, which takes two seconds. */
 const unusedFeatures = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "InitialWebUI", "PreloadTopChromeWebUI"];
-/** Chromium reads only the last `--disable-features`, so ours repeats those of Playwright that matter here. */
+/**
+ * Chromium reads only the last `--disable-features` flag, so this list repeats the Playwright defaults that matter
+ * here.
+ */
 const disturbingFeatures = [
   "AvoidUnnecessaryBeforeUnloadCheckSync",
   "DestroyProfileOnBrowserClose",
@@ -44,7 +50,10 @@ const disturbingFeatures = [
   "PreconnectToSearch",
 ];
 
-/** Delays the page's scripts and calls, so that a test which acts before the page is there fails on a fast machine too. */
+/**
+ * Delays the page's scripts and requests, so that a test that acts before the page is ready also fails on a fast
+ * machine.
+ */
 const latencyMs = Number(process.env["HOLDFAST_TEST_LATENCY_MS"] ?? 0);
 
 /** Path of Chromium; undefined if it is not installed. */
@@ -60,13 +69,16 @@ export function mustSkipBrowser(suite: string): boolean {
 }
 
 export interface BrowserOptions {
-  /** Names that lead to 127.0.0.1. Unlike localhost, they are no secure context without HTTPS. */
+  /** Host names that resolve to 127.0.0.1. Unlike localhost, they are not a secure context without HTTPS. */
   readonly localNames?: readonly string[];
-  /** The port to which all ports of these names lead. */
+  /** The port that receives all requests to `localNames`, whichever port their URL has. */
   readonly localPort?: number;
-  /** For tests of what the headless shell lacks: the PDF viewer, and the rules for downloads and passkeys. */
+  /**
+   * Starts the full browser, for features that the headless shell lacks: the PDF viewer and the rules for downloads and
+   * passkeys.
+   */
   readonly isWhole?: boolean;
-  /** Home folder, in which Chromium looks for the authorities that its user trusts. */
+  /** The home folder, where Chromium looks for trusted certificate authorities. */
   readonly home?: string;
 }
 
@@ -94,15 +106,16 @@ export function launchBrowser({
   });
 }
 
-/** `problems` has all errors of the page; tests expect it to be empty. */
+/** A browser tab for one test user. `problems` collects the page's errors, and tests expect it to be empty. */
 export interface Visitor {
   readonly context: BrowserContext;
   readonly page: Page;
   readonly problems: string[];
   /**
-   * Ends the visit while the server still runs, and keeps the tab for the next visitor with the same options, which halves
-   * the cost of a short test. Cookies, storage, history, routes, listeners and other tabs are gone then; the HTTP cache
-   * and compiled scripts stay. So do init scripts, clocks and DevTools sessions: after those, close `context` instead.
+   * Ends the visit and keeps the tab for the next visitor with the same options, which halves the cost of a short test.
+   * Call it while the server is still running. It clears cookies, storage, history, routes, listeners and other tabs,
+   * but keeps the HTTP cache and compiled scripts. It also keeps init scripts, clocks and DevTools sessions, so a test
+   * that uses those must close `context` instead.
    */
   readonly leave: () => Promise<void>;
 }
@@ -116,13 +129,13 @@ interface VisitorOptions {
   readonly isTouch?: boolean;
   /** The browser's language. The default is "en-GB". */
   readonly locale?: string;
-  /** Default: the visitor prefers reduced motion, which saves the browser frames. */
+  /** Enables animations. By default, the visitor prefers reduced motion, so that the browser renders fewer frames. */
   readonly hasMotion?: boolean;
 }
 
 type Settings = ReturnType<typeof settingsOf>;
 
-/** Tabs that visitors have left, each in a context of its own. */
+/** The tabs that are free for reuse, each in its own browser context. */
 const freeTabs = new Map<Page, Settings>();
 
 /** Opens a page for a new visitor, or in a second tab of an existing one. */
@@ -176,7 +189,7 @@ async function freeTab(page: Page, settings: Settings): Promise<void> {
     context.removeAllListeners(event);
   }
   await context.setOffline(false);
-  // A document without scripts. At about:blank, Chromium would end the process that has the compiled ones.
+  // Load a document without scripts. On about:blank, Chromium would end the process that holds the compiled scripts.
   await page.goto(`${settings.baseURL.replace(/\/$/, "")}/healthz`);
   const session = await context.newCDPSession(page);
   const { origin } = new URL(settings.baseURL);
@@ -196,7 +209,7 @@ async function freeTab(page: Page, settings: Settings): Promise<void> {
   freeTabs.set(page, settings);
 }
 
-/** Dialogs and menus take the focus in an animation frame, so those come late as well. */
+/** Adds latency to the page. Animation frames are delayed too, because dialogs and menus take the focus in them. */
 async function slowDown(page: Page): Promise<void> {
   await page.route(/\/assets\/|\/holdfast\./, (route) => delay(latencyMs).then(() => route.fallback()));
   await page.addInitScript((delayMs) => {
@@ -206,20 +219,20 @@ async function slowDown(page: Page): Promise<void> {
 }
 
 /**
- * Goes to a path of the Drive as a link does; `page.goto` starts the page anew, which costs as much as ten clicks. The old
- * view stays until the new one is loaded, so wait next for something that only the new one has.
+ * Navigates within the web app, as a link does. `page.goto` would reload the app, which costs as much as ten clicks.
+ * The old view stays until the new view has loaded, so wait for an element that only the new view has.
  */
 export async function goWithin(page: Page, path: string): Promise<void> {
   // The router follows the history.
   await page.evaluate((to) => history.pushState({}, "", to), path);
 }
 
-/** Waits until the page has put the focus on the element or into it. Call it before keys that are meant for it. */
+/** Waits until the focus is on or inside an element. Call it before pressing keys that are meant for that element. */
 export function untilFocused(locator: Locator): Promise<void> {
   return locator.and(locator.page().locator(":focus-within")).waitFor();
 }
 
-/** Signs in through the form and waits for the list. `url`: address of the Drive if it is under a path. */
+/** Signs in through the form and waits for the file list. Pass `url` if the web app is served under a path prefix. */
 export async function signIn(
   page: Page,
   account: { readonly email: string; readonly password: string },
@@ -232,7 +245,7 @@ export async function signIn(
   await page.getByRole("grid").waitFor();
 }
 
-/** Gives a visitor the cookie of a new session, for tests in which signing in is not the subject. */
+/** Signs a visitor in by setting a session cookie, for tests that are not about signing in. */
 export async function signInByCookie(
   { context }: Pick<Visitor, "context">,
   account: { readonly email: string; readonly password: string },

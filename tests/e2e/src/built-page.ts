@@ -11,7 +11,7 @@ export const distFolder = join(webFolder, "dist");
 
 let built: Promise<void> | undefined;
 
-/** Builds the page if its sources have changed. Each process looks once. */
+/** Builds the web app if its sources have changed. Each process checks only once. */
 export function ensureBuiltPage(): Promise<void> {
   return (built ??= buildIfStale());
 }

@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { surveyDisks } from "../../chaos/src/verify/chunk-walker.ts";
 
-/** What page, command line and metrics all tell. Sizes are rounded as the page rounds them. */
+/** The figures that the Admin pages, the CLI and the metrics all report. Sizes are rounded as on the Admin pages. */
 interface Figures {
   /** "12 chunks, 24 MB" by node. */
   readonly nodes: Readonly<Record<string, string>>;
@@ -15,14 +15,14 @@ interface Figures {
   readonly furtherReplicas: string;
   /** Size of the missing replicas. */
   readonly toRepair: string;
-  /** Within a tenth of what the file system says, since other programs write there too. */
+  /** Whether the free space is within 10% of the file system's figure. Other processes write to the same disk. */
   readonly isFreeSpaceRight: boolean;
 }
 
-/** A cluster of `npm start` with three replicas and without trash, and the ways to ask it. */
+/** A cluster started by `npm start` with three replicas and no trash, and the interfaces that report its state. */
 export interface Witnesses {
   readonly cluster: LocalCluster;
-  /** On the overview. */
+  /** A page that shows the Admin overview. */
   readonly page: Page;
   readonly holdfast: CommandLine;
   readonly edge: EdgeClient;
@@ -31,7 +31,10 @@ export interface Witnesses {
 const nodeNames = ["node-1", "node-2", "node-3", "node-4"];
 const notKnown = "chunks not known";
 
-/** Waits until page, `admin status` and metrics each tell what a count of the chunk files on the running nodes finds. */
+/**
+ * Waits until the Admin overview, `admin status` and the metrics all match a count of the chunk files on the running
+ * nodes.
+ */
 export async function expectTrueFigures(witnesses: Witnesses, deadName = ""): Promise<Figures> {
   const { status } = await witnesses.edge.admin.getStatus({});
   const count = () => countOnDisks(witnesses.cluster, status?.clusterId ?? "", deadName);
@@ -41,7 +44,7 @@ export async function expectTrueFigures(witnesses: Witnesses, deadName = ""): Pr
       .poll(
         async () => {
           const told = await read(witnesses);
-          // Replicas may still have been on their way.
+          // Count again, because replicas may still have been in transit.
           if (JSON.stringify(told) !== JSON.stringify(counted)) counted = await count();
           expect(told, read.name).toEqual(counted);
           return true;

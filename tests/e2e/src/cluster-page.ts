@@ -11,7 +11,7 @@ import { ensureBuiltPage } from "./built-page.ts";
 
 export { guest, seedAccount } from "../../../packages/web/dev/cluster.ts";
 
-/** What a new node needs on its disk in order to join. */
+/** The free space that a new node needs in order to join. */
 const startBytes = 65_536;
 
 type VisitorOptions = Partial<Parameters<typeof openVisitor>[1]>;
@@ -20,39 +20,45 @@ type PageCluster = Awaited<ReturnType<typeof startPageCluster>>;
 
 type ClusterPageOptions = Parameters<typeof startPageCluster>[0] & { readonly browser?: Browser };
 
-/** The built page on a cluster in this process, and a browser to look at it. */
+/** The built web app, served by a cluster that runs in this process, together with a browser. */
 export interface ClusterPage {
   readonly browser: Browser;
   readonly cluster: PageCluster;
-  /** What is at a path; undefined when there is nothing. */
+  /** Returns the entry at a path, or undefined if there is none. */
   find(path: string): Promise<Entry | undefined>;
-  /** Names in a folder, in order. */
+  /** Returns the names in a folder, in order. */
   names(path: string): Promise<readonly string[]>;
-  /** Bytes of the file at a path; undefined when there is none. */
+  /** Returns the content of the file at a path, or undefined if there is none. */
   read(path: string): Promise<Buffer | undefined>;
-  /** Makes a folder, as somebody else does at the same time; answers its id. */
+  /** Creates a folder without using the browser, and returns its id. */
   makeFolder(name: string, parentId?: bigint): Promise<bigint>;
-  /** A command to the fleet, as another administrator gives it. */
+  /** Sends a fleet command without using the browser. */
   administer(command: NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>): Promise<void>;
   /** The nodes as the leader sees them now. */
   nodes(): Promise<readonly Node[]>;
   /** The id of the node with this name. */
   nodeId(name: string): Promise<number>;
-  /** Fills the disks of all nodes with something else, so that replicas stay, and waits until the leader knows. */
+  /**
+   * Fills every node's disk with unrelated data, which leaves its replicas intact, and waits until the leader has
+   * noticed.
+   */
   fillDisks(): Promise<void>;
   freeDisks(): void;
-  /** What the leader says of the fleet now. */
+  /** Returns the leader's current view of the fleet. */
   fleet(): Promise<GetFleetResponse>;
-  /** Ends every session but the one that tests look with. */
+  /** Signs out every session except the one that the test's API calls use. */
   endOtherSessions(): Promise<void>;
-  /** A new visitor who is signed in, by default as `seedAccount`, and sees the list or has gone to `path`. */
+  /** Opens a signed-in visitor, by default as `seedAccount`, on the file list or on `path`. */
   enter(options?: VisitorOptions & { readonly path?: string; readonly account?: typeof seedAccount }): Promise<Visitor>;
-  /** A visitor who is not. */
+  /** Opens a visitor who is not signed in. */
   visit(options?: VisitorOptions): Promise<Visitor>;
   stop(): Promise<void>;
 }
 
-/** Builds what is missing and starts both. A `browser` that is given is used, and at the end only its visitors leave; their tabs serve the next cluster on the same `port`. */
+/**
+ * Builds the web app if necessary, and starts a cluster and a browser. If you pass a `browser`, it stays open after
+ * `stop`, and the next cluster on the same `port` reuses its tabs.
+ */
 export async function startClusterPage({ browser: given, ...options }: ClusterPageOptions = {}): Promise<ClusterPage> {
   await ensureBuiltPage();
   const cluster = await startPageCluster(options);
@@ -143,7 +149,7 @@ async function fillDisks(cluster: PageCluster): Promise<void> {
   );
 }
 
-/** Limits how many bytes a page sends in a second. Returns a function that ends the limit. */
+/** Limits a page's upload speed. Returns a function that removes the limit. */
 export async function limitUploads(page: Page, bytesPerSecond: number): Promise<() => Promise<void>> {
   const session = await page.context().newCDPSession(page);
   await session.send("Network.emulateNetworkConditions", {

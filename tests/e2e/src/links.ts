@@ -4,16 +4,16 @@ import type { Locator, Page } from "playwright-core";
 export async function openLinks(page: Page, name: string): Promise<Locator> {
   await page.locator(`[data-row][data-name=${JSON.stringify(name)}]`).click({ button: "right" });
   await page.getByRole("menuitem", { name: /^Share/ }).click();
-  const section = page.getByRole("region", { name: "Links" });
+  const section = page.getByRole("region", { name: "Public links" });
   await section.getByRole("switch").first().waitFor();
   return section;
 }
 
-/** Makes a link to an entry in the list, closes the dialog again, and returns the link's address. */
+/** Creates a public link to an entry in the list, closes the dialog, and returns the link's URL. */
 export async function makeLink(page: Page, name: string): Promise<URL> {
   const section = await openLinks(page, name);
   await section.getByRole("switch").click();
-  const address = await section.getByLabel("Address").inputValue();
+  const address = await section.getByLabel("Link URL").inputValue();
   await page.keyboard.press("Escape");
   await section.waitFor({ state: "detached" });
   return new URL(address);

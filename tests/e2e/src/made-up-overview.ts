@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 
 const terabyte = 10n ** 12n;
 
-/** Gives a page these answers instead of its gateway's, to show it a cluster that is too large to start. */
+/** Replaces the gateway's overview response, so that a page can show a cluster that is too large to start in a test. */
 export async function answerOverview(page: Page, answer: () => Promise<GetOverviewResponse>): Promise<void> {
   await page.route(/GetOverview$/, async (route) =>
     route.fulfill({
@@ -15,7 +15,10 @@ export async function answerOverview(page: Page, answer: () => Promise<GetOvervi
   );
 }
 
-/** Machines "host-1" and so on with one node each, in three zones, with three warnings. The last `deadCount` are dead. */
+/**
+ * Builds an overview with three zones, three warnings and one node per machine. The last `deadCount` machines are
+ * offline.
+ */
 export function madeUpOverview(machineCount: number, deadCount = 0): GetOverviewResponse {
   const all = Array.from({ length: machineCount }, (_, place) => ({
     id: place + 1,

@@ -37,7 +37,7 @@ try {
   const screenMs = elapsedMs();
   const client = await page.context().newCDPSession(page);
   console.log(`${photoCount} photos: first thumbnail after ${firstMs} ms, a screen of them after ${screenMs} ms`);
-  // A wheel turned fast, and a scroll bar that is dragged.
+  // The two speeds simulate a fast mouse wheel and a dragged scroll bar.
   for (const stepPx of [100, 400]) {
     await page.reload();
     await pictures.first().waitFor();

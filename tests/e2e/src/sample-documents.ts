@@ -1,11 +1,11 @@
-/** The smallest documents that show what the viewer must get right. */
+/** Minimal documents that contain the cases that the viewer must handle correctly. */
 import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
 
 const schemas = "http://schemas.openxmlformats.org";
 const relation = `${schemas}/officeDocument/2006/relationships`;
 
-/** A zip whose files are stored as they are. Source: APPNOTE.TXT 4.3. */
+/** Builds an uncompressed zip file. Source: APPNOTE.TXT 4.3. */
 export function zipOf(files: Readonly<Record<string, string>>): Buffer {
   const shorts = (...values: number[]) => Buffer.from(Uint16Array.from(values).buffer);
   const longs = (...values: number[]) => Buffer.from(Uint32Array.from(values).buffer);
@@ -22,7 +22,7 @@ export function zipOf(files: Readonly<Record<string, string>>): Buffer {
   return Buffer.concat([body, directory, ...end]);
 }
 
-/** Each is a type and a target. Their ids are r0, r1 and so on. */
+/** Builds a relationships file from pairs of a type and a target. The ids are r0, r1 and so on. */
 function relationships(...all: readonly (readonly [string, string])[]): string {
   const lines = all.map(([type, target], index) => {
     const mode = type === "hyperlink" ? ' TargetMode="External"' : "";
@@ -39,7 +39,10 @@ function officeFile(main: string, type: string, parts: Readonly<Record<string, s
   });
 }
 
-/** Has "10-20" with a non-breaking hyphen, the moved word "Moved", and the link "Shop". A line feed follows the zip. */
+/**
+ * A Word document with "10-20" (with a non-breaking hyphen), the moved word "Moved" and the link "Shop". A line feed
+ * follows the zip data.
+ */
 export const letterDocx = Buffer.concat([
   officeFile("word/document.xml", "wordprocessingml.document", {
     "word/_rels/document.xml.rels": relationships(["hyperlink", "https://shop.example/lamps"]),
@@ -54,7 +57,7 @@ export const letterDocx = Buffer.concat([
 const sheetOf = (text: string) =>
   `<worksheet xmlns="${schemas}/spreadsheetml/2006/main"><sheetData><row r="1"><c r="A1" t="inlineStr"><is><t>${text}</t></is></c></row></sheetData></worksheet>`;
 
-/** Its first sheet, "Wages", is hidden. The second, "Prices", has "Lamp" in A1. */
+/** A workbook with two sheets: "Wages" is hidden, and "Prices" has "Lamp" in A1. */
 export const pricesXlsx = officeFile("xl/workbook.xml", "spreadsheetml.sheet", {
   "xl/_rels/workbook.xml.rels": relationships(["worksheet", "worksheets/a.xml"], ["worksheet", "worksheets/b.xml"]),
   "xl/workbook.xml": `<workbook xmlns="${schemas}/spreadsheetml/2006/main" xmlns:r="${relation}"><sheets><sheet name="Wages" sheetId="1" state="hidden" r:id="r0"/><sheet name="Prices" sheetId="2" r:id="r1"/></sheets></workbook>`,
@@ -75,7 +78,7 @@ export const talkPptx = Buffer.concat([
   Buffer.from("\n"),
 ]);
 
-/** Objects are numbered from 1, which is the catalog. */
+/** Builds a PDF from objects that are numbered from 1. The first object must be the catalog. */
 function pdfOf(objects: readonly string[], trailer = ""): Buffer {
   let body = "%PDF-1.7\n";
   let table = `xref\n0 ${objects.length + 1}\n0000000000 65535 f \n`;
@@ -90,7 +93,9 @@ function pdfOf(objects: readonly string[], trailer = ""): Buffer {
 const streamOf = (text: string) => `<< /Length ${text.length} >> stream\n${text}\nendstream`;
 const catalog = "<< /Type /Catalog /Pages 2 0 R >>";
 
-/** Three pages: "First", "Second", and "日本" in a font that needs a CMap. Nothing refers to its last 5 MB. */
+/**
+ * A PDF with three pages: "First", "Second", and "日本" in a font that needs a CMap. Its last 5 MB are unused padding.
+ */
 export function longPdf(): Buffer {
   const latin = "<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica >>";
   const japanese = `<< /Type /Font /Subtype /Type0 /BaseFont /Ryumin-Light /Encoding /90ms-RKSJ-H /DescendantFonts [<< /Type /Font /Subtype /CIDFontType0 /BaseFont /Ryumin-Light /CIDSystemInfo << /Registry (Adobe) /Ordering (Japan1) /Supplement 2 >> /FontDescriptor << /Type /FontDescriptor /FontName /Ryumin-Light /Flags 6 >> >>] >>`;
@@ -106,7 +111,10 @@ export function longPdf(): Buffer {
   ]);
 }
 
-/** Two empty pages behind a password. Source: Adobe's supplement to ISO 32000, extension level 3, algorithm 3.8. */
+/**
+ * A password-protected PDF with two empty pages. Source: Adobe's supplement to ISO 32000, extension level 3, algorithm
+ * 3.8.
+ */
 export function lockedPdf(password: string): Buffer {
   const zeros = (count: number) => "00".repeat(count);
   const user = createHash("sha256").update(password).update(Buffer.alloc(8)).digest("hex") + zeros(16);

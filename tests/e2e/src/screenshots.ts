@@ -7,7 +7,7 @@ import { launchBrowser, openVisitor, signIn } from "./browser.ts";
 import { makeLink } from "./links.ts";
 import { makeSampleFiles } from "./sample-files.ts";
 
-/** Creates the pictures of the Drive in README.md from a real cluster: `node tests/e2e/src/screenshots.ts [folder]`. */
+/** Takes the README's screenshots of the web app on a real cluster: `node tests/e2e/src/screenshots.ts [folder]`. */
 const folder = path.resolve(process.argv[2] ?? path.join(import.meta.dirname, "../../../docs/images"));
 await mkdir(folder, { recursive: true });
 const cluster = await startLocalCluster();
@@ -83,7 +83,7 @@ try {
 }
 process.exit();
 
-/** The list, with the replicas of a file. */
+/** Captures the file list with the replicas of a file. */
 async function shootDetails(page: Page): Promise<void> {
   await page.locator("[data-name='First light over the fells.jpg']").click();
   await page.getByRole("button", { name: "Show details" }).click();
@@ -94,7 +94,7 @@ async function shootDetails(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Clear the selection" }).click();
 }
 
-/** The share dialog of a folder in a shared one. */
+/** Captures the share dialog of a folder that is inside a shared folder. */
 async function shootSharing(outerId: bigint, innerId: bigint): Promise<void> {
   const { page } = await openVisitor(browser, { url: cluster.origin });
   await signIn(page, testUser);
@@ -111,7 +111,7 @@ async function shootSharing(outerId: bigint, innerId: bigint): Promise<void> {
     await page.getByRole("button", { name: "Grid", exact: true }).click();
     await page.getByRole("button", { name: "Share", exact: true }).click();
     await choose(name);
-    await dialog.getByRole("button", { name: "Their role" }).click();
+    await dialog.getByRole("button", { name: "Role" }).click();
     await page.getByRole("menuitemradio", { name: role }).click();
     await dialog.getByRole("button", { name: "Share", exact: true }).click();
     await dialog.getByRole("listitem").getByText(name).first().waitFor();
@@ -122,7 +122,7 @@ async function shootSharing(outerId: bigint, innerId: bigint): Promise<void> {
   await page.screenshot({ path: path.join(folder, "share.png") });
 }
 
-/** The public page of a folder, for a visitor without an account. */
+/** Captures the public link page of a folder, as a visitor without an account sees it. */
 async function shootLink(name: string): Promise<void> {
   const owner = await openVisitor(browser, { url: cluster.origin });
   await signIn(owner.page, testUser);

@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 
-/** Chromium's virtual authenticator: a platform one that knows its user, as a phone does. */
+/** Adds Chromium's virtual authenticator. Like a phone, it is built into the device and verifies the user. */
 export async function addAuthenticator(page: Page): Promise<void> {
   const session = await page.context().newCDPSession(page);
   await session.send("WebAuthn.enable");

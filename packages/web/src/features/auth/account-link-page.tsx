@@ -4,6 +4,7 @@ import type { OpenAccountLinkResponse } from "@holdfast/proto/drive/v1/drive";
 import { basePath } from "../../lib/base-path.ts";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { formText, submitHandler } from "../../lib/form-text.ts";
+import { t, tRich } from "../../lib/i18n.ts";
 import { useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -13,7 +14,7 @@ import { NameField } from "./name-field.tsx";
 import { NewPasswordField } from "./new-password-field.tsx";
 import { CodeStep } from "./code-step.tsx";
 
-/** `/invite#token` and `/reset#token`: somebody without a session chooses the password of their account. */
+/** The pages `/invite#token` and `/reset#token`, where a user who is not signed in chooses their password. */
 export function AccountLinkPage(): ReactNode {
   const [token] = useState(() => location.hash.slice(1));
   const { data: account, error } = useQuery({
@@ -24,7 +25,7 @@ export function AccountLinkPage(): ReactNode {
   return account === undefined ? null : <PasswordForm token={token} account={account} />;
 }
 
-/** Loads the web app from scratch, which discards the state of whoever was signed in before. */
+/** Loads the web app from scratch, which discards the state of any user who was signed in before. */
 function enter(): void {
   location.replace(basePath);
 }
@@ -46,32 +47,35 @@ function PasswordForm({ token, account }: PasswordFormProps): ReactNode {
     mutationFn: async (form: FormData) => {
       const password = formText(form, "password");
       await sessions.setPasswordByLink({ token, password, ...(isInvited ? { name: formText(form, "name") } : {}) });
-      // The password is set and the link used up: if signing in fails now, the page that opens next asks for the password.
+      // The password is now set and the link has been used. If signing in fails, the sign-in page opens next.
       const answer = await sessions.signIn({ email, password, channel: "browser" }).catch(ignoreHoldfastError);
       if (answer?.secondStep === undefined) enter();
       return answer?.secondStep;
     },
   });
   if (challenge !== undefined) return <CodeStep step={challenge} onSignedIn={async () => enter()} onLeave={enter} />;
+  const isSaving = isPending || isSuccess;
+  const welcome = name === "" ? t("Welcome") : t("Welcome, {name}", { name });
+  const submitLabel = isInvited ? t("Get started") : t("Save and sign in");
   return (
     <AuthCard
-      title={isInvited ? `Welcome${name === "" ? "" : `, ${name}`}` : "New password"}
+      title={isInvited ? welcome : t("Choose a new password")}
       lead={
         isInvited
-          ? "Choose a password, and your files have a place."
-          : "Your files stay as they are. You are signed out everywhere else."
+          ? t("Choose a password to finish setting up your account.")
+          : t("Your files are not affected. You will be signed out on all other devices.")
       }
     >
       <form className={styles["form"]} onSubmit={submitHandler(mutate)}>
         {isInvited && <NameField name={name} />}
         <div className={styles["field"]}>
-          <label htmlFor="email">E-mail</label>
+          <label htmlFor="email">{t("E-mail")}</label>
           <input id="email" name="email" type="email" autoComplete="username" value={email} readOnly />
         </div>
-        <NewPasswordField label={isInvited ? "Password" : "New password"} hasFocus={!isInvited || name !== ""} />
+        <NewPasswordField label={isInvited ? t("Password") : t("New password")} hasFocus={!isInvited || name !== ""} />
         {error !== null && <AuthFailure failure={explainFailure(error)} />}
-        <Button type="submit" look="primary" size="large" disabled={isPending || isSuccess}>
-          {isPending || isSuccess ? "Saving…" : isInvited ? "Start" : "Save and sign in"}
+        <Button type="submit" look="primary" size="large" disabled={isSaving}>
+          {isSaving ? t("Saving…") : submitLabel}
         </Button>
       </form>
     </AuthCard>
@@ -81,17 +85,19 @@ function PasswordForm({ token, account }: PasswordFormProps): ReactNode {
 function LinkFailure({ failure }: { readonly failure: Failure }): ReactNode {
   if (failure.kind !== "denied")
     return (
-      <AuthCard title="The link could not be checked" lead={`${failure.title}. Reload the page.`}>
-        <p className={styles["lead"]} />
+      <AuthCard title={t("The link could not be checked")} lead={failure.title}>
+        <p className={styles["lead"]}>{t("Reload the page to try again.")}</p>
       </AuthCard>
     );
   return (
     <AuthCard
-      title="This link does not work any more"
-      lead="It was used already, has expired, or a newer one took its place."
+      title={t("This link no longer works")}
+      lead={t("The link has already been used, has expired, or was replaced by a newer link.")}
     >
       <p className={styles["lead"]}>
-        Nothing was changed. Ask whoever sent it for a new one, or <a href={`${basePath}signin`}>sign in</a>.
+        {tRich("Ask the sender for a new link, or <link>sign in</link> if you already have a password.", {
+          link: (text) => <a href={`${basePath}signin`}>{text}</a>,
+        })}
       </p>
     </AuthCard>
   );

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { Kelp } from "../../ui/kelp.tsx";
 import styles from "./auth-picture.module.css";
 
@@ -18,14 +19,14 @@ export function AuthPicture(): ReactNode {
           </linearGradient>
         </defs>
         <Kelp widthPx={740} heightPx={780} everyPx={92} reach={1} seed={5} colour="var(--far)" />
-        <Photo x={104} y={168} turn={-5}>
+        <Photo x={104} y={168} rotationDegrees={-5}>
           <rect width="240" height="168" fill="url(#dusk)" />
           <circle cx="164" cy="62" r="10" fill="#fff6e2" />
           <path d="M0 98q40-30 82-14t74-10 84 22v72H0z" fill="#bd9db2" />
           <path d="M0 122q52-26 96-8t84-8 60 14v48H0z" fill="#77719b" />
           <path d="M0 146q60-20 120-6t120-4v32H0z" fill="#353f68" />
         </Photo>
-        <Photo x={404} y={318} turn={3}>
+        <Photo x={404} y={318} rotationDegrees={3}>
           <rect width="240" height="168" fill="url(#noon)" />
           <path d="M0 96l52-34 40 22 46-40 54 42 48-20v102H0z" fill="#8fa9ad" />
           <path d="M0 118q60-14 120-2t120-6v58H0z" fill="#40705f" />
@@ -42,7 +43,9 @@ export function AuthPicture(): ReactNode {
         <Kelp widthPx={740} heightPx={780} everyPx={146} reach={0.66} seed={9} colour="var(--near)" />
         <path d="M0 706q92-34 204-10t232 8 304-30v106H0z" fill="var(--near)" />
       </svg>
-      <figcaption>Kelp clings to its rock by a holdfast. Your files cling to several disks.</figcaption>
+      <figcaption>
+        {t("A holdfast anchors kelp to the rock. Holdfast keeps your files safe on several disks.")}
+      </figcaption>
     </figure>
   );
 }
@@ -50,14 +53,13 @@ export function AuthPicture(): ReactNode {
 interface PhotoProps {
   readonly x: number;
   readonly y: number;
-  /** The rotation in degrees. */
-  readonly turn: number;
+  readonly rotationDegrees: number;
   readonly children: ReactNode;
 }
 
-function Photo({ x, y, turn, children }: PhotoProps): ReactNode {
+function Photo({ x, y, rotationDegrees, children }: PhotoProps): ReactNode {
   return (
-    <g transform={`translate(${x} ${y}) rotate(${turn})`}>
+    <g transform={`translate(${x} ${y}) rotate(${rotationDegrees})`}>
       <rect x="-9" y="-9" width="258" height="186" rx="7" fill="var(--paper)" className={styles["lift"]} />
       {children}
     </g>

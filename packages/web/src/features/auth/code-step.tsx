@@ -4,6 +4,7 @@ import { useRef, useState, type ChangeEvent, type ReactNode } from "react";
 import type { CodeWay, SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { submitHandler } from "../../lib/form-text.ts";
+import { t, tRich } from "../../lib/i18n.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -16,7 +17,7 @@ interface CodeStepProps {
   readonly step: SecondStep;
   /** Called when the session has started. */
   readonly onSignedIn: () => Promise<void>;
-  /** Called to begin again with the password; `failure` says why if the user did not ask for it. */
+  /** Returns to the password form. `failure` gives the reason, unless the user chose to go back. */
   readonly onLeave: (failure?: Failure) => void;
 }
 
@@ -27,7 +28,10 @@ const icons: Readonly<Record<string, LucideIcon>> = {
   recovery: KeyRound,
 };
 
-/** Two-factor authentication: a code that was sent, one of an authenticator app, or a recovery code. */
+/**
+ * The second step of two-factor authentication. It asks for a code from a message or an authenticator app, or for a
+ * recovery code.
+ */
 export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNode {
   const [factorKind, setFactorKind] = useState(step.sentBy || (step.ways[0]?.kind ?? ""));
   const [code, setCode] = useState("");
@@ -70,10 +74,10 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
   const submit = submitHandler(() => isPending || enter(code));
 
   return (
-    <AuthCard title="Enter the code" lead={<Lead factor={step.ways.find(({ kind }) => kind === factorKind)} />}>
+    <AuthCard title={t("Enter the code")} lead={<Lead factor={step.ways.find(({ kind }) => kind === factorKind)} />}>
       <form className={styles["form"]} onSubmit={submit}>
         <div className={styles["field"]}>
-          <label htmlFor="code">{isRecovery ? "Recovery code" : "Code"}</label>
+          <label htmlFor="code">{isRecovery ? t("Recovery code") : t("Code")}</label>
           <input
             ref={field}
             id="code"
@@ -94,7 +98,7 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
         {failure !== undefined && <AuthFailure failure={failure} />}
         {isRecovery && (
           <Button type="submit" look="primary" size="large" disabled={isPending}>
-            Sign in
+            {t("Sign in")}
           </Button>
         )}
       </form>
@@ -104,7 +108,7 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
           .map((factor) => (
             <FactorItem key={factor.kind} icon={icons[factor.kind] ?? Mail}>
               {factor.kind === factorKind && secondsLeft > 0 ? (
-                <span>You can ask for another code in {secondsLeft} s</span>
+                <span>{t("You can request another code in {seconds} s", { seconds: secondsLeft })}</span>
               ) : (
                 <button
                   type="button"
@@ -112,19 +116,19 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
                   disabled={isPending}
                   onClick={() => chooseFactor(factor)}
                 >
-                  {factorWords(factor, factor.kind === factorKind)}
+                  {factorLabel(factor, factor.kind === factorKind)}
                 </button>
               )}
             </FactorItem>
           ))}
         {["email", "sms"].includes(factorKind) && (
           <FactorItem icon={Inbox}>
-            <span>Nothing came? Ask your administrator: codes that can't be sent wait in their outbox.</span>
+            <span>{t("No code? Ask your administrator, who can look up codes that could not be sent.")}</span>
           </FactorItem>
         )}
         <FactorItem icon={ArrowLeft}>
           <button type="button" className={styles["link"]} onClick={() => onLeave()}>
-            Sign in as somebody else
+            {t("Sign in with another account")}
           </button>
         </FactorItem>
       </ul>
@@ -133,13 +137,14 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
 }
 
 function Lead({ factor }: { readonly factor: CodeWay | undefined }): ReactNode {
-  if (factor?.kind === "authenticator") return "Your authenticator app shows six digits for Holdfast.";
-  if (factor?.kind === "recovery") return "One of the ten codes that you kept. Each works once.";
-  return (
-    <>
-      We sent six digits to <b>{factor?.sentTo}</b>
-    </>
-  );
+  if (factor?.kind === "authenticator")
+    return t("Enter the six-digit code that your authenticator app shows for Holdfast.");
+  if (factor?.kind === "recovery")
+    return t("Enter one of the recovery codes that you saved. Each code works only once.");
+  return tRich("We sent a six-digit code to <b>{recipient}</b>", {
+    recipient: factor?.sentTo,
+    b: (text) => <b>{text}</b>,
+  });
 }
 
 function FactorItem({ icon: Icon, children }: { readonly icon: LucideIcon; readonly children: ReactNode }): ReactNode {
@@ -151,8 +156,8 @@ function FactorItem({ icon: Icon, children }: { readonly icon: LucideIcon; reado
   );
 }
 
-function factorWords({ kind, sentTo }: CodeWay, isAgain: boolean): string {
-  if (kind === "authenticator") return "Use the authenticator app";
-  if (kind === "recovery") return "Use a recovery code";
-  return isAgain ? "Send another code" : `Send a code to ${sentTo}`;
+function factorLabel({ kind, sentTo }: CodeWay, isCurrent: boolean): string {
+  if (kind === "authenticator") return t("Use the authenticator app");
+  if (kind === "recovery") return t("Use a recovery code");
+  return isCurrent ? t("Send another code") : t("Send a code to {recipient}", { recipient: sentTo });
 }

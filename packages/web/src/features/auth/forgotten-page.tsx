@@ -2,6 +2,7 @@ import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
 import { formText, submitHandler } from "../../lib/form-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -12,7 +13,7 @@ import styles from "./auth.module.css";
 export function ForgottenPage(): ReactNode {
   const {
     mutate,
-    variables: askedFor,
+    variables: requestedEmail,
     error,
     isPending,
     isSuccess,
@@ -23,27 +24,33 @@ export function ForgottenPage(): ReactNode {
   if (isSuccess)
     return (
       <AuthCard
-        title="Look into your mail"
-        lead={`If ${askedFor} has an account here, a link for a new password is on its way. It works for an hour.`}
+        title={t("Check your e-mail")}
+        lead={t(
+          "If there is an account for {email}, you will receive a link to reset your password. The link expires in one hour.",
+          { email: requestedEmail },
+        )}
       >
         <p className={styles["lead"]} role="status">
-          Nothing came? Look among the unwanted mail, or ask an administrator for a link.
+          {t("If the e-mail does not arrive, check your spam folder or ask an administrator for a link.")}
         </p>
       </AuthCard>
     );
   return (
-    <AuthCard title="Forgotten password" lead="You get a link by e-mail, with which you choose a new one.">
+    <AuthCard
+      title={t("Reset your password")}
+      lead={t("Enter your e-mail address, and we will send you a link to choose a new password.")}
+    >
       <form className={styles["form"]} onSubmit={submit}>
         <div className={styles["field"]}>
-          <label htmlFor="email">E-mail</label>
+          <label htmlFor="email">{t("E-mail")}</label>
           <input id="email" name="email" type="email" autoComplete="username" required autoFocus />
         </div>
         {error !== null && <AuthFailure failure={explainFailure(error)} />}
         <Button type="submit" look="primary" size="large" disabled={isPending}>
-          {isPending ? "Asking…" : "Send the link"}
+          {isPending ? t("Sending…") : t("Send reset link")}
         </Button>
         <Link to="/signin" className={styles["link"]}>
-          Back to signing in
+          {t("Back to sign-in")}
         </Link>
       </form>
     </AuthCard>

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { PasswordInput } from "../../ui/password-input.tsx";
 import styles from "./auth.module.css";
 
@@ -22,7 +23,7 @@ export function NewPasswordField({ label, hasFocus = false }: NewPasswordFieldPr
         aria-describedby="password-hint"
       />
       <p id="password-hint" className={styles["hint"]}>
-        At least 8 characters. A few words in a row are easy to remember and hard to guess.
+        {t("Use at least 8 characters. A phrase of several words is easy to remember and hard to guess.")}
       </p>
     </div>
   );

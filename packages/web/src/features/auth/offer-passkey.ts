@@ -1,15 +1,19 @@
 import { tryStorage } from "../../lib/browser-storage.ts";
+import { t } from "../../lib/i18n.ts";
 import { passkeyObstacle } from "../../lib/passkeys.ts";
 import { showToast } from "../../ui/toast-store.ts";
 
 const offeredKey = "holdfast.passkey-offered";
 
-/** Suggests adding a passkey, once per browser. Without storage it would repeat at every sign-in, so it is skipped. */
+/**
+ * Suggests adding a passkey, once per browser. If `localStorage` is unavailable, the suggestion is skipped, because it
+ * would otherwise appear at every sign-in.
+ */
 export function offerPasskey(open: (page: "/security") => void): void {
   if (passkeyObstacle() !== undefined || tryStorage(() => localStorage.getItem(offeredKey)) !== null) return;
   tryStorage(() => localStorage.setItem(offeredKey, "1"));
-  showToast("Skip the password", {
-    detail: "Use fingerprint, face or PIN.",
-    action: { label: "Add a passkey", onSelect: () => open("/security") },
+  showToast(t("Sign in without a password"), {
+    detail: t("Use your fingerprint, face or PIN instead."),
+    action: { label: t("Add a passkey"), onSelect: () => open("/security") },
   });
 }

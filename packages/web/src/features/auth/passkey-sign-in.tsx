@@ -1,6 +1,7 @@
 import { KeyRound } from "lucide-react";
 import { useEffect, useRef, type ReactNode } from "react";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { isPasskeyCancelled, passkeyObstacle, signInWithPasskey } from "../../lib/passkeys.ts";
 import { Button } from "../../ui/button.tsx";
 
@@ -28,7 +29,7 @@ export function PasskeySignIn({ onSignedIn, onFailure }: PasskeySignInProps): Re
   return (
     <Button size="large" onClick={() => void signIn(false)}>
       <KeyRound size={18} aria-hidden />
-      Use a passkey
+      {t("Use a passkey")}
     </Button>
   );
 }

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import type { Failure } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { Button } from "../../ui/button.tsx";
 import styles from "./auth.module.css";
 import { useSession } from "./session.ts";
@@ -9,18 +10,24 @@ import { useSession } from "./session.ts";
  * The messages for the `refused` parameter, which the gateway adds to the URL if signing in through the provider fails.
  */
 const refusals: Readonly<Record<string, Pick<Failure, "title" | "advice">>> = {
-  provider: { title: "The provider did not sign you in.", advice: "Try again, or use your password." },
-  unavailable: { title: "The provider can't be reached.", advice: "Use your password, or try again later." },
-  disabled: { title: "This account is disabled.", advice: "Ask an administrator." },
-  "last-administrator": {
-    title: "You are the only administrator here, and the provider says that you are none.",
-    advice: "Sign in with your password, and make somebody else an administrator.",
+  provider: { title: t("Single sign-on failed."), advice: t("Try again, or sign in with your password.") },
+  unavailable: {
+    title: t("The single sign-on provider can’t be reached."),
+    advice: t("Sign in with your password, or try again later."),
   },
-  "no-account": { title: "You have no account here yet.", advice: "Ask an administrator to invite you." },
-  "no-email": { title: "The provider did not tell your e-mail address.", advice: "Ask an administrator." },
+  disabled: { title: t("This account is disabled."), advice: t("Ask an administrator to enable your account.") },
+  "last-administrator": {
+    title: t("You are the only administrator, but your single sign-on provider does not give you that role."),
+    advice: t("Sign in with your password, and make another user an administrator."),
+  },
+  "no-account": { title: t("You don’t have an account yet."), advice: t("Ask an administrator to invite you.") },
+  "no-email": {
+    title: t("The single sign-on provider did not send your e-mail address."),
+    advice: t("Ask an administrator to check the provider’s settings."),
+  },
   "unverified-email": {
-    title: "The provider has not verified your e-mail address.",
-    advice: "Sign in with your password, and connect both under Security.",
+    title: t("The single sign-on provider has not verified your e-mail address."),
+    advice: t("Sign in with your password, then connect the provider on the Security page."),
   },
 };
 
@@ -30,25 +37,22 @@ export function refusalOf(reason: string | undefined): Failure | undefined {
   return refusal === undefined ? undefined : { kind: "denied", requestId: "", ...refusal };
 }
 
-/**
- * The button that signs in through the identity provider. It is hidden if `name` is empty, which means that there is
- * none.
- */
+/** The single sign-on button. It is hidden if `name` is empty, which means that no identity provider is configured. */
 export function ProviderSignIn({ name, next }: { readonly name: string; readonly next: string }): ReactNode {
-  const providerAddress = useSession((state) => state.providerAddress);
+  const providerSignOutUrl = useSession((state) => state.providerSignOutUrl);
   if (name === "") return null;
   return (
     <div className={styles["provider"]}>
-      <span>or</span>
+      <span>{t("or")}</span>
       <Button
         size="large"
         onClick={() => location.assign(gatewayUrl(`api/v1/sign-in?next=${encodeURIComponent(next)}`))}
       >
-        Sign in with {name}
+        {t("Sign in with {provider}", { provider: name })}
       </Button>
-      {providerAddress !== "" && (
-        <a className={styles["link"]} href={providerAddress}>
-          Sign out from {name}, too
+      {providerSignOutUrl !== undefined && (
+        <a className={styles["link"]} href={providerSignOutUrl}>
+          {t("Also sign out of {provider}", { provider: name })}
         </a>
       )}
     </div>

@@ -16,14 +16,12 @@ export interface SignedIn {
 
 interface SessionState {
   readonly signedIn: SignedIn | undefined;
-  /**
-   * The URL that also signs out from the identity provider. It is set by signing out, and is empty if there is none.
-   */
-  readonly providerAddress: string;
+  /** The URL that also signs the user out of the identity provider. It is set after a single sign-on user signs out. */
+  readonly providerSignOutUrl: string | undefined;
 }
 
 /** The current session. `signedIn` is undefined if nobody is signed in or the server was not asked yet. */
-export const useSession = create<SessionState>(() => ({ signedIn: undefined, providerAddress: "" }));
+export const useSession = create<SessionState>(() => ({ signedIn: undefined, providerSignOutUrl: undefined }));
 
 let loading: Promise<SignedIn> | undefined;
 
@@ -56,14 +54,14 @@ export function forgetSession(): void {
   useSession.setState({ signedIn: undefined });
 }
 
-/** Gives the account another name. Errors: invalidArgument, unavailable. */
+/** Changes the user's display name. Errors: invalidArgument, unavailable. */
 export async function changeName(name: string): Promise<void> {
   await sessions.changeName({ name });
   useSession.setState(({ signedIn }) => ({ signedIn: signedIn && { ...signedIn, name } }));
 }
 
-/** Ends the session on the server and in this page. Errors: unavailable. */
+/** Signs the user out, on the server and in this tab. Errors: unavailable. */
 export async function signOut(): Promise<void> {
   const { providerAddress } = await sessions.signOut({});
-  useSession.setState({ signedIn: undefined, providerAddress });
+  useSession.setState({ signedIn: undefined, providerSignOutUrl: providerAddress || undefined });
 }

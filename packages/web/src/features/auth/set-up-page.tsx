@@ -2,6 +2,7 @@ import { useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
 import { formText, submitHandler } from "../../lib/form-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -32,17 +33,20 @@ export function SetUpPage(): ReactNode {
 
   if (token === "") return <MissingToken />;
   return (
-    <AuthCard title="Set up Holdfast" lead="This makes the first account. It is an administrator and can add others.">
+    <AuthCard
+      title={t("Set up Holdfast")}
+      lead={t("Create the first account. This account is an administrator and can add other users.")}
+    >
       <form className={styles["form"]} onSubmit={submitHandler(mutate)}>
         <NameField />
         <div className={styles["field"]}>
-          <label htmlFor="email">E-mail</label>
+          <label htmlFor="email">{t("E-mail")}</label>
           <input id="email" name="email" type="email" autoComplete="username" required />
         </div>
-        <NewPasswordField label="Password" />
+        <NewPasswordField label={t("Password")} />
         {error !== null && <AuthFailure failure={explainFailure(error)} />}
         <Button type="submit" look="primary" size="large" disabled={isPending}>
-          {isPending ? "Creating the account…" : "Create account"}
+          {isPending ? t("Creating the account…") : t("Create account")}
         </Button>
       </form>
     </AuthCard>
@@ -51,10 +55,12 @@ export function SetUpPage(): ReactNode {
 
 function MissingToken(): ReactNode {
   return (
-    <AuthCard title="Set up Holdfast" lead="This page needs the one-time link that Holdfast printed when it started.">
+    <AuthCard
+      title={t("Set up Holdfast")}
+      lead={t("To create the first account, open the setup link that Holdfast printed when it started.")}
+    >
       <p className={styles["lead"]}>
-        Nothing was changed. Look for the line with “/setup?token=” in the terminal, or start Holdfast again to get a
-        new link.
+        {t("Look in the terminal for the URL that contains “/setup?token=”, or restart Holdfast to get a new link.")}
       </p>
     </AuthCard>
   );

@@ -2,6 +2,7 @@ import { Link, useNavigate, useSearch } from "@tanstack/react-router";
 import { useState, type PropsWithChildren, type ReactNode } from "react";
 import type { SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
+import { t, tRich } from "../../lib/i18n.ts";
 import { isOwnPath } from "../../lib/own-path.ts";
 import { formText, submitHandler } from "../../lib/form-text.ts";
 import { useMutation, useQuery } from "../../lib/query.ts";
@@ -59,17 +60,20 @@ export function SignInPage(): ReactNode {
       const explained = explainFailure(thrown);
       setFailure(
         explained.kind === "unauthenticated"
-          ? { ...explained, title: "E-mail or password is not right.", advice: "Check both and try again." }
+          ? {
+              ...explained,
+              title: t("The e-mail address or password is incorrect."),
+              advice: t("Check both and try again."),
+            }
           : explained,
       );
     },
   });
+  const usualLead = isForApproval
+    ? t("An app wants to connect. Sign in to review its request.")
+    : t("Sign in to access your files.");
   const lead =
-    search.ended === true
-      ? "Your session ended. Sign in again to go on where you were."
-      : isForApproval
-        ? "An app wants to connect. You decide on the next page."
-        : "Your files are where you left them.";
+    search.ended === true ? t("You have been signed out. Sign in again to continue where you left off.") : usualLead;
 
   const provider = <ProviderSignIn name={options?.providerName ?? ""} next={next} />;
 
@@ -82,27 +86,27 @@ export function SignInPage(): ReactNode {
     return <CodeStep step={challenge} onSignedIn={enter} onLeave={leave} />;
   }
   return (
-    <AuthCard title="Sign in" lead={lead}>
+    <AuthCard title={t("Sign in")} lead={lead}>
       <form className={styles["form"]} onSubmit={submitHandler(mutate)}>
         <div className={styles["field"]}>
-          <label htmlFor="email">E-mail</label>
+          <label htmlFor="email">{t("E-mail")}</label>
           <input id="email" name="email" type="email" autoComplete="username webauthn" required autoFocus />
         </div>
         <div className={styles["field"]}>
-          <label htmlFor="password">Password</label>
+          <label htmlFor="password">{t("Password")}</label>
           <PasswordInput id="password" name="password" autoComplete="current-password" required />
         </div>
         <label className={styles["check"]}>
           <input type="checkbox" name="keep" />
-          Keep me signed in on this device
+          {t("Keep me signed in on this device")}
         </label>
         {failure !== undefined && <AuthFailure failure={failure} />}
         <Button type="submit" look="primary" size="large" disabled={isPending}>
-          {isPending ? "Signing in…" : "Sign in"}
+          {isPending ? t("Signing in…") : t("Sign in")}
         </Button>
         <PasskeySignIn onSignedIn={enter} onFailure={setFailure} />
         <Link to="/forgotten" className={styles["link"]}>
-          Forgotten password?
+          {t("Forgot your password?")}
         </Link>
       </form>
       {provider}
@@ -111,18 +115,17 @@ export function SignInPage(): ReactNode {
 }
 
 function NoAccountYet({ failure, children }: PropsWithChildren<{ readonly failure: Failure | undefined }>): ReactNode {
+  const code = (text: ReactNode) => <code>{text}</code>;
   return (
     <AuthCard
-      title="No account yet"
-      lead={
-        <>
-          Open the link that <code>npm start</code> printed. It makes the first account.
-        </>
-      }
+      title={t("No account yet")}
+      lead={tRich("To create the first account, open the link that <code>npm start</code> printed.", { code })}
     >
       <p className={styles["lead"]}>
-        The link contains <code>/setup?token=</code>. It is also in the file <code>run/setup-url</code> of the data
-        folder.
+        {tRich(
+          "The link contains <code>/setup?token=</code>. You can also find it in the file <code>run/setup-url</code> in the data folder.",
+          { code },
+        )}
       </p>
       {failure !== undefined && (
         <div className={styles["form"]}>

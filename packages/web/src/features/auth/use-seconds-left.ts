@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import { every, nowMs } from "../../lib/time.ts";
 
-/** Counts down in whole seconds. Returns what is left, and a function that starts again with another time. */
+/** Counts down in whole seconds. Returns the remaining seconds, and a function that restarts the countdown. */
 export function useSecondsLeft(initialMs: number): readonly [secondsLeft: number, restart: (ms: number) => void] {
   const [endsAtMs, setEndsAtMs] = useState(() => nowMs() + initialMs);
   const [seenAtMs, setSeenAtMs] = useState(nowMs);

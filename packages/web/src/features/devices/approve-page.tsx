@@ -4,6 +4,7 @@ import { TriangleAlert } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
 import { formatWhen } from "../../lib/format.ts";
+import { t, tRich } from "../../lib/i18n.ts";
 import { useMutation, useQuery } from "../../lib/query.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
@@ -26,7 +27,7 @@ export function ApprovePage(): ReactNode {
   const [request] = useState(params.request ?? "");
   const navigate = useNavigate();
   const [mayDeletePermanently, setMayDelete] = useState(false);
-  const isAsked = usePasswordQuestion((state) => state.answer !== undefined);
+  const isAskingForPassword = usePasswordQuestion((state) => state.answer !== undefined);
   const { data, error, refetch } = useQuery({
     queryKey: ["deviceRequest", request],
     queryFn: async () => ({ account: await loadSession(), app: await devices.getDeviceRequest({ request }) }),
@@ -42,24 +43,35 @@ export function ApprovePage(): ReactNode {
   if (isSignedOut) return null;
   if (approval.data !== undefined) {
     return (
-      <Outcome title="Connected">
-        Go back to the app. To disconnect it later, end the app password <b>{approval.data.name}</b> under Security.
+      <Outcome title={t("Connected")}>
+        {tRich(
+          "You can now return to the app. To disconnect it later, revoke the app password <b>{name}</b> on the Security page.",
+          { name: approval.data.name, b: bold },
+        )}
       </Outcome>
     );
   }
   if (declining.isSuccess) {
-    return <Outcome title="Not connected">The app got no access. If it is still waiting, cancel there.</Outcome>;
+    return (
+      <Outcome title={t("Not connected")}>
+        {t("The app was not given access. If the app is still waiting, cancel its sign-in.")}
+      </Outcome>
+    );
   }
-  const notFound = [error, approval.error, declining.error].find((one) => isHoldfastError(one, "notFound"));
+  const notFound = [error, approval.error, declining.error].find((thrown) => isHoldfastError(thrown, "notFound"));
   if (notFound)
-    return <Outcome title="Nothing to approve">{notFound.message} To connect an app, log in there again.</Outcome>;
+    return (
+      <Outcome title={t("Nothing to approve")}>
+        {notFound.message} {t("To connect an app, start its sign-in again.")}
+      </Outcome>
+    );
   if (error !== null) {
     return (
-      <AuthCard title="Connect this app?" lead="The request could not be loaded.">
+      <AuthCard title={t("Connect this app?")} lead={t("The request could not be loaded.")}>
         <div className={auth["form"]}>
           <AuthFailure failure={explainFailure(error)} />
           <Button size="large" onClick={() => void refetch()}>
-            Try again
+            {t("Try again")}
           </Button>
         </div>
       </AuthCard>
@@ -70,46 +82,49 @@ export function ApprovePage(): ReactNode {
   const failed = approval.error ?? declining.error ?? leaving.error;
   return (
     <AuthCard
-      title="Connect this app?"
-      lead={
-        <>
-          It can then read, change and share all files of <b>{account.email}</b>.
-        </>
-      }
+      title={t("Connect this app?")}
+      lead={tRich("The app will be able to read, change and share all files of <b>{email}</b>.", {
+        email: account.email,
+        b: bold,
+      })}
     >
       <div className={auth["form"]}>
         <p className={styles["app"]}>
           <b>{app.name}</b>
-          <small>
-            Asked {formatWhen(Number(app.startedAtMs), nowMs())}
-            {app.ip === "" ? "" : ` from ${app.ip}`}
-          </small>
+          <small>{describeRequest(app)}</small>
         </p>
         <p className={styles["warning"]}>
           <TriangleAlert size={18} aria-hidden />
           <span>
-            {app.isElsewhere && <b>The app is at another IP address than this browser. </b>}
-            Go on only if you have just started this in an app yourself. If somebody sent you this link, they would get
-            your files.
+            {app.isElsewhere && <b>{t("The app has a different IP address from this browser.")} </b>}
+            {t(
+              "Continue only if you have just started this sign-in yourself. If someone sent you this link, connecting would give them access to your files.",
+            )}
           </span>
         </p>
         <DeleteChoice isChecked={mayDeletePermanently} onChange={setMayDelete} />
         {failed !== null && <AuthFailure failure={explainFailure(failed)} />}
         <Button look="primary" size="large" onClick={() => approval.isPending || approval.mutate()}>
-          Connect
+          {t("Connect")}
         </Button>
         <Button size="large" onClick={() => declining.isPending || declining.mutate()}>
-          Don’t connect
+          {t("Don’t connect")}
         </Button>
         <button type="button" className={auth["link"]} onClick={() => leaving.mutate()}>
-          Use another account
+          {t("Use another account")}
         </button>
       </div>
-      {isAsked && <PasswordDialog />}
+      {isAskingForPassword && <PasswordDialog />}
     </AuthCard>
   );
 }
 
+const bold = (text: ReactNode) => <b>{text}</b>;
+
+function describeRequest({ startedAtMs, ip }: { readonly startedAtMs: bigint; readonly ip: string }): string {
+  const when = formatWhen(Number(startedAtMs), nowMs());
+  return ip === "" ? t("Requested {when}", { when }) : t("Requested {when} from {ip}", { when, ip });
+}
 function Outcome({ title, children }: { readonly title: string; readonly children: ReactNode }): ReactNode {
   // The focused button has disappeared, so an alert announces the outcome to screen readers.
   return (

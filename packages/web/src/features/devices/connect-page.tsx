@@ -12,14 +12,16 @@ import {
   type LucideIcon,
 } from "lucide-react";
 import { useState, type ReactNode } from "react";
+import { t, tRich } from "../../lib/i18n.ts";
 import { problemOf, useQuery } from "../../lib/query.ts";
+import { HelpLink } from "../../ui/help-link.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { useAppPasswords } from "../security/security-queries.ts";
 import { devices } from "./device-client.ts";
-import { DeviceSteps, type MadePassword } from "./device-steps.tsx";
+import { DeviceSteps, type CreatedPassword } from "./device-steps.tsx";
 import styles from "./devices.module.css";
 import { deviceKinds, isWaitingFor, type DeviceKindId } from "./model/device-kinds.ts";
-import { S3Steps, type MadeS3Key } from "./s3-steps.tsx";
+import { S3Steps, type CreatedS3Key } from "./s3-steps.tsx";
 
 const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
   phone: Smartphone,
@@ -31,6 +33,7 @@ const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
   s3: Database,
 };
 
+const bold = (text: ReactNode) => <b>{text}</b>;
 /** `/connect`: shows the setup steps for a kind of device, and reports when the device has connected. */
 export function ConnectPage(): ReactNode {
   const { data: settings, error } = useQuery({
@@ -39,29 +42,31 @@ export function ConnectPage(): ReactNode {
   });
   const [kindId, setKindId] = useState<DeviceKindId>("phone");
   // A password cannot be shown again, so it is kept while the user looks at another kind of device.
-  const [made, setMade] = useState<Partial<Record<DeviceKindId, MadePassword>>>({});
-  const [s3Key, setS3Key] = useState<MadeS3Key | undefined>(undefined);
+  const [created, setCreated] = useState<Partial<Record<DeviceKindId, CreatedPassword>>>({});
+  const [s3Key, setS3Key] = useState<CreatedS3Key | undefined>(undefined);
   const arrived = useArrivals();
   const arrivals = (
     <div role="status" className={styles["arrivals"]}>
-      {isWaitingFor(kindId, { ...made, ...(s3Key && { s3: s3Key }) }, arrived) && (
-        <p className={styles["waiting"]}>Waiting for the device…</p>
+      {isWaitingFor(kindId, { ...created, ...(s3Key && { s3: s3Key }) }, arrived) && (
+        <p className={styles["waiting"]}>{t("Waiting for the device…")}</p>
       )}
       {arrived.map(({ appPasswordId, name, lastAddress }) => (
         <p key={appPasswordId} className={styles["arrived"]}>
           <CircleCheck size={18} aria-hidden />
           <span>
-            <b>{name}</b> is connected{lastAddress === "" ? "" : `, from ${lastAddress}`}
+            {lastAddress === ""
+              ? tRich("<b>{name}</b> is connected", { name, b: bold })
+              : tRich("<b>{name}</b> is connected from {ip}", { name, ip: lastAddress, b: bold })}
           </span>
         </p>
       ))}
     </div>
   );
   return (
-    <Sheet title="Connect a device · Holdfast" lead={<SheetTitle>Connect a device</SheetTitle>}>
+    <Sheet title={`${t("Connect a device")} · Holdfast`} lead={<SheetTitle>{t("Connect a device")}</SheetTitle>}>
       <div className={styles["page"]}>
         <fieldset className={styles["kinds"]}>
-          <legend>What do you want to connect?</legend>
+          <legend>{t("What do you want to connect?")}</legend>
           {(Object.keys(deviceKinds) as DeviceKindId[]).map((id) => {
             const Icon = icons[id];
             return (
@@ -76,7 +81,7 @@ export function ConnectPage(): ReactNode {
         </fieldset>
         {error !== null && <p role="alert">{problemOf(error)}</p>}
         {settings !== undefined && kindId === "s3" && (
-          <S3Steps endpoint={settings.s3Endpoint} made={s3Key} onMade={setS3Key}>
+          <S3Steps endpoint={settings.s3Endpoint} created={s3Key} onCreated={setS3Key}>
             {arrivals}
           </S3Steps>
         )}
@@ -85,15 +90,20 @@ export function ConnectPage(): ReactNode {
             key={kindId}
             kindId={kindId}
             settings={settings}
-            made={made[kindId]}
-            onMade={(password) => setMade((known) => ({ ...known, [kindId]: password }))}
+            created={created[kindId]}
+            onCreated={(password) => setCreated((known) => ({ ...known, [kindId]: password }))}
           >
             {arrivals}
           </DeviceSteps>
         )}
         <p className={styles["note"]}>
-          Each device has an app password or a key of its own. To disconnect one, end that under{" "}
-          <Link to="/security">Security</Link>.
+          {tRich(
+            "Each device has its own app password or S3 key. To disconnect a device, revoke its password or key on the <security>Security page</security>. For more help, see <help>how to connect devices</help>.",
+            {
+              security: (text) => <Link to="/security">{text}</Link>,
+              help: (text) => <HelpLink page="how-to/connect-devices">{text}</HelpLink>,
+            },
+          )}
         </p>
       </div>
     </Sheet>

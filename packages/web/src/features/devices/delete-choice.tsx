@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import styles from "./devices.module.css";
 
 interface DeleteChoiceProps {
@@ -11,7 +12,7 @@ export function DeleteChoice({ isChecked, onChange }: DeleteChoiceProps): ReactN
   return (
     <label className={styles["choice"]}>
       <input type="checkbox" checked={isChecked} onChange={(event) => onChange(event.target.checked)} />
-      Let it empty the trash and delete permanently
+      {t("Allow this app to empty the trash and delete files permanently")}
     </label>
   );
 }

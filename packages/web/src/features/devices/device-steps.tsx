@@ -1,6 +1,7 @@
 import { Check, Copy, TriangleAlert } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { copyText } from "../../lib/copy-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { problemOf, useMutation } from "../../lib/query.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
 import { useSession } from "../auth/session.ts";
@@ -8,9 +9,9 @@ import { QrCode } from "../security/qr-code.tsx";
 import { DeleteChoice } from "./delete-choice.tsx";
 import { devices } from "./device-client.ts";
 import styles from "./devices.module.css";
-import { deviceKinds, loginLinkOf, obstaclesOf, type DeviceKindId } from "./model/device-kinds.ts";
+import { deviceKinds, loginLinkOf, obstaclesOf, type DeviceKind, type DeviceKindId } from "./model/device-kinds.ts";
 
-export interface MadePassword {
+export interface CreatedPassword {
   readonly name: string;
   readonly password: string;
 }
@@ -18,26 +19,26 @@ export interface MadePassword {
 interface DeviceStepsProps {
   readonly kindId: DeviceKindId;
   readonly settings: { readonly address: string; readonly loginName: string };
-  readonly made: MadePassword | undefined;
-  readonly onMade: (made: MadePassword) => void;
+  readonly created: CreatedPassword | undefined;
+  readonly onCreated: (created: CreatedPassword) => void;
   /** The status line that says whether the device has connected. */
   readonly children: ReactNode;
 }
 
 /** Shows the setup steps for one kind of device, with the credentials or the QR code that it needs. */
-export function DeviceSteps({ kindId, settings, made, onMade, children }: DeviceStepsProps): ReactNode {
-  const { label, steps, note, passwordName, addressAt } = deviceKinds[kindId];
+export function DeviceSteps({ kindId, settings, created, onCreated, children }: DeviceStepsProps): ReactNode {
+  const { label, steps, note, passwordName, addressAt }: DeviceKind = deviceKinds[kindId];
   const email = useSession((state) => state.signedIn?.email ?? "");
   const [mayDeletePermanently, setMayDelete] = useState(false);
   const { mutate, error, isPending, isSuccess } = useMutation({
     mutationFn: (name: string) => devices.connectDevice({ name, mayDeletePermanently }),
-    onSuccess: onMade,
+    onSuccess: onCreated,
   });
   const lines = useRef<HTMLDivElement>(null);
   // The focused button disappears on success, so the focus moves to the credentials.
   useEffect(() => (isSuccess ? lines.current?.focus() : undefined), [isSuccess]);
   const isPhone = kindId === "phone";
-  const link = isPhone && made !== undefined ? loginLinkOf({ ...settings, ...made }) : undefined;
+  const link = isPhone && created !== undefined ? loginLinkOf({ ...settings, ...created }) : undefined;
   return (
     <section className={styles["setup"]} aria-label={label}>
       <Warnings texts={obstaclesOf(kindId, settings.address)} />
@@ -49,28 +50,35 @@ export function DeviceSteps({ kindId, settings, made, onMade, children }: Device
         </ol>
         {link !== undefined && (
           <div className={styles["code"]}>
-            <QrCode text={link} label="QR code with the address and the password" />
-            <a href={link}>Open in the app on this device</a>
+            <QrCode text={link} label={t("QR code with the server URL and the app password")} />
+            <a href={link}>{t("Open in the app on this device")}</a>
           </div>
         )}
         <div className={styles["main"]}>
-          {passwordName !== undefined && made === undefined ? (
+          {passwordName !== undefined && created === undefined ? (
             <div className={styles["make"]}>
               <Button look="primary" size="large" onClick={() => isPending || mutate(passwordName)}>
-                {isPhone ? "Show the QR code" : "Make a password"}
+                {isPhone ? t("Show the QR code") : t("Create app password")}
               </Button>
               <DeleteChoice isChecked={mayDeletePermanently} onChange={setMayDelete} />
               {error !== null && <p role="alert">{problemOf(error)}</p>}
             </div>
           ) : (
-            <div ref={lines} className={styles["lines"]} tabIndex={-1} role="group" aria-label="What to enter">
-              <CopyLine label="Address" text={addressAt(settings.address, settings.loginName)} />
-              {made !== undefined && <CopyLine label="User name" text={isPhone ? settings.loginName : email} />}
-              {made !== undefined && <CopyLine label="Password" text={made.password} />}
+            <div
+              ref={lines}
+              className={styles["lines"]}
+              tabIndex={-1}
+              role="group"
+              aria-label={t("Connection details")}
+            >
+              <CopyLine label={t("Server URL")} text={addressAt(settings.address, settings.loginName)} />
+              {created !== undefined && <CopyLine label={t("User name")} text={isPhone ? settings.loginName : email} />}
+              {created !== undefined && <CopyLine label={t("Password")} text={created.password} />}
             </div>
           )}
           <p className={styles["note"]}>
-            {made !== undefined && "The password is shown only now. Whoever has it can reach your files. "}
+            {created !== undefined &&
+              t("This password will not be shown again. Anyone who has it can access your files.")}{" "}
             {note}
           </p>
           {children}
@@ -90,7 +98,7 @@ export function Warnings({ texts }: { readonly texts: readonly string[] }): Reac
   ));
 }
 
-/** A value with its name, and a button that copies it. */
+/** Shows a labelled value with a copy button. */
 export function CopyLine({ label, text }: { readonly label: string; readonly text: string }): ReactNode {
   const [isCopied, setCopied] = useState<boolean | undefined>(undefined);
   return (
@@ -98,14 +106,14 @@ export function CopyLine({ label, text }: { readonly label: string; readonly tex
       <span>{label}</span>
       <code data-testid={label}>{text}</code>
       <IconButton
-        label={`Copy the ${label.toLowerCase()}`}
+        label={t("Copy: {label}", { label })}
         onClick={(event) => void copyText(text, event.currentTarget).then(setCopied)}
         onBlur={() => setCopied(undefined)}
       >
         {isCopied === true ? <Check size={16} aria-hidden /> : <Copy size={16} aria-hidden />}
       </IconButton>
       <small aria-live="polite" className={isCopied === false ? "" : "visually-hidden"}>
-        {isCopied !== undefined && (isCopied ? "Copied" : "Select the text and press Ctrl+C")}
+        {isCopied !== undefined && (isCopied ? t("Copied") : t("Select the text and press Ctrl+C"))}
       </small>
     </div>
   );

@@ -1,7 +1,7 @@
-import { formatBytes } from "@holdfast/base";
 import { Download } from "lucide-react";
 import type { ReactNode } from "react";
-import { formatItems, formatLastMinute } from "../../lib/format.ts";
+import { formatLastMinute, formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { initialsOf } from "../../lib/initials.ts";
 import { Button } from "../../ui/button.tsx";
 import { downloadEntries } from "../files/download.ts";
@@ -19,17 +19,19 @@ interface LinkHeadingProps {
 /** Shows who shared the link, its title and its expiry date. */
 export function LinkHeading({ link, facts, children }: LinkHeadingProps): ReactNode {
   const { sharerName: name, expiresAtMs, isUploadOnly } = link;
-  const until = expiresAtMs === 0 ? "" : `until ${formatLastMinute(expiresAtMs)}`;
+  const expiry = expiresAtMs !== undefined && t("Available until {date}", { date: formatLastMinute(expiresAtMs) });
   return (
     <div className={styles["heading"]}>
       <title>{`${link.name} · Holdfast`}</title>
       {name !== "" && (
         <p className={styles["sharer"]} data-initials={initialsOf({ name, email: "" })}>
-          {name} {isUploadOnly ? "asks you for files" : "shares with you"}
+          {isUploadOnly
+            ? t("{name} is requesting files from you", { name })
+            : t("{name} shared this with you", { name })}
         </p>
       )}
       {children}
-      <p className={styles["facts"]}>{[facts, until].filter(Boolean).join(" · ")}</p>
+      <p className={styles["facts"]}>{[facts, expiry].filter(Boolean).join(" · ")}</p>
     </div>
   );
 }
@@ -37,10 +39,11 @@ export function LinkHeading({ link, facts, children }: LinkHeadingProps): ReactN
 /** Describes a size, such as "71 files · 486 MB". The text is empty if the size is unknown. */
 export function sizeWords({ isFolder, fileCount, sizeBytes }: Pick<OpenLink, "isFolder" | "fileCount" | "sizeBytes">) {
   if (sizeBytes === undefined) return "";
-  return `${isFolder ? `${formatItems(fileCount, "file")} · ` : ""}${formatBytes(sizeBytes)}`;
+  const size = formatSize(sizeBytes);
+  return isFolder ? t("{count, plural, one {# file} other {# files}} · {size}", { count: fileCount, size }) : size;
 }
 
-/** The page's main button. On a phone it is at the bottom. */
+/** The main button of the public link page. On a phone, it is shown at the bottom of the screen. */
 export function DownloadButton({ id, label }: { readonly id: number; readonly label: string }): ReactNode {
   return (
     <div className={styles["download"]}>

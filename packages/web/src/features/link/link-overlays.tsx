@@ -5,7 +5,7 @@ import { Toasts } from "../../ui/toasts.tsx";
 import { TooltipHost } from "../../ui/tooltip-host.tsx";
 import { ShortcutsDialog } from "../files/dialogs/drive-overlays.tsx";
 
-/** The menus, tooltips, messages and the one dialog of the public page. */
+/** The menus, tooltips, toasts and keyboard shortcuts dialog of the public link page. */
 export function LinkOverlays(): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
   return (

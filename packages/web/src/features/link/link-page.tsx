@@ -6,14 +6,14 @@ import { useToasts } from "../../ui/toast-store.ts";
 import { ThemeButton } from "../../ui/top-bar.tsx";
 import styles from "./link.module.css";
 import { SharedFolder } from "./shared-folder.tsx";
-import { LinkGone, PasswordStep, PlaceStep, VisitFailure } from "./steps.tsx";
+import { LinkGone, PasswordStep, VisitorLimitStep, VisitFailure } from "./steps.tsx";
 import { useVisit, type OpenLink } from "./visit.ts";
 
 const SharedFile = lazy(() => import("./shared-file.tsx").then((module) => ({ default: module.SharedFile })));
 const SendFiles = lazy(() => import("./send-files.tsx").then((module) => ({ default: module.SendFiles })));
 const Overlays = lazy(() => import("./link-overlays.tsx").then((module) => ({ default: module.LinkOverlays })));
 
-/** The public page: what a link shows, or the step that comes before it. */
+/** The page that visitors of a public link see: the shared content, a password prompt or an error. */
 export function LinkPage(): ReactNode {
   const { visit } = useVisit();
   if (visit.step === "loading") return null;
@@ -39,11 +39,11 @@ function Contents({ link }: { readonly link: OpenLink }): ReactNode {
   if (hasConfirmed && link.placesLeft === undefined) setConfirmed(false);
   if (link.isUploadOnly) return <SendFiles link={link} />;
   if (link.placesLeft !== undefined && !hasConfirmed)
-    return <PlaceStep link={link} placesLeft={link.placesLeft} onOpen={() => setConfirmed(true)} />;
+    return <VisitorLimitStep link={link} placesLeft={link.placesLeft} onOpen={() => setConfirmed(true)} />;
   return link.isFolder ? <SharedFolder link={link} /> : <SharedFile link={link} />;
 }
 
-/** Menus, tooltips and messages are loaded when the browser is idle or when first used. */
+/** Loads the menus, tooltips and toasts when the browser is idle, or as soon as one of them is needed. */
 function LateOverlays(): ReactNode {
   const [isIdle, setIdle] = useState(false);
   const isOverlaid = useOverlays((state) => state.menu !== undefined || state.dialog !== undefined);

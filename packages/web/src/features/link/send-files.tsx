@@ -1,9 +1,10 @@
 import { create } from "@bufbuild/protobuf";
-import { formatBytes, handledElsewhere } from "@holdfast/base";
+import { handledElsewhere } from "@holdfast/base";
 import { EntryKind, EntrySchema } from "@holdfast/proto/model/v1/model";
 import { Check, Upload } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
-import { formatItems } from "../../lib/format.ts";
+import { formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { chooseFiles, defaultPartSizeBytes, onUploadOffered } from "../../lib/upload-port.ts";
 import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
@@ -24,7 +25,7 @@ export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
   const { entryId, name } = link;
   const uploader = { account: `link to ${entryId}`, partSizeBytes: defaultPartSizeBytes };
   const nameInput = useRef<HTMLInputElement>(null);
-  const [firstName] = useState(link.senderName);
+  const [initialName] = useState(link.senderName);
   const isEmpty = useUploads((view) => view.summary.total === 0 && view.preparing === undefined);
   // If this request fails, the uploads fail for the same reason and report it.
   const saveSenderName = () => sendVisit({ senderName: nameInput.current?.value.trim() ?? "" }).catch(handledElsewhere);
@@ -39,28 +40,32 @@ export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
   return (
     <main className={styles["send"]}>
       <div className={styles["column"]}>
-        <LinkHeading link={link} facts={`Room for ${formatBytes(link.uploadBytesLeft)}`}>
-          <h1>{link.sharerName === "" ? `Send files to “${name}”` : name}</h1>
+        <LinkHeading link={link} facts={t("You can upload up to {size}", { size: formatSize(link.uploadBytesLeft) })}>
+          <h1>{link.sharerName === "" ? t("Send files to “{name}”", { name }) : name}</h1>
         </LinkHeading>
         <div className={form["field"]}>
-          <label htmlFor="sender">Your name (optional)</label>
+          <label htmlFor="sender">{t("Your name (optional)")}</label>
           <input
             ref={nameInput}
             id="sender"
             autoComplete="name"
             maxLength={100}
-            defaultValue={firstName}
+            defaultValue={initialName}
             onBlur={({ target }) => target.value.trim() !== link.senderName && void saveSenderName()}
           />
         </div>
-        <DropPlace link={link} />
+        <DropArea link={link} />
         <InterruptedUploads {...uploader} />
         {!isEmpty && <UploadProgress />}
         <p className={form["hint"]}>
-          You can’t see what is in this folder, and what you send replaces nothing. Its owner sees your name, your IP
-          address and your browser.
+          {t(
+            "You can’t see the contents of this folder, and your uploads never replace existing files. The owner can see your name, your IP address and which browser you use.",
+          )}{" "}
           {link.placesLeft !== undefined &&
-            ` This link is for a limited number of senders: your first file takes a place (${link.placesLeft} left).`}
+            t(
+              "This link accepts {count, plural, one {# more sender} other {# more senders}}. You count as a sender once you upload a file.",
+              { count: link.placesLeft },
+            )}
         </p>
       </div>
       <WindowDrop folderId={undefined} rootId={entryId} />
@@ -69,30 +74,36 @@ export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
 }
 
 /** The drop area with its buttons. It thanks the visitor once all files are uploaded. */
-function DropPlace({ link }: { readonly link: OpenLink }): ReactNode {
+function DropArea({ link }: { readonly link: OpenLink }): ReactNode {
   const { summary, preparing } = useUploads();
   const isTouch = useMedia("(hover: none)");
   const target = { parentId: link.entryId, folderName: link.name };
   const isDone = preparing === undefined && summary.total > 0 && summary.done === summary.total;
   const Icon = isDone ? Check : Upload;
-  const arrived = `${formatItems(summary.done, "file")} (${formatBytes(summary.totalBytes)}) ${summary.done === 1 ? "has" : "have"} arrived`;
+  const prompt = isTouch ? t("Choose files to send") : t("Drop files or folders here");
+  const busyClass = summary.total > 0 ? styles["busy"] : "";
   return (
-    <div className={`${styles["place"]} ${isDone ? styles["thanks"] : summary.total > 0 ? styles["busy"] : ""}`}>
+    <div className={`${styles["place"]} ${isDone ? styles["thanks"] : busyClass}`}>
       <span className={styles["symbol"]}>
         <Icon size={24} strokeWidth={1.75} aria-hidden />
       </span>
       <div role="status">
-        <h2>{isDone ? "Thank you" : isTouch ? "Choose what to send" : "Drop files or folders here"}</h2>
+        <h2>{isDone ? t("Thank you") : prompt}</h2>
         <p>
-          {isDone ? `${arrived}. You can close this page, or send more.` : "Keep this page open until all has arrived."}
+          {isDone
+            ? t(
+                "{count, plural, one {# file ({size}) was uploaded.} other {# files ({size}) were uploaded.}} You can close this page or send more files.",
+                { count: summary.done, size: formatSize(summary.totalBytes) },
+              )
+            : t("Keep this page open until all uploads have finished.")}
         </p>
       </div>
       <div className={styles["choices"]}>
         <Button look={isDone ? "plain" : "primary"} size="large" onClick={() => chooseFiles(target, "files")}>
-          Choose files
+          {t("Choose files")}
         </Button>
         <Button size="large" onClick={() => chooseFiles(target, "folder")}>
-          Choose a folder
+          {t("Choose a folder")}
         </Button>
       </div>
     </div>
@@ -101,7 +112,7 @@ function DropPlace({ link }: { readonly link: OpenLink }): ReactNode {
 
 /**
  * Checks the link and its remaining space whenever uploads stop or fail. If the link no longer works, the page
- * unmounts; this hook then cancels the uploads and reports how many arrived.
+ * unmounts. This hook then cancels the uploads and reports how many files were uploaded.
  */
 function useLinkChecks(): void {
   const isIdle = useUploads(({ summary }) => summary.total > 0 && summary.moving === 0);
@@ -112,7 +123,13 @@ function useLinkChecks(): void {
       const { total, done } = useUploads.getState().summary;
       if (useVisit.getState().visit.step !== "gone" || total === 0) return;
       changeItems(uploadQueue().items.values(), "cancel");
-      showToast(`${done} of your ${formatItems(total, "file")} arrived before the link ended`, { isError: true });
+      showToast(
+        t(
+          "The link stopped working after {done, number} of {total, plural, one {# file} other {# files}} had been uploaded",
+          { done, total },
+        ),
+        { isError: true },
+      );
     },
     [],
   );

@@ -1,4 +1,5 @@
 import { Suspense, type ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { ListFailure } from "../files/list-states.tsx";
 import { Content, useEntry } from "../files/preview/preview.tsx";
 import { isMedia, viewerOf } from "../files/preview/viewer.ts";
@@ -6,7 +7,7 @@ import { DownloadButton, LinkHeading, sizeWords } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import type { OpenLink } from "./visit.ts";
 
-/** The file of a link, in the Drive's viewer for its kind. */
+/** Shows the file of a public link in the same viewer that signed-in users get. */
 export function SharedFile({ link }: { readonly link: OpenLink }): ReactNode {
   const { entry, failure, retry } = useEntry(link.entryId);
   const isDark = isMedia(viewerOf({ kind: "file", name: link.name }));
@@ -15,7 +16,7 @@ export function SharedFile({ link }: { readonly link: OpenLink }): ReactNode {
       <LinkHeading link={link} facts={sizeWords(link)}>
         <h1 title={link.name}>{link.name}</h1>
       </LinkHeading>
-      {entry !== undefined && <DownloadButton id={entry.id} label="Download" />}
+      {entry !== undefined && <DownloadButton id={entry.id} label={t("Download")} />}
       <div className={`${styles["stage"]} ${isDark ? styles["dark"] : ""}`}>
         <Suspense>{entry !== undefined && <Content entry={entry} />}</Suspense>
         {failure !== undefined && <ListFailure failure={failure} onRetry={retry} />}

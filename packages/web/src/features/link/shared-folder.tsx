@@ -1,5 +1,6 @@
 import { useParams } from "@tanstack/react-router";
 import type { ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { Breadcrumbs } from "../files/breadcrumbs.tsx";
 import { FolderList, useShownFolder } from "../files/drive-page.tsx";
 import { useDrive } from "../files/drive-store.ts";
@@ -8,13 +9,15 @@ import { DownloadButton, LinkHeading, sizeWords } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import type { OpenLink } from "./visit.ts";
 
-/** The folder of a link, or one below it, in the Drive's own list. */
+/** Returns undefined unless the URL parameter is a positive whole number. */
+function parseFolderId(text = ""): number | undefined {
+  return /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined;
+}
+/** Shows the folder of a public link, or one of its subfolders, in the same list that signed-in users get. */
 export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
   const rootId = link.entryId;
   const params: { readonly folderId?: string } = useParams({ strict: false });
-  const folderId = useShownFolder(
-    /^\d{1,15}$/.test(params.folderId ?? "") ? Number(params.folderId) || rootId : rootId,
-  );
+  const folderId = useShownFolder(parseFolderId(params.folderId) ?? rootId);
   const folder = useDrive((state) => state.entries.get(folderId));
   const size = folder?.below && sizeWords({ ...folder.below, isFolder: true, sizeBytes: folder.sizeBytes });
   return (
@@ -26,7 +29,7 @@ export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
         <ViewButtons viewKey={folderId} />
       </div>
       {folder !== undefined && folder.childCount > 0 && (
-        <DownloadButton id={folderId} label={folderId === rootId ? "Download all" : "Download this folder"} />
+        <DownloadButton id={folderId} label={folderId === rootId ? t("Download all") : t("Download this folder")} />
       )}
       <div className={styles["sheet"]}>
         <FolderList key={folderId} folderId={folderId} rootId={rootId} />

@@ -1,9 +1,9 @@
-/** What the public page shows before a link's content, or instead of it. */
+/** The prompts and errors that a visitor sees before a public link's content, or instead of it. */
 import { isHoldfastError } from "@holdfast/base";
 import { CloudAlert, Eye, Link2Off, LockKeyhole, type LucideIcon } from "lucide-react";
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
-import { formatItems } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { every } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { PasswordInput } from "../../ui/password-input.tsx";
@@ -48,18 +48,18 @@ export function PasswordStep(): ReactNode {
       await sendVisit({ password: input.current?.value ?? "" });
     } catch (thrown) {
       setProblem(
-        isHoldfastError(thrown, "unauthenticated") ? "That is not the password." : explainFailure(thrown).title,
+        isHoldfastError(thrown, "unauthenticated") ? t("Incorrect password. Try again.") : explainFailure(thrown).title,
       );
       input.current?.select();
     }
     setPending(false);
   };
   return (
-    <Step icon={LockKeyhole} title="This link has a password">
-      <p>Whoever sent you the link can tell you the password.</p>
+    <Step icon={LockKeyhole} title={t("This link requires a password")}>
+      <p>{t("If you don’t know the password, ask the person who sent you the link.")}</p>
       <form className={form["form"]} onSubmit={(event) => void submit(event)}>
         <div className={form["field"]}>
-          <label htmlFor="password">Password</label>
+          <label htmlFor="password">{t("Password")}</label>
           <PasswordInput
             ref={input}
             id="password"
@@ -74,7 +74,7 @@ export function PasswordStep(): ReactNode {
           </p>
         </div>
         <Button look="primary" size="large" type="submit" aria-busy={isPending}>
-          Open
+          {t("Open")}
         </Button>
       </form>
     </Step>
@@ -82,21 +82,23 @@ export function PasswordStep(): ReactNode {
 }
 
 /**
- * Asks before opening a link with a visitor limit, because loading any content, even a thumbnail, counts the visitor.
+ * Asks for confirmation before opening a link that has a visitor limit. Loading any content, even a thumbnail, counts
+ * towards that limit.
  */
-export function PlaceStep(props: { link: OpenLink; placesLeft: number; onOpen: () => void }): ReactNode {
+export function VisitorLimitStep(props: { link: OpenLink; placesLeft: number; onOpen: () => void }): ReactNode {
   const { link, placesLeft, onOpen } = props;
-  const sharer = link.sharerName === "" ? "" : `Shared by ${link.sharerName}`;
+  const sharer = link.sharerName !== "" && t("Shared by {name}", { name: link.sharerName });
   return (
     <Step icon={Eye} title={link.name}>
       <p>{[sharer, sizeWords(link)].filter(Boolean).join(" · ")}</p>
       <p>
-        This link is for a limited number of visitors. Opening it takes{" "}
-        {placesLeft === 1 ? "the last place" : `one of the ${formatItems(placesLeft, "place")} left`}. You can then view
-        and download for 12 hours, in this browser.
+        {t(
+          "This link can be opened by {count, plural, one {only # more visitor} other {# more visitors}}. If you continue, you count as a visitor and can view and download in this browser for 12 hours.",
+          { count: placesLeft },
+        )}
       </p>
       <Button look="primary" size="large" onClick={onOpen}>
-        Open the {link.isFolder ? "folder" : "file"}
+        {link.isFolder ? t("Open the folder") : t("Open the file")}
       </Button>
     </Step>
   );
@@ -108,13 +110,15 @@ export function PlaceStep(props: { link: OpenLink; placesLeft: number; onOpen: (
 export function LinkGone({ isSuspended }: { readonly isSuspended: boolean }): ReactNode {
   if (isSuspended)
     return (
-      <Step icon={Link2Off} title="This link is suspended">
-        <p>The server was restored from an earlier state. Ask the person who sent you the link to confirm it.</p>
+      <Step icon={Link2Off} title={t("This link is suspended")}>
+        <p>{t("The server was restored from an earlier state. Ask the person who sent you the link to confirm it.")}</p>
       </Step>
     );
   return (
-    <Step icon={Link2Off} title="This link does not work">
-      <p>It may have ended, or a part of its address may be missing. Ask whoever sent it for a new one.</p>
+    <Step icon={Link2Off} title={t("This link does not work")}>
+      <p>
+        {t("The link may have expired or been revoked, or the URL may be incomplete. Ask the sender for a new link.")}
+      </p>
     </Step>
   );
 }
@@ -124,7 +128,7 @@ export function VisitFailure({ failure }: { readonly failure: Failure }): ReactN
   useEffect(() => every(retryMs, checkLink), []);
   return (
     <Step icon={CloudAlert} title={failure.title}>
-      <p>That says nothing about the link. This page keeps trying.</p>
+      <p>{t("The link could not be checked, but it may still be valid. This page will keep trying automatically.")}</p>
     </Step>
   );
 }

@@ -9,7 +9,7 @@ import { closeDialog, closeMenu } from "../../ui/overlay-store.ts";
 import { useToasts } from "../../ui/toast-store.ts";
 import { useDrive } from "../files/drive-store.ts";
 
-/** A link that works, as its visitor sees it. */
+/** The details of a working public link that its visitors can see. */
 export interface OpenLink {
   readonly entryId: number;
   readonly name: string;
@@ -18,10 +18,10 @@ export interface OpenLink {
   readonly sizeBytes: number | undefined;
   readonly fileCount: number;
   readonly isUploadOnly: boolean;
-  /** The name of the person who shared it, which can be empty. */
+  /** The name of the user who shared the link. It can be empty. */
   readonly sharerName: string;
-  /** The expiry time, or 0 if the link never expires. */
-  readonly expiresAtMs: number;
+  /** The expiry time, or undefined if the link never expires. */
+  readonly expiresAtMs: number | undefined;
   /**
    * How many more visitors the link admits. It is set only if there is a limit and this visitor is not counted yet,
    * which happens with their first download or upload.
@@ -72,7 +72,9 @@ export function sendVisit(request: { readonly password?: string; readonly sender
   return sent;
 }
 
-/** Asks whether the link still works. What is on screen stays if there is no answer. */
+/**
+ * Asks the server whether the link still works. If the request fails, content that is already shown stays on screen.
+ */
 export function checkLink(): void {
   if (isCheckWaiting) return;
   isCheckWaiting = true;
@@ -84,8 +86,8 @@ export function checkLink(): void {
 }
 
 /**
- * Checks the link periodically, after each navigation and whenever something fails, because visitors get no live
- * changes.
+ * Checks the link periodically, after each navigation and whenever something fails. This polling is needed because the
+ * server does not push changes to visitors.
  */
 export function followLink(history: RouterHistory): void {
   const checkIfShown = () => document.hidden || checkLink();
@@ -130,7 +132,7 @@ function linkOf({ entry = {}, ...answer }: VisitAnswer): OpenLink {
     fileCount: Number(entry.treeFileCount ?? 0),
     isUploadOnly: answer.isUploadOnly === true,
     sharerName: answer.sharerName ?? "",
-    expiresAtMs: Number(answer.expiresAtMs ?? 0),
+    expiresAtMs: answer.expiresAtMs === undefined ? undefined : Number(answer.expiresAtMs),
     placesLeft: answer.needsPlace === true ? (answer.placesLeft ?? 0) : undefined,
     uploadBytesLeft: Number(answer.uploadBytesLeft ?? 0),
     senderName: answer.senderName ?? "",

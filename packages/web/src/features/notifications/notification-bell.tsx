@@ -1,25 +1,19 @@
 import { safeInteger } from "@holdfast/base";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
-import type { ListNotificationsResponse } from "@holdfast/proto/sharing/v1/activity";
 import { Link, linkOptions } from "@tanstack/react-router";
 import { Bell } from "lucide-react";
 import { useEffect, useId, useRef, useState, type ReactNode } from "react";
 import { activityClient } from "../../lib/activity-client.ts";
-import { isRetryable } from "../../lib/failure.ts";
 import { formatMoment, formatWhen } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
-import { delay } from "../../lib/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { useNow } from "../../ui/use-now.ts";
-import { useDrive } from "../files/drive-store.ts";
 import styles from "./notification-bell.module.css";
-
-/** The shortest time between two requests. */
-const pauseMs = 300;
-const retryMs = 5000;
+import { useNotifications } from "./use-notifications.ts";
 
 /**
  * The bell with the unread count and the list of notifications. Opening the list marks them as read on every device.
@@ -28,17 +22,18 @@ export function NotificationBell(): ReactNode {
   const answer = useNotifications();
   const panelId = useId();
   const panel = useRef<HTMLDivElement>(null);
-  // This is set while the list is open. Notifications with a higher number stay marked as new, although they are read
-  // now.
-  const [markedAfter, setMarkedAfter] = useState<bigint>();
-  const all = answer === "unknown" ? undefined : answer?.notifications;
+  // While the list is open, this holds the number of the newest notification that had been read before. Later
+  // notifications keep their "new" mark, although opening the list has marked them as read.
+  const [newAfter, setNewAfter] = useState<bigint>();
+  const loaded = answer === "failed" ? undefined : answer;
+  const all = loaded?.notifications;
   const unread = all?.filter(({ isUnread }) => isUnread) ?? [];
-  const throughNumber = markedAfter === undefined ? undefined : unread[0]?.number;
+  const throughNumber = newAfter === undefined ? undefined : unread[0]?.number;
   useEffect(() => {
     if (throughNumber !== undefined)
       activityClient.markNotificationsRead({ requestId: randomHex(), throughNumber }).catch(showFailure);
   }, [throughNumber]);
-  const isOpen = markedAfter !== undefined;
+  const isOpen = newAfter !== undefined;
   useEffect(() => {
     if (isOpen) panel.current?.focus();
   }, [isOpen]);
@@ -46,9 +41,13 @@ export function NotificationBell(): ReactNode {
   return (
     <>
       <IconButton
-        label={unread.length === 0 ? "Notifications" : `Notifications, ${unread.length} unread`}
+        label={
+          unread.length === 0
+            ? t("Notifications")
+            : t("Notifications, {count, number} unread", { count: unread.length })
+        }
         className={styles["bell"] ?? ""}
-        data-count={unread.length === 0 ? undefined : unread.length > 9 ? "9+" : unread.length}
+        data-count={badgeOf(unread.length)}
         popoverTarget={panelId}
       >
         <Bell size={18} />
@@ -61,29 +60,33 @@ export function NotificationBell(): ReactNode {
         // open.
         role={isOpen ? "dialog" : undefined}
         tabIndex={-1}
-        aria-label="Notifications"
+        aria-label={t("Notifications")}
         className={styles["panel"]}
-        onToggle={({ newState }) => setMarkedAfter(newState === "open" ? newestRead : undefined)}
+        onToggle={({ newState }) => setNewAfter(newState === "open" ? newestRead : undefined)}
       >
-        {markedAfter !== undefined && (
+        {newAfter !== undefined && (
           <>
-            <h2>Notifications</h2>
-            {answer === "unknown" && <p>Your notifications are unknown at the moment.</p>}
+            <h2>{t("Notifications")}</h2>
+            {answer === "failed" && <p>{t("Your notifications could not be loaded.")}</p>}
             {all?.length === 0 && (
-              <p>Nothing yet. You are told here when somebody shares with you or sends you files.</p>
+              <p>
+                {t(
+                  "No notifications yet. You will be notified here when someone shares an item with you or sends you files.",
+                )}
+              </p>
             )}
             <ul>
-              {all?.map((one) => (
-                <li key={one.number}>
+              {all?.map((notification) => (
+                <li key={notification.number}>
                   <Item
-                    notification={one}
-                    isNew={one.number > markedAfter}
+                    notification={notification}
+                    isNew={notification.number > newAfter}
                     onFollow={() => panel.current?.hidePopover()}
                   />
                 </li>
               ))}
             </ul>
-            {typeof answer === "object" && answer.canSendEmails && <EmailChoice wantsEmails={answer.wantsEmails} />}
+            {loaded?.canSendEmails === true && <EmailChoice wantsEmails={loaded.wantsEmails} />}
           </>
         )}
       </div>
@@ -91,42 +94,9 @@ export function NotificationBell(): ReactNode {
   );
 }
 
-/**
- * Loads the notifications, and reloads them after changes, one request at a time. Returns "unknown" after a failure.
- */
-function useNotifications(): ListNotificationsResponse | "unknown" | undefined {
-  const [answer, setAnswer] = useState<ListNotificationsResponse | "unknown">();
-  useEffect(() => {
-    const leaving = new AbortController();
-    const { signal } = leaving;
-    const work = { isRunning: false, isOutdated: false };
-    const load = async () => {
-      work.isOutdated = true;
-      if (work.isRunning) return;
-      work.isRunning = true;
-      while (work.isOutdated && !signal.aborted) {
-        work.isOutdated = false;
-        try {
-          setAnswer(await activityClient.listNotifications({}, { signal }));
-          await delay(pauseMs, signal);
-        } catch (thrown) {
-          if (!signal.aborted) setAnswer("unknown");
-          work.isOutdated ||= isRetryable(thrown);
-          await delay(retryMs, signal);
-        }
-      }
-      work.isRunning = false;
-    };
-    void load();
-    const stop = useDrive.subscribe((now, before) => {
-      if (now.notificationChangeCount !== before.notificationChangeCount) void load();
-    });
-    return () => {
-      stop();
-      leaving.abort();
-    };
-  }, []);
-  return answer;
+function badgeOf(unreadCount: number): string | undefined {
+  if (unreadCount === 0) return undefined;
+  return unreadCount > 9 ? "9+" : String(unreadCount);
 }
 
 interface ItemProps {
@@ -156,7 +126,7 @@ function Item({ notification: { who, text, entryId, folderId, ...rest }, isNew, 
         {text}
         <small title={formatMoment(atMs)}>{formatWhen(atMs, nowMs)}</small>
       </span>
-      {isNew && <i role="img" aria-label="New" />}
+      {isNew && <i role="img" aria-label={t("New")} />}
     </Link>
   );
 }
@@ -174,7 +144,7 @@ function EmailChoice({ wantsEmails }: { readonly wantsEmails: boolean }): ReactN
   return (
     <label className={styles["emails"]}>
       <input type="checkbox" checked={isChecked} onChange={(event) => choose(event.currentTarget.checked)} />
-      Also tell me by e-mail
+      {t("Also notify me by e-mail")}
     </label>
   );
 }

@@ -4,7 +4,7 @@ import { formatFolderPath } from "../../lib/format.ts";
 import type { RowInfo } from "../files/row-source.ts";
 import styles from "./search-page.module.css";
 
-/** The line below a result's name: its folder, and the excerpt if its text matches. */
+/** Builds the line below a search result's name. It shows the folder, and an excerpt if the file's content matches. */
 export function infoOf({ folderPath, excerpt }: FoundEntry): RowInfo {
   const place = formatFolderPath(folderPath);
   if (excerpt.length === 0) return { note: place };

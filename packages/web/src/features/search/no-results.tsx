@@ -3,6 +3,7 @@ import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { Link, useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { useQuery } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
 import { delay, nowMs } from "../../lib/time.ts";
@@ -14,7 +15,7 @@ import { conditionsOf, type ChosenFilters } from "../files/model/filters.ts";
 import styles from "./search-page.module.css";
 
 const nearNamesMax = 5;
-/** A search that allows typos is expensive for the leader, so it waits for a pause in the typing. */
+/** How long to wait for a pause in typing, because a search that allows typos is expensive for the leader. */
 const pauseMs = 150;
 
 interface NoResultsProps {
@@ -40,23 +41,25 @@ export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): Rea
   const found = near.data ?? [];
   const advice =
     filter === undefined
-      ? "Try fewer words. Inside files, only whole words match, unless they end in *."
-      : "Try it with fewer filters.";
+      ? t(
+          "Try fewer words. File contents match only whole words, unless you end a word with *. The trash is not searched.",
+        )
+      : t("Try removing some filters. The trash is not searched.");
   const list = found.length > 0 && (
-    <ul className={styles["near"]} aria-label="Similar names" data-similar-names>
-      {found.map((one) => (
-        <NearName key={one.entry?.entryId} found={one} text={text} />
+    <ul className={styles["near"]} aria-label={t("Similar names")} data-similar-names>
+      {found.map((match) => (
+        <NearName key={match.entry?.entryId} found={match} text={text} />
       ))}
     </ul>
   );
   return (
     <EmptyNote
-      title={filter === undefined ? `Nothing found for “${text}”` : "Nothing matches"}
-      text={list === false ? `${advice} What is in the trash is not searched.` : "These names are similar:"}
+      title={filter === undefined ? t("Nothing found for “{text}”", { text }) : t("Nothing matches your filters")}
+      text={list === false ? advice : t("These names are similar:")}
       list={list}
     >
-      {filter !== undefined && <Button onClick={onClearFilters}>Search without filters</Button>}
-      <Button onClick={() => void navigate({ to: "/trash" })}>Look in the trash</Button>
+      {filter !== undefined && <Button onClick={onClearFilters}>{t("Search without filters")}</Button>}
+      <Button onClick={() => void navigate({ to: "/trash" })}>{t("Open the trash")}</Button>
     </EmptyNote>
   );
 }

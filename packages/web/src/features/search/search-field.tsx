@@ -2,6 +2,7 @@ import { useNavigate, useRouter, useRouterState } from "@tanstack/react-router";
 import { Search } from "lucide-react";
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { create } from "zustand";
+import { t } from "../../lib/i18n.ts";
 import styles from "../../ui/search-field.module.css";
 import { useSlashKey } from "../../ui/use-slash-key.ts";
 import { isComposing } from "../../ui/use-window-event.ts";
@@ -11,7 +12,7 @@ import { isComposing } from "../../ui/use-window-event.ts";
  */
 export const useSearchField = create<{ readonly submitted: string | undefined }>(() => ({ submitted: undefined }));
 
-/** Cancels the pending move of the focus to the results, because it is done or the user has moved on. */
+/** Cancels the pending move of the keyboard focus to the search results. */
 export function forgetSubmitted(): void {
   useSearchField.setState({ submitted: undefined });
 }
@@ -23,8 +24,8 @@ export function SearchField(): ReactNode {
   const urlText = useRouterState({
     select: ({ location }) => (location.pathname === "/search" ? String(location.search.q ?? "") : undefined),
   });
-  // The URL changes a moment after each key. Using it as the value would move the caret, so the typed text is kept
-  // until then.
+  // The URL is updated shortly after each keystroke. Using the URL as the field's value would move the caret, so the
+  // typed text is kept here until the URL has caught up.
   const [typed, setTyped] = useState<string>();
   useEffect(() => setTyped((text) => (urlText === undefined || text === urlText ? undefined : text)), [urlText]);
   const input = useRef<HTMLInputElement>(null);
@@ -39,7 +40,7 @@ export function SearchField(): ReactNode {
   const onKeyDown = (event: KeyboardEvent) => {
     if (isComposing(event) || !["Escape", "ArrowDown", "Enter"].includes(event.key)) return;
     event.preventDefault();
-    // Without text, the page of results offers its filters.
+    // Pressing Enter in an empty field opens the results page, which offers the filters.
     if (event.key === "Enter" && (typed ?? urlText) === undefined) return change("");
     if (event.key !== "Escape") return useSearchField.setState({ submitted: typed ?? urlText });
     input.current?.blur();
@@ -55,8 +56,8 @@ export function SearchField(): ReactNode {
         id="search"
         onBlur={forgetSubmitted}
         type="search"
-        aria-label="Search your files"
-        placeholder="Search your files"
+        aria-label={t("Search your files")}
+        placeholder={t("Search your files")}
         autoComplete="off"
         spellCheck={false}
         maxLength={255}

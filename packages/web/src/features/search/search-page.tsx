@@ -1,6 +1,7 @@
 import { IndexState, type SearchRequest, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import { useNavigate, useSearch } from "@tanstack/react-router";
 import { useEffect, useState, type ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
@@ -14,21 +15,24 @@ import { NoResults } from "./no-results.tsx";
 import { forgetSubmitted, useSearchField } from "./search-field.tsx";
 import styles from "./search-page.module.css";
 
-/** Keys that follow each other faster than this cause one request. */
+/** Keystrokes that are closer together than this share one request. */
 const typingMs = 60;
-/** The first page is smaller, because it is loaded for every key. */
+/**
+ * The size of every page of results after the first. The first page is smaller, because it is reloaded as the user
+ * types.
+ */
 const laterPageRows = 200;
 
 /** The notes that explain why matches inside files may be missing. */
 const indexGaps: Partial<Record<IndexState, string>> = {
-  [IndexState.FILLING]: "Still reading files…",
-  [IndexState.SCANNING]: "Still reading scans…",
-  [IndexState.FULL]: "The search index is full",
+  [IndexState.FILLING]: t("Still indexing files…"),
+  [IndexState.SCANNING]: t("Still indexing scanned documents…"),
+  [IndexState.FULL]: t("The search index is full"),
 };
 
 type Cursor = Pick<SearchRequest, "cursor" | "orderCursor">;
 
-/** `/search`: files and folders that match the search field and the filters. Both are in the address. */
+/** `/search`: the files and folders that match the search text and the filters, which are both kept in the URL. */
 export function SearchPage(): ReactNode {
   const navigate = useNavigate();
   const { q, type, modified, size, sort } = useSearch({ from: "/inside/search" });
@@ -41,30 +45,35 @@ export function SearchPage(): ReactNode {
   const [gap, setGap] = useState<string>();
   const found = useListing<Cursor>({
     viewKey: "search",
-    label: "Results",
+    label: t("Results"),
     noun: "result",
-    orderTitle: "Best match",
+    orderTitle: t("Best match"),
     input: JSON.stringify([text, chosen]),
     load: async (after, signal, order) => {
       if (text === "" && filter === undefined) return { rows: [] };
       const page = after && { ...after, limit: laterPageRows };
       const answer = await drive.search({ text, filter, order, ...page }, { signal });
-      setGap(answer.isIncomplete ? "Still reading names…" : indexGaps[answer.indexState]);
+      setGap(answer.isIncomplete ? t("Still indexing file names…") : indexGaps[answer.indexState]);
       return pageOf(answer);
     },
     isSortedByServer: true,
     firstOrder: sort === "size" ? { by: sort, isDescending: true } : undefined,
     empty: (
       <EmptyNote
-        title="Search your files"
-        text="Type a part of a name or words inside a file, or choose a filter. *.pdf finds an extension, and “quotes” keep words together."
+        title={t("Search your files")}
+        text={t(
+          "Type part of a name or words from inside a file, or choose a filter. Use *.pdf to search by extension, and “quotes” to search for a phrase.",
+        )}
       />
     ),
   });
   const isOutdated = found.isOutdated === true || text !== typed;
   useSubmitted(q, isOutdated ? undefined : found.rows.count);
   const noResults = found.isIncomplete ? (
-    <EmptyNote title="Nothing yet" text="Holdfast is still reading files. What matches will appear here." />
+    <EmptyNote
+      title={t("No results yet")}
+      text={t("Holdfast is still indexing your files. Results will appear here as they are found.")}
+    />
   ) : (
     !isOutdated && <NoResults text={text} chosen={chosen} onClearFilters={() => choose(noFilters)} />
   );
@@ -76,7 +85,7 @@ export function SearchPage(): ReactNode {
     empty: typed === "" && filter === undefined ? found.empty : noResults,
     onLeave: () => document.getElementById("search")?.focus(),
   };
-  const title = typed === "" ? "Search" : `Results for “${typed}”`;
+  const title = typed === "" ? t("Search") : t("Results for “{text}”", { text: typed });
   const lead = (
     <>
       <SheetTitle>{title}</SheetTitle>
@@ -99,7 +108,7 @@ function useSubmitted(text: string, resultCount: number | undefined): void {
     let frame = 0;
     const focusFirst = () => {
       const result = document.querySelector<HTMLElement>("[data-row][tabindex='0']");
-      // A new list draws its rows when it knows its height.
+      // A new list renders its rows only after it has measured its height, so try again in the next frame.
       if (result === null && resultCount > 0) {
         frame = requestAnimationFrame(focusFirst);
         return;

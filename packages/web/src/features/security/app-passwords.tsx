@@ -3,10 +3,12 @@ import { Link } from "@tanstack/react-router";
 import { Folder, KeyRound, Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatWhen } from "../../lib/format.ts";
+import { t, tRich } from "../../lib/i18n.ts";
 import { problemOf } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
+import { HelpLink } from "../../ui/help-link.tsx";
 import { NewAppPasswordDialog, type AppPasswordKind } from "./new-app-password-dialog.tsx";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
@@ -14,14 +16,24 @@ import { followChange, useAppPasswords } from "./security-queries.ts";
 
 const words = {
   password: {
-    title: "App passwords",
-    create: "New app password",
-    intro: "Give each program its own password, and end it without changing yours. For a phone or a file manager,",
+    title: t("App passwords"),
+    create: t("New app password"),
+    intro: tRich(
+      "Give each app its own password, which you can revoke without changing your account password. See how to <link>connect a phone or a file manager</link>.",
+      {
+        link: (text) => <Link to="/connect">{text}</Link>,
+      },
+    ),
   },
   s3Key: {
-    title: "S3 keys",
-    create: "New S3 key",
-    intro: "Backup tools and scripts reach your folders as buckets. For restic, rclone or aws,",
+    title: t("S3 keys"),
+    create: t("New S3 key"),
+    intro: tRich(
+      "With an S3 key, backup tools and scripts can access your folders as buckets. See how to <link>use restic, rclone or aws</link>.",
+      {
+        link: (text) => <HelpLink page="how-to/use-s3">{text}</HelpLink>,
+      },
+    ),
   },
 } as const;
 
@@ -31,23 +43,19 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
   const listed = data?.appPasswords.filter(({ accessKeyId }) => kind === (accessKeyId === "" ? "password" : "s3Key"));
   const [isOpen, setOpen] = useState(false);
   const revoke = ({ appPasswordId, name }: AppPasswordInfo) =>
-    followChange(security.endAppPassword({ appPasswordId }), `“${name}” gives no access any more`);
+    followChange(security.endAppPassword({ appPasswordId }), t("“{name}” was revoked", { name }));
   return (
     <SecuritySection
       title={words[kind].title}
       action={
         <Button onClick={() => setOpen(true)} aria-label={words[kind].create}>
           <Plus size={16} aria-hidden />
-          New
+          {t("New")}
         </Button>
       }
     >
       {error !== null && <p role="alert">{problemOf(error)}</p>}
-      {listed?.length === 0 && (
-        <p className={styles["quiet"]}>
-          {words[kind].intro} <Link to="/connect">see the steps</Link>.
-        </p>
-      )}
+      {listed?.length === 0 && <p className={styles["quiet"]}>{words[kind].intro}</p>}
       <ul>
         {listed?.map((appPassword) => (
           <SecurityItem
@@ -57,8 +65,8 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
             tags={tagsOf(appPassword)}
             detail={[appPassword.accessKeyId, describeUse(appPassword)].filter(Boolean).join(" · ")}
             action={
-              <Button onClick={() => revoke(appPassword)} aria-label={`End ${appPassword.name}`}>
-                End
+              <Button onClick={() => revoke(appPassword)} aria-label={t("Revoke {name}", { name: appPassword.name })}>
+                {t("Revoke")}
               </Button>
             }
           />
@@ -70,23 +78,28 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
 }
 
 function tagsOf(info: AppPasswordInfo): readonly string[] {
-  const { folderId, folderPath, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects } = info;
-  const folderName = folderPath.slice(folderPath.lastIndexOf("/") + 1);
-  const place = folderId === 0n ? "All files" : folderPath === "" ? "A deleted folder" : `Only ${folderName}`;
-  const expiresAtMs = Number(info.expiresAtMs);
-  const expiry = expiresAtMs <= nowMs() ? "Expired" : `Ends ${formatWhen(expiresAtMs, nowMs())}`;
   return [
-    place,
-    ...(isReadOnly ? ["Read only"] : []),
-    ...(mayDeletePermanently ? ["Can delete permanently"] : []),
-    ...(bypassesTrash ? ["Bypasses the trash"] : []),
-    ...(mayLockObjects ? ["Can use Object Lock"] : []),
-    ...(expiresAtMs === 0 ? [] : [expiry]),
-  ];
+    describeScope(info),
+    info.isReadOnly && t("Read-only"),
+    info.mayDeletePermanently && t("Can delete permanently"),
+    info.bypassesTrash && t("Bypasses the trash"),
+    info.mayLockObjects && t("Can use Object Lock"),
+    info.expiresAtMs > 0n && describeExpiry(Number(info.expiresAtMs)),
+  ].filter((tag) => tag !== false);
+}
+
+function describeScope({ folderId, folderPath }: AppPasswordInfo): string {
+  if (folderId === 0n) return t("All files");
+  if (folderPath === "") return t("Deleted folder");
+  return t("Only {folder}", { folder: folderPath.slice(folderPath.lastIndexOf("/") + 1) });
+}
+
+function describeExpiry(expiresAtMs: number): string {
+  return expiresAtMs <= nowMs() ? t("Expired") : t("Expires {when}", { when: formatWhen(expiresAtMs, nowMs()) });
 }
 
 function describeUse({ lastUsedAtMs, lastAddress }: AppPasswordInfo): string {
-  if (lastUsedAtMs === 0n) return "Not used yet";
-  const when = `Used ${formatWhen(Number(lastUsedAtMs), nowMs())}`;
-  return lastAddress === "" ? when : `${when} from ${lastAddress}`;
+  if (lastUsedAtMs === 0n) return t("Not used yet");
+  const when = formatWhen(Number(lastUsedAtMs), nowMs());
+  return lastAddress === "" ? t("Used {when}", { when }) : t("Used {when} from {ip}", { when, ip: lastAddress });
 }

@@ -1,6 +1,7 @@
 import { useRef, type ReactNode } from "react";
 import type { PrepareAuthenticatorResponse } from "@holdfast/proto/drive/v1/drive";
 import { formText, submitHandler } from "../../lib/form-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
@@ -15,7 +16,7 @@ interface AuthenticatorDialogProps {
   readonly onClose: () => void;
 }
 
-/** Shows the secret as a QR code, asks for the app's first code, then shows the recovery codes, once. */
+/** Shows the secret as a QR code, asks for the first code from the app, and then shows the recovery codes. */
 export function AuthenticatorDialog({ prepared, onClose }: AuthenticatorDialogProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   const { mutate, data, error, isPending } = useMutation({
@@ -27,31 +28,33 @@ export function AuthenticatorDialog({ prepared, onClose }: AuthenticatorDialogPr
   if (data !== undefined) {
     return (
       <SecretDialog
-        title="Keep these recovery codes"
-        text="Each opens your account once, after the password, when the phone is lost. They are shown only now: print them, or keep them where you keep passwords."
+        title={t("Save your recovery codes")}
+        text={t(
+          "If you lose your phone, you can sign in with your password and one of these codes. Each code works only once. The codes will not be shown again, so print them or store them in your password manager.",
+        )}
         lines={data.recoveryCodes}
-        done="I have kept them"
+        done={t("I have saved them")}
         onClose={onClose}
       />
     );
   }
   return (
     <Modal
-      title="Set up an authenticator app"
-      text="Any app for one-time codes will do. Let it read this picture, or type the secret into it."
+      title={t("Set up an authenticator app")}
+      text={t("Scan this QR code with any authenticator app, or enter the secret key manually.")}
       onClose={onClose}
       initialFocus={input}
-      footer={<FormButtons formId="authenticator" verb="Set up" isDisabled={isPending} onCancel={onClose} />}
+      footer={<FormButtons formId="authenticator" verb={t("Set up")} isDisabled={isPending} onCancel={onClose} />}
     >
       <form id="authenticator" className={styles["form"]} onSubmit={submit}>
-        <QrCode text={prepared.uri} label="QR code with the secret" />
+        <QrCode text={prepared.uri} label={t("QR code with the secret key")} />
         <a className={styles["onPhone"]} href={prepared.uri}>
-          The app is on this phone: open it
+          {t("Open the authenticator app on this phone")}
         </a>
         <code className={styles["secret"]} data-testid="authenticator-secret" tabIndex={0}>
           {prepared.secret.match(/.{4}/g)?.join(" ")}
         </code>
-        <Field label="The code that the app shows now" problem={failureOf(error)?.title ?? ""}>
+        <Field label={t("Code from your authenticator app")} problem={failureOf(error)?.title ?? ""}>
           <input ref={input} name="code" inputMode="numeric" autoComplete="one-time-code" required />
         </Field>
       </form>

@@ -1,6 +1,6 @@
 import { Mail, Smartphone } from "lucide-react";
 import { lazy, Suspense, type ReactNode } from "react";
-import { formatItems } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { problemOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
@@ -15,35 +15,35 @@ const AuthenticatorDialog = lazy(() =>
 );
 
 /**
- * The row that sets up, replaces or removes the authenticator app, followed by a row for each address that gets codes.
+ * The row that sets up, replaces or removes the authenticator app. It is followed by a row for each e-mail address or
+ * phone number that receives codes.
  */
 export function AuthenticatorItem(): ReactNode {
   const { data, error } = useAuthenticator();
   const prepare = useMutation({ mutationFn: () => security.prepareAuthenticator({}), onError: showFailure });
-  const remove = () =>
-    followChange(security.removeAuthenticator({}), "The authenticator app is not asked for any more");
+  const remove = () => followChange(security.removeAuthenticator({}), t("The authenticator app was removed"));
   const isSet = data?.isSet === true;
   const detail = isSet
-    ? `${formatItems(data.recoveryCodesLeft, "recovery code")} left`
-    : "Six digits from your phone after the password; works without a connection";
+    ? t("{count, plural, one {# recovery code} other {# recovery codes}} left", { count: data.recoveryCodesLeft })
+    : t("Two-factor authentication with a six-digit code from your phone, which also works offline");
   return (
     <>
       <SecurityItem
         icon={Smartphone}
-        title="Authenticator app"
+        title={t("Authenticator app")}
         detail={problemOf(error) || detail}
         action={
           <span className={styles["actions"]}>
             {isSet && (
-              <Button look="quiet" onClick={remove} aria-label="Remove the authenticator app">
-                Remove
+              <Button look="quiet" onClick={remove} aria-label={t("Remove the authenticator app")}>
+                {t("Remove")}
               </Button>
             )}
             <Button
               onClick={() => prepare.mutate()}
-              aria-label={isSet ? "Replace the authenticator app" : "Set up an authenticator app"}
+              aria-label={isSet ? t("Replace the authenticator app") : t("Set up an authenticator app")}
             >
-              {isSet ? "Replace" : "Set up"}
+              {isSet ? t("Replace") : t("Set up")}
             </Button>
           </span>
         }
@@ -52,8 +52,8 @@ export function AuthenticatorItem(): ReactNode {
         <SecurityItem
           key={to}
           icon={Mail}
-          title={to.includes("@") ? "Codes by e-mail" : "Codes by SMS"}
-          detail={`To ${to}; an administrator can change that`}
+          title={to.includes("@") ? t("Codes by e-mail") : t("Codes by SMS")}
+          detail={t("Sent to {recipient}. An administrator can change this.", { recipient: to })}
           action={null}
         />
       ))}

@@ -1,5 +1,6 @@
 import { useRef, type ReactNode } from "react";
 import { formText, submitHandler } from "../../lib/form-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { useChrome } from "../../ui/chrome-store.ts";
@@ -18,7 +19,9 @@ export function ChangePasswordDialog({ onClose }: { readonly onClose: () => void
     mutationFn: (form: FormData) =>
       sessions.changePassword({ oldPassword: formText(form, "old"), newPassword: formText(form, "next") }),
     onSuccess: () => {
-      showToast("The password is changed", { detail: "All other devices were signed out. App passwords go on." });
+      showToast(t("Your password was changed"), {
+        detail: t("All other devices were signed out. Your app passwords still work."),
+      });
       reloadSecurity();
       onClose();
     },
@@ -27,21 +30,21 @@ export function ChangePasswordDialog({ onClose }: { readonly onClose: () => void
   const problem = kind === "invalidArgument" ? { old: "", next: title } : { old: title, next: "" };
   return (
     <Modal
-      title="Change the password"
+      title={t("Change password")}
       onClose={onClose}
       initialFocus={first}
       footer={
-        <FormButtons formId="change-password" verb="Change the password" isDisabled={isPending} onCancel={onClose} />
+        <FormButtons formId="change-password" verb={t("Change password")} isDisabled={isPending} onCancel={onClose} />
       }
     >
       <form id="change-password" className={styles["form"]} onSubmit={submitHandler(mutate)}>
         <input className="visually-hidden" name="email" autoComplete="username" value={email} readOnly tabIndex={-1} />
-        <Field label="Current password" problem={problem.old}>
+        <Field label={t("Current password")} problem={problem.old}>
           <PasswordInput ref={first} name="old" autoComplete="current-password" required />
         </Field>
         <Field
-          label="New password"
-          hint="At least 8 characters; a few words are easy to remember."
+          label={t("New password")}
+          hint={t("Use at least 8 characters. A phrase of several words is easy to remember and hard to guess.")}
           problem={problem.next}
         >
           <PasswordInput name="next" autoComplete="new-password" required />

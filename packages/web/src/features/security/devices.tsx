@@ -1,7 +1,8 @@
 import type { SessionInfo } from "@holdfast/proto/drive/v1/drive";
 import { Laptop, Smartphone, SquareTerminal } from "lucide-react";
 import type { ReactNode } from "react";
-import { capitalized, formatWhen } from "../../lib/format.ts";
+import { formatWhen } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { problemOf } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { security } from "../../lib/security-client.ts";
@@ -20,11 +21,15 @@ export function Devices(): ReactNode {
   const own = all.filter(({ isCurrent }) => isCurrent);
   return (
     <SecuritySection
-      title="Signed in on"
+      title={t("Signed-in devices")}
       action={
         others.length > 0 && (
-          <Button onClick={() => followChange(security.revokeOtherSessions({}), "The others are signed out")}>
-            {others.length === 1 ? "Sign out the other one" : `Sign out the other ${others.length}`}
+          <Button
+            onClick={() => followChange(security.revokeOtherSessions({}), t("The other devices were signed out"))}
+          >
+            {t("{count, plural, one {Sign out the other device} other {Sign out the other # devices}}", {
+              count: others.length,
+            })}
           </Button>
         )
       }
@@ -35,7 +40,9 @@ export function Devices(): ReactNode {
           <Device
             key={session.sessionId}
             session={session}
-            onEnd={() => followChange(sessions.revokeSession({ sessionId: session.sessionId }), "Signed out there")}
+            onSignOut={() =>
+              followChange(sessions.revokeSession({ sessionId: session.sessionId }), t("The device was signed out"))
+            }
           />
         ))}
       </ul>
@@ -43,9 +50,9 @@ export function Devices(): ReactNode {
   );
 }
 
-function Device({ session, onEnd }: { readonly session: SessionInfo; readonly onEnd: () => void }): ReactNode {
+function Device({ session, onSignOut }: { readonly session: SessionInfo; readonly onSignOut: () => void }): ReactNode {
   const isTerminal = session.channel === "cli";
-  const title = capitalized(isTerminal ? "the command line" : clientWords(session.client));
+  const title = isTerminal ? t("Command line") : clientWords(session.client);
   return (
     <SecurityItem
       icon={isTerminal ? SquareTerminal : isHandheld(session.client) ? Smartphone : Laptop}
@@ -54,10 +61,10 @@ function Device({ session, onEnd }: { readonly session: SessionInfo; readonly on
       isHighlighted={session.isCurrent}
       action={
         session.isCurrent ? (
-          <span className={styles["here"]}>This device</span>
+          <span className={styles["here"]}>{t("This device")}</span>
         ) : (
-          <Button onClick={onEnd} aria-label={`Sign out ${title}`}>
-            Sign out
+          <Button onClick={onSignOut} aria-label={t("Sign out {device}", { device: title })}>
+            {t("Sign out")}
           </Button>
         )
       }
@@ -65,10 +72,11 @@ function Device({ session, onEnd }: { readonly session: SessionInfo; readonly on
   );
 }
 
-/** For example "192.0.2.14 · used 14:02 · signed in 3 Dec from 198.51.100.7". */
+/** Describes a session, for example "192.0.2.14 · Used 14:02 · Signed in 3 Dec from 198.51.100.7". */
 function describeUse({ address, startedAtMs, lastAddress, lastUsedAtMs }: SessionInfo): string {
-  const used = lastUsedAtMs === startedAtMs ? "" : `used ${formatWhen(Number(lastUsedAtMs), nowMs())}`;
-  const from = address === "" || address === lastAddress ? "" : ` from ${address}`;
-  const parts = [used, `signed in ${formatWhen(Number(startedAtMs), nowMs())}${from}`].filter((part) => part !== "");
-  return lastAddress === "" ? capitalized(parts.join(" · ")) : [lastAddress, ...parts].join(" · ");
+  const used = lastUsedAtMs !== startedAtMs && t("Used {when}", { when: formatWhen(Number(lastUsedAtMs), nowMs()) });
+  const when = formatWhen(Number(startedAtMs), nowMs());
+  const hasMoved = address !== "" && address !== lastAddress;
+  const signedIn = hasMoved ? t("Signed in {when} from {ip}", { when, ip: address }) : t("Signed in {when}", { when });
+  return [lastAddress, used, signedIn].filter(Boolean).join(" · ");
 }

@@ -6,13 +6,13 @@ type Control = ReactElement<InputHTMLAttributes<HTMLElement>>;
 interface FieldProps {
   readonly label: string;
   readonly hint?: string;
-  /** What is wrong with the value; empty if nothing is. */
+  /** The error message for the value. It is empty if the value is valid. */
   readonly problem?: string;
   /** An input or a select. */
   readonly children: Control;
 }
 
-/** A labelled control with its problem, which screen readers announce. */
+/** A labelled form control with a hint or an error message. Screen readers announce the error. */
 export function Field({ label, hint = "", problem = "", children }: FieldProps): ReactNode {
   const id = useId();
   const noteId = `${id}-note`;

@@ -2,12 +2,13 @@ import { dayMs } from "@holdfast/base";
 import { useRef, useState, type ReactNode } from "react";
 import { basePath } from "../../lib/base-path.ts";
 import { submitHandler } from "../../lib/form-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { useSession } from "../auth/session.ts";
 import { devices } from "../devices/device-client.ts";
-import { s3OffWords, s3Variables } from "../devices/model/s3-snippets.ts";
+import { s3OffMessage, s3Variables, type S3Login } from "../devices/model/s3-snippets.ts";
 import { folderName } from "../files/drag.ts";
 import { FolderTree } from "../files/folder-tree.tsx";
 import { Field } from "./field.tsx";
@@ -15,25 +16,30 @@ import styles from "./dialogs.module.css";
 import { SecretDialog } from "./secret-dialog.tsx";
 import { reloadSecurity } from "./security-queries.ts";
 
+/** The choices for the expiry, in days. The API takes a lifetime of 0 to mean that the password never expires. */
 const lifetimes = [
-  [0, "Until I end it"],
-  [30 * dayMs, "30 days"],
-  [90 * dayMs, "90 days"],
-  [365 * dayMs, "1 year"],
+  [0, t("Never")],
+  [30, t("After 30 days")],
+  [90, t("After 90 days")],
+  [365, t("After 1 year")],
 ] as const;
 
 const words = {
   password: {
-    title: "New app password",
-    text: "For one program, such as a backup or a photo frame. It gives access to files only.",
-    submit: "Make the password",
-    mayDelete: "Can delete files and versions permanently",
+    title: t("New app password"),
+    text: t(
+      "Create a password for a single app, such as a backup tool or a photo frame. The app can access your files, but not your account settings.",
+    ),
+    submit: t("Create app password"),
+    mayDelete: t("Can delete files and versions permanently"),
   },
   s3Key: {
-    title: "New S3 key",
-    text: "For one program, such as restic. Its buckets are the folders that it reaches.",
-    submit: "Make the key",
-    mayDelete: "Can also delete permanently what didn’t come through S3",
+    title: t("New S3 key"),
+    text: t(
+      "Create a key for a single S3 client, such as restic. The client sees the folders that it can access as buckets.",
+    ),
+    submit: t("Create S3 key"),
+    mayDelete: t("Can also permanently delete files that were not uploaded through S3"),
   },
 } as const;
 
@@ -44,10 +50,9 @@ interface NewAppPasswordDialogProps {
   readonly onClose: () => void;
 }
 
-/** Asks what the program may do, then shows the password or the S3 key, once. */
+/** Asks which permissions the app should have, and then shows the new app password or S3 key. */
 export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProps): ReactNode {
   const rootId = useSession((state) => state.signedIn?.rootId ?? 0);
-  const email = useSession((state) => state.signedIn?.email ?? "");
   const [name, setName] = useState("");
   const [folderId, setFolderId] = useState(rootId);
   const [isReadOnly, setReadOnly] = useState(false);
@@ -69,30 +74,8 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
     },
     onSuccess: reloadSecurity,
   });
-  if (data !== undefined && "accessKeyId" in data) {
-    const text = `The secret is shown only now. ${data.s3Endpoint === "" ? s3OffWords : "Most S3 programs read these variables."}`;
-    return (
-      <SecretDialog title={`The key for ${name}`} text={text} lines={s3Variables(data)} done="Done" onClose={onClose} />
-    );
-  }
-  if (data !== undefined) {
-    return (
-      <SecretDialog
-        title={`The password for ${name}`}
-        text="It is shown only now. Give it to the program as its password, with the address below."
-        lines={[data.password]}
-        done="Done"
-        onClose={onClose}
-      >
-        <dl className={styles["facts"]}>
-          <dt>Address</dt>
-          <dd>{location.origin + basePath.slice(0, -1)}</dd>
-          <dt>User name</dt>
-          <dd>{email}</dd>
-        </dl>
-      </SecretDialog>
-    );
-  }
+  if (data !== undefined && "accessKeyId" in data) return <CreatedS3Key name={name} login={data} onClose={onClose} />;
+  if (data !== undefined) return <CreatedPassword name={name} password={data.password} onClose={onClose} />;
   return (
     <Modal
       title={words[kind].title}
@@ -104,7 +87,11 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
       }
     >
       <form id="new-app-password" className={styles["form"]} onSubmit={submitHandler(() => mutate())}>
-        <Field label="Name" hint="So that you know it again" problem={failureOf(error)?.title ?? ""}>
+        <Field
+          label={t("Name")}
+          hint={t("A name that helps you recognise the app later")}
+          problem={failureOf(error)?.title ?? ""}
+        >
           <input
             ref={first}
             value={name}
@@ -115,11 +102,15 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
           />
         </Field>
         <fieldset className={styles["group"]}>
-          <legend>{folderId === rootId ? "Reaches all files" : `Reaches only ${folderName(folderId)}`}</legend>
+          <legend>
+            {folderId === rootId
+              ? t("Can access all files")
+              : t("Can access only {folder}", { folder: folderName(folderId) })}
+          </legend>
           <div className={styles["tree"]}>
             <FolderTree rootId={rootId} currentId={folderId} onChoose={setFolderId} />
           </div>
-          <Choice label="Can only read" isChecked={isReadOnly} onChange={setReadOnly} />
+          <Choice label={t("Read-only")} isChecked={isReadOnly} onChange={setReadOnly} />
           <Choice
             label={words[kind].mayDelete}
             isChecked={mayDeletePermanently}
@@ -128,7 +119,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
           />
           {kind === "password" && (
             <Choice
-              label="Bypass the trash, so that a backup app can free space. Deleted files can’t be restored"
+              label={t("Bypass the trash, so that a backup app can free up space. Deleted files can’t be restored.")}
               isChecked={bypassesTrash}
               isDisabled={!mayDeletePermanently}
               onChange={setBypassChosen}
@@ -136,17 +127,17 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
           )}
           {kind === "s3Key" && (
             <Choice
-              label="Can turn on Object Lock and lock files, so that not even you can delete them"
+              label={t("Can turn on Object Lock and lock files, so that even you can’t delete them")}
               isChecked={mayLockObjects}
               isDisabled={isReadOnly}
               onChange={setLockChosen}
             />
           )}
         </fieldset>
-        <Field label="Works for">
+        <Field label={t("Expires")}>
           <select value={lifetimeMs} onChange={(event) => setLifetimeMs(Number(event.target.value))}>
-            {lifetimes.map(([durationMs, label]) => (
-              <option key={durationMs} value={durationMs}>
+            {lifetimes.map(([days, label]) => (
+              <option key={days} value={days * dayMs}>
                 {label}
               </option>
             ))}
@@ -157,6 +148,45 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
   );
 }
 
+interface CreatedProps {
+  readonly name: string;
+  readonly onClose: () => void;
+}
+
+function CreatedS3Key({ name, login, onClose }: CreatedProps & { readonly login: S3Login }): ReactNode {
+  const advice = login.s3Endpoint === "" ? s3OffMessage : t("Most S3 clients read these environment variables.");
+  return (
+    <SecretDialog
+      title={t("S3 key for {name}", { name })}
+      text={`${t("The secret key will not be shown again.")} ${advice}`}
+      lines={s3Variables(login)}
+      done={t("Done")}
+      onClose={onClose}
+    />
+  );
+}
+
+function CreatedPassword({ name, password, onClose }: CreatedProps & { readonly password: string }): ReactNode {
+  const email = useSession((state) => state.signedIn?.email);
+  return (
+    <SecretDialog
+      title={t("App password for {name}", { name })}
+      text={t(
+        "This password will not be shown again. Enter it in the app, together with the server URL and user name below.",
+      )}
+      lines={[password]}
+      done={t("Done")}
+      onClose={onClose}
+    >
+      <dl className={styles["facts"]}>
+        <dt>{t("Server URL")}</dt>
+        <dd>{location.origin + basePath.slice(0, -1)}</dd>
+        <dt>{t("User name")}</dt>
+        <dd>{email}</dd>
+      </dl>
+    </SecretDialog>
+  );
+}
 interface ChoiceProps {
   readonly label: string;
   readonly isChecked: boolean;

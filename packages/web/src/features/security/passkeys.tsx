@@ -2,6 +2,7 @@ import type { PasskeyInfo } from "@holdfast/proto/drive/v1/drive";
 import { KeyRound } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatWhen } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { addPasskey, passkeyObstacle } from "../../lib/passkeys.ts";
 import { problemOf } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
@@ -11,36 +12,42 @@ import { clientWords } from "../../lib/client-words.ts";
 import { SecurityItem } from "./security-list.tsx";
 import { followChange, usePasskeys } from "./security-queries.ts";
 
-/** The account's passkeys, a row each, and a row to add one. */
+/** Shows a row for each of the account's passkeys, and a row for adding a passkey. */
 export function Passkeys(): ReactNode {
   const { data, error } = usePasskeys();
   const passkeys = data?.passkeys ?? [];
   const obstacle = passkeyObstacle();
-  const add = () => followChange(addPasskey(clientWords(navigator.userAgent)), "Next time, sign in with the passkey");
+  const add = () =>
+    followChange(addPasskey(clientWords(navigator.userAgent)), t("You can now sign in with your passkey"));
   const remove = ({ credentialId, name }: PasskeyInfo) =>
-    followChange(security.removePasskey({ credentialId }), `The passkey “${name}” opens nothing any more`);
+    followChange(security.removePasskey({ credentialId }), t("The passkey “{name}” was removed", { name }));
   return (
     <>
       {passkeys.map((passkey) => (
         <SecurityItem
           key={passkey.credentialId.join()}
           icon={KeyRound}
-          title={`Passkey of ${passkey.name}`}
+          title={t("Passkey: {name}", { name: passkey.name })}
           detail={describeUse(passkey)}
           action={
-            <Button onClick={() => remove(passkey)} aria-label={`Remove the passkey of ${passkey.name}`}>
-              Remove
+            <Button
+              onClick={() => remove(passkey)}
+              aria-label={t("Remove the passkey “{name}”", { name: passkey.name })}
+            >
+              {t("Remove")}
             </Button>
           }
         />
       ))}
       <SecurityItem
         icon={KeyRound}
-        title={passkeys.length === 0 ? "Passkey" : "Another passkey"}
-        detail={problemOf(error) || (obstacle ?? "Sign in with your fingerprint, face or PIN instead of the password")}
+        title={passkeys.length === 0 ? t("Passkey") : t("Another passkey")}
+        detail={
+          problemOf(error) || (obstacle ?? t("Sign in with your fingerprint, face or PIN instead of your password"))
+        }
         action={
-          <Button onClick={add} disabled={obstacle !== undefined} aria-label="Add a passkey">
-            Add
+          <Button onClick={add} disabled={obstacle !== undefined} aria-label={t("Add a passkey")}>
+            {t("Add")}
           </Button>
         }
       />
@@ -49,6 +56,7 @@ export function Passkeys(): ReactNode {
 }
 
 function describeUse({ createdAtMs, lastUsedAtMs }: PasskeyInfo): string {
-  const isUsed = lastUsedAtMs > 0n;
-  return `${isUsed ? "Used" : "Added"} ${formatWhen(Number(isUsed ? lastUsedAtMs : createdAtMs), nowMs())}`;
+  return lastUsedAtMs > 0n
+    ? t("Used {when}", { when: formatWhen(Number(lastUsedAtMs), nowMs()) })
+    : t("Added {when}", { when: formatWhen(Number(createdAtMs), nowMs()) });
 }

@@ -1,6 +1,7 @@
 import { useLocation } from "@tanstack/react-router";
 import { useRef, type ReactNode } from "react";
 import { formText, submitHandler } from "../../lib/form-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { failureOf, useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { security } from "../../lib/security-client.ts";
@@ -12,11 +13,11 @@ import { useSession } from "../auth/session.ts";
 import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";
 
-/** Asks for the password again before a dangerous change. */
+/** Asks the user to confirm their password before a security-sensitive change. */
 export function PasswordDialog(): ReactNode {
   const answer = usePasswordQuestion((state) => state.answer);
   const email = useSession((state) => state.signedIn?.email ?? "");
-  // Users of the identity provider may have no password. Signing in there again also confirms who they are.
+  // Single sign-on users may have no password. They can confirm their identity by signing in at the provider again.
   const { data: options } = useQuery({ queryKey: ["signInOptions"], queryFn: () => sessions.getSignInOptions({}) });
   const { href } = useLocation();
   const input = useRef<HTMLInputElement>(null);
@@ -30,15 +31,15 @@ export function PasswordDialog(): ReactNode {
   return (
     <Modal
       isPasswordQuestion
-      title="Is it you?"
-      text="This could give others access to your files, so it needs your password again."
+      title={t("Confirm your password")}
+      text={t("This action could give other people access to your files. Enter your password to continue.")}
       onClose={cancel}
       initialFocus={input}
-      footer={<FormButtons formId="password-again" verb="Go on" isDisabled={isPending} onCancel={cancel} />}
+      footer={<FormButtons formId="password-again" verb={t("Continue")} isDisabled={isPending} onCancel={cancel} />}
     >
       <form id="password-again" className={styles["form"]} onSubmit={submit}>
         <input className="visually-hidden" name="email" autoComplete="username" value={email} readOnly tabIndex={-1} />
-        <Field label="Password" problem={failureOf(error)?.title ?? ""}>
+        <Field label={t("Password")} problem={failureOf(error)?.title ?? ""}>
           <PasswordInput ref={input} name="password" autoComplete="current-password" required />
         </Field>
       </form>

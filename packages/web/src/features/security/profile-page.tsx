@@ -1,6 +1,7 @@
 import { Link } from "@tanstack/react-router";
 import { useState, type ReactNode } from "react";
 import { submitHandler } from "../../lib/form-text.ts";
+import { t, tRich } from "../../lib/i18n.ts";
 import { initialsOf } from "../../lib/initials.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
@@ -15,7 +16,7 @@ import styles from "./profile-page.module.css";
 export function ProfilePage(): ReactNode {
   const account = useSession((state) => state.signedIn);
   return (
-    <Sheet title="Profile · Holdfast" lead={<SheetTitle>Profile</SheetTitle>}>
+    <Sheet title={`${t("Profile")} · Holdfast`} lead={<SheetTitle>{t("Profile")}</SheetTitle>}>
       {account !== undefined && <Profile account={account} />}
     </Sheet>
   );
@@ -25,7 +26,7 @@ function Profile({ account }: { readonly account: SignedIn }): ReactNode {
   const [name, setName] = useState(account.name);
   const { mutate, error, isPending } = useMutation({
     mutationFn: () => changeName(name.trim()),
-    onSuccess: () => showToast("Your name is saved"),
+    onSuccess: () => showToast(t("Your name was saved")),
   });
   const submit = submitHandler(() => isPending || mutate());
   return (
@@ -36,24 +37,26 @@ function Profile({ account }: { readonly account: SignedIn }): ReactNode {
         </span>
         <div>
           <h2>{account.name || account.email}</h2>
-          <p>{[account.name && account.email, account.isAdmin && "Administrator"].filter(Boolean).join(" · ")}</p>
+          <p>{[account.name && account.email, account.isAdmin && t("Administrator")].filter(Boolean).join(" · ")}</p>
         </div>
       </div>
       <form className={styles["form"]} onSubmit={submit}>
         <Field
-          label="Your name"
-          hint="Administrators see it in their list of people."
+          label={t("Your name")}
+          hint={t("Administrators and the people you share with can see this name.")}
           problem={failureOf(error)?.title ?? ""}
         >
           <input value={name} autoComplete="name" onChange={(event) => setName(event.target.value)} />
         </Field>
         <Button look="primary" type="submit">
-          {isPending ? "Saving…" : "Save"}
+          {isPending ? t("Saving…") : t("Save")}
         </Button>
       </form>
       <LanguageForm />
       <p className={styles["more"]}>
-        Your password, devices and app passwords are under <Link to="/security">Security</Link>.
+        {tRich("To manage your password, devices and app passwords, go to the <link>Security page</link>.", {
+          link: (text) => <Link to="/security">{text}</Link>,
+        })}
       </p>
     </div>
   );

@@ -1,12 +1,14 @@
 import { ShieldAlert, ShieldCheck } from "lucide-react";
 import type { ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
+import { HelpLink } from "../../ui/help-link.tsx";
 import { judgeProtection } from "./model/protection.ts";
 import styles from "./security-page.module.css";
 import { useAuthenticator, usePasskeys } from "./security-queries.ts";
 
 /**
- * Says how well the account is protected. An empty box reserves the space until that is known; the rows below report
- * errors.
+ * Shows how well the account is protected. An empty box reserves the space while the data is loading. If loading fails,
+ * the sign-in methods further down the page show the error.
  */
 export function ProtectionSummary(): ReactNode {
   const { data: passkeys } = usePasskeys();
@@ -23,7 +25,10 @@ export function ProtectionSummary(): ReactNode {
       <Icon size={28} strokeWidth={1.5} aria-hidden />
       <div className={styles["words"]}>
         <p>{title}</p>
-        <small>{detail}</small>
+        <small>
+          {detail}{" "}
+          {!isGood && <HelpLink page="how-to/secure-your-account">{t("Learn how to secure your account")}</HelpLink>}
+        </small>
       </div>
     </div>
   );

@@ -1,5 +1,7 @@
 import { Building2 } from "lucide-react";
 import type { ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
+import { problemOf } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
@@ -10,23 +12,25 @@ import { followChange, useSecurityQuery } from "./security-queries.ts";
  * The row that connects the account to the identity provider or disconnects it. It is hidden if there is no provider.
  */
 export function ProviderConnection(): ReactNode {
-  const { data } = useSecurityQuery("provider", () => security.getProviderConnection({}));
+  const { data, error } = useSecurityQuery("provider", () => security.getProviderConnection({}));
+  if (error !== null)
+    return <SecurityItem icon={Building2} title={t("Single sign-on")} detail={problemOf(error)} action={null} />;
   if (data === undefined || data.providerName === "") return null;
-  const { providerName, isConnected } = data;
+  const { providerName: provider, isConnected } = data;
   const connect = () => void security.connectProvider({}).then(({ address }) => location.assign(address), showFailure);
   const disconnect = () =>
-    followChange(security.disconnectProvider({}), `${providerName} does not open this account any more`);
+    followChange(security.disconnectProvider({}), t("You can no longer sign in with {provider}", { provider }));
   return (
     <SecurityItem
       icon={Building2}
-      title={providerName}
-      detail={isConnected ? "Opens this account" : "Not connected"}
+      title={provider}
+      detail={isConnected ? t("Connected for single sign-on") : t("Not connected")}
       action={
         <Button
           onClick={isConnected ? disconnect : connect}
-          aria-label={`${isConnected ? "Disconnect" : "Connect"} ${providerName}`}
+          aria-label={isConnected ? t("Disconnect {provider}", { provider }) : t("Connect {provider}", { provider })}
         >
-          {isConnected ? "Disconnect" : "Connect"}
+          {isConnected ? t("Disconnect") : t("Connect")}
         </Button>
       }
     />

@@ -2,10 +2,10 @@ import { create } from "qrcode";
 import type { ReactNode } from "react";
 import styles from "./qr-code.module.css";
 
-/** The width of the blank border in modules. Some cameras do not find a code without it. */
+/** The width of the blank border, in QR modules (squares). Some cameras cannot detect a code without this border. */
 const margin = 4;
 
-/** A text as a QR code, dark on light in every theme. */
+/** Renders a text as a QR code. The code is dark on a light background in every theme. */
 export function QrCode({ text, label }: { readonly text: string; readonly label: string }): ReactNode {
   const { size, data } = create(text, { errorCorrectionLevel: "M" }).modules;
   const modules = Array.from(data, (isDark, index) =>

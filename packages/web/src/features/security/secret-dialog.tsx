@@ -1,6 +1,7 @@
 import { Check, Copy } from "lucide-react";
 import { useRef, useState, type ReactNode } from "react";
 import { copyText } from "../../lib/copy-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { Button } from "../../ui/button.tsx";
 import { Modal } from "../../ui/modal.tsx";
 import styles from "./dialogs.module.css";
@@ -18,10 +19,9 @@ interface SecretDialogProps {
 
 /** Shows a new secret, which can't be seen again, with a button that copies it. */
 export function SecretDialog({ title, text, lines, done, onClose, children }: SecretDialogProps): ReactNode {
-  const [copied, setCopied] = useState("");
+  const [isCopied, setCopied] = useState<boolean | undefined>(undefined);
   const copyButton = useRef<HTMLButtonElement>(null);
-  const copy = async (button: Element) =>
-    setCopied((await copyText(lines.join("\n"), button)) ? "Copied" : "Select the text and press Ctrl+C");
+  const copy = async (button: Element) => setCopied(await copyText(lines.join("\n"), button));
   return (
     <Modal
       title={title}
@@ -43,11 +43,11 @@ export function SecretDialog({ title, text, lines, done, onClose, children }: Se
       </code>
       <div className={styles["row"]}>
         <Button ref={copyButton} onClick={(event) => void copy(event.currentTarget)}>
-          {copied === "Copied" ? <Check size={16} aria-hidden /> : <Copy size={16} aria-hidden />}
-          Copy
+          {isCopied === true ? <Check size={16} aria-hidden /> : <Copy size={16} aria-hidden />}
+          {t("Copy")}
         </Button>
         <span className={styles["muted"]} role="status">
-          {copied}
+          {isCopied !== undefined && (isCopied ? t("Copied") : t("Select the text and press Ctrl+C"))}
         </span>
       </div>
       {children}

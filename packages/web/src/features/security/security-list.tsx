@@ -28,20 +28,22 @@ interface SecurityItemProps {
   /** Short labels after the title. */
   readonly tags?: readonly string[];
   readonly detail: string;
+  /** An id for the row's text, so that its buttons can use the text in their accessible names. */
+  readonly textId?: string;
   readonly isHighlighted?: boolean;
-  /** A button, or a state. */
+  /** The button or status text at the end of the row. */
   readonly action: ReactNode;
 }
 
 /** A row in a `SecuritySection`. */
 export function SecurityItem(props: SecurityItemProps): ReactNode {
-  const { icon: Icon, title, tags = [], detail, isHighlighted = false, action } = props;
+  const { icon: Icon, title, tags = [], detail, textId, isHighlighted = false, action } = props;
   return (
     <li className={styles["item"]}>
       <span className={`${styles["icon"]} ${isHighlighted ? styles["highlighted"] : ""}`}>
         <Icon size={20} strokeWidth={1.5} aria-hidden />
       </span>
-      <div className={styles["words"]}>
+      <div id={textId} className={styles["words"]}>
         <p>
           {title}
           {tags.map((tag) => (

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { AppPasswords } from "./app-passwords.tsx";
 import { Devices } from "./devices.tsx";
@@ -8,11 +9,11 @@ import { SignInMethods } from "./sign-in-methods.tsx";
 import { SuspendedCredentials } from "./suspended-credentials.tsx";
 import styles from "./security-page.module.css";
 
-/** `/security`: where the account is signed in, the passwords and keys of programs, sign-in methods, and its recent activity. */
+/** `/security`: the account's signed-in devices, app passwords, S3 keys, sign-in methods and recent activity. */
 export function SecurityPage(): ReactNode {
   return (
-    <Sheet title="Security · Holdfast" lead={<SheetTitle>Security</SheetTitle>}>
-      <div className={styles["page"]} tabIndex={0} role="region" aria-label="Security">
+    <Sheet title={`${t("Security")} · Holdfast`} lead={<SheetTitle>{t("Security")}</SheetTitle>}>
+      <div className={styles["page"]} tabIndex={0} role="region" aria-label={t("Security")}>
         <ProtectionSummary />
         <div className={styles["columns"]}>
           <div>

@@ -31,7 +31,7 @@ export function useAuthenticator(): UseQueryResult<GetAuthenticatorResponse> {
   return useSecurityQuery("authenticator", () => security.getAuthenticator({}));
 }
 
-/** Loads all parts again: one change can show in several, such as the sessions and the recent activity. */
+/** Reloads the whole Security page, because one change can affect several sections, such as devices and activity. */
 export function reloadSecurity(): void {
   void queryClient.invalidateQueries({ queryKey: ["security"] });
 }

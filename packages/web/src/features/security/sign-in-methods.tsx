@@ -1,5 +1,6 @@
 import { LockKeyhole } from "lucide-react";
 import { useState, type ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { Button } from "../../ui/button.tsx";
 import { AuthenticatorItem } from "./authenticator-item.tsx";
 import { ChangePasswordDialog } from "./change-password-dialog.tsx";
@@ -7,10 +8,10 @@ import { Passkeys } from "./passkeys.tsx";
 import { ProviderConnection } from "./provider-connection.tsx";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 
-/** The account's sign-in methods, a row each. */
+/** Lists the ways in which the user can sign in. */
 export function SignInMethods(): ReactNode {
   return (
-    <SecuritySection title="Sign-in methods">
+    <SecuritySection title={t("Sign-in methods")}>
       <ul>
         <Passkeys />
         <PasswordItem />
@@ -27,11 +28,11 @@ function PasswordItem(): ReactNode {
     <>
       <SecurityItem
         icon={LockKeyhole}
-        title="Password"
-        detail="A new one signs out all other devices"
+        title={t("Password")}
+        detail={t("Changing your password signs you out on all other devices")}
         action={
-          <Button onClick={() => setOpen(true)} aria-label="Change the password">
-            Change
+          <Button onClick={() => setOpen(true)} aria-label={t("Change password")}>
+            {t("Change")}
           </Button>
         }
       />

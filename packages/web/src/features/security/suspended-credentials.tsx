@@ -1,7 +1,9 @@
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
 import { KeyRound, Link2, User, Users, type LucideIcon } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
+import { useId } from "react";
 import { formatExactDate } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { problemOf } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { security } from "../../lib/security-client.ts";
@@ -12,42 +14,44 @@ import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
 import { followChange, useSecurityQuery } from "./security-queries.ts";
 
+/** The alternative to confirming a suspended credential. */
+interface Refusal {
+  readonly label: string;
+  readonly doneMessage: (name: string) => string;
+  readonly run: (credential: SuspendedCredential) => Promise<unknown>;
+}
+
 interface Kind {
   readonly name: string;
   readonly icon: LucideIcon;
-  /** The alternative to confirming. It is absent if the user may only confirm. */
-  readonly refusal?: {
-    readonly verb: "Revoke" | "Disable";
-    readonly run: (credential: SuspendedCredential) => Promise<unknown>;
-  };
+  /** This is absent if the user can only confirm the credential. */
+  readonly refusal?: Refusal;
 }
 
-const revokeKey: Kind["refusal"] = {
-  verb: "Revoke",
-  run: ({ credentialId }) => security.endAppPassword({ appPasswordId: credentialId }),
-};
+function revocation(run: Refusal["run"]): Refusal {
+  return { label: t("Revoke"), doneMessage: (name) => t("“{name}” was revoked", { name }), run };
+}
+
+const revokeKey = revocation(({ credentialId }) => security.endAppPassword({ appPasswordId: credentialId }));
 
 const kinds: Readonly<Record<string, Kind>> = {
-  appPassword: { name: "App password", icon: KeyRound, refusal: revokeKey },
-  s3Key: { name: "S3 key", icon: KeyRound, refusal: revokeKey },
+  appPassword: { name: t("App password"), icon: KeyRound, refusal: revokeKey },
+  s3Key: { name: t("S3 key"), icon: KeyRound, refusal: revokeKey },
   link: {
-    name: "Link",
+    name: t("Public link"),
     icon: Link2,
-    refusal: { verb: "Revoke", run: ({ linkId }) => links.removeLink({ requestId: randomHex(), linkId }) },
+    refusal: revocation(({ linkId }) => links.removeLink({ requestId: randomHex(), linkId })),
   },
   share: {
-    name: "Share",
+    name: t("Shared item"),
     icon: Users,
-    refusal: {
-      verb: "Revoke",
-      run: ({ entryId, granteeId }) => shares.removeShare({ requestId: randomHex(), entryId, granteeId }),
-    },
+    refusal: revocation(({ entryId, granteeId }) => shares.removeShare({ requestId: randomHex(), entryId, granteeId })),
   },
-  otherShare: { name: "Share", icon: Users },
+  otherShare: { name: t("Shared item"), icon: Users },
   account: {
-    name: "Account",
+    name: t("Account"),
     icon: User,
-    refusal: { verb: "Disable", run: disableAccount },
+    refusal: { label: t("Disable"), doneMessage: (name) => t("“{name}” was disabled", { name }), run: disableAccount },
   },
 };
 
@@ -68,28 +72,35 @@ export function SuspendedCredentials(): ReactNode {
     kind === "otherShare" ? "others" : "own",
   );
   const confirmAll = ({ currentTarget }: MouseEvent<HTMLElement>) =>
-    followRowChange(security.confirmSuspended({ all: true }), "Everything in the list works again", currentTarget);
+    followRowChange(security.confirmSuspended({ all: true }), t("Everything in the list works again"), currentTarget);
   return (
     <>
       {own.length > 0 && (
-        <SecuritySection title="Suspended after a restore" action={<Button onClick={confirmAll}>Confirm all</Button>}>
+        <SecuritySection
+          title={t("Suspended after a restore")}
+          action={<Button onClick={confirmAll}>{t("Confirm all")}</Button>}
+        >
           <p className={styles["quiet"]}>
-            The server was restored from an earlier state, so this list may include access that you had revoked. Confirm
-            what is still needed, and revoke the rest.
+            {t(
+              "The server was restored from an earlier state, so this list may include access that you had revoked. Confirm the access that you still need, and revoke the rest.",
+            )}
           </p>
           {own.some(({ kind }) => kind === "appPassword") && (
             <p className={styles["quiet"]}>
-              If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and
-              add it again. Keep the same local folder, so that your newer files are uploaded.
+              {t(
+                "If a desktop sync app then reports that it is paused, or keeps reporting errors, remove the account from the app and add it again. Keep the same local folder, so that your newer files are uploaded.",
+              )}
             </p>
           )}
           <SuspendedList credentials={own} />
         </SecuritySection>
       )}
       {others.length > 0 && (
-        <SecuritySection title="Other people’s suspended shares">
+        <SecuritySection title={t("Other people’s suspended shares")}>
           <p className={styles["quiet"]}>
-            Only their owners know which of these had been revoked. Confirm one if its owner is unavailable.
+            {t(
+              "Only the owners know which of these shares they had revoked. Confirm a share only if its owner is unavailable.",
+            )}
           </p>
           <SuspendedList credentials={others} />
         </SecuritySection>
@@ -111,32 +122,37 @@ function SuspendedList({ credentials }: { readonly credentials: readonly Suspend
 function SuspendedItem({ credential }: { readonly credential: SuspendedCredential }): ReactNode {
   const { credentialId, name, createdAtMs, detail } = credential;
   const { name: kindName, icon, refusal } = kinds[credential.kind] ?? { name: credential.kind, icon: KeyRound };
+  // Several rows can have the same name, so each button is also labelled by the text of its row.
+  const textId = useId();
+  const [refuseId, confirmId] = [useId(), useId()];
   const confirm = ({ currentTarget }: MouseEvent<HTMLElement>) =>
     followRowChange(
       security.confirmSuspended({ credentialIds: [credentialId] }),
-      `“${name}” works again`,
+      t("“{name}” works again", { name }),
       currentTarget,
     );
   return (
     <SecurityItem
       icon={icon}
+      textId={textId}
       title={name}
       tags={[kindName]}
-      detail={[detail, `Created ${formatExactDate(Number(createdAtMs))}`].filter(Boolean).join(" · ")}
+      detail={[detail, t("Created {date}", { date: formatExactDate(Number(createdAtMs)) })].filter(Boolean).join(" · ")}
       action={
         <div className={styles["actions"]}>
           {refusal !== undefined && (
             <Button
-              aria-label={`${refusal.verb} ${name}`}
+              id={refuseId}
+              aria-labelledby={`${refuseId} ${textId}`}
               onClick={({ currentTarget }) =>
-                followRowChange(refusal.run(credential), `“${name}” was ${refusal.verb.toLowerCase()}d`, currentTarget)
+                followRowChange(refusal.run(credential), refusal.doneMessage(name), currentTarget)
               }
             >
-              {refusal.verb}
+              {refusal.label}
             </Button>
           )}
-          <Button onClick={confirm} aria-label={`Confirm ${name}`}>
-            Confirm
+          <Button onClick={confirm} id={confirmId} aria-labelledby={`${confirmId} ${textId}`}>
+            {t("Confirm")}
           </Button>
         </div>
       }

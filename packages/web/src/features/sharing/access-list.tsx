@@ -1,6 +1,6 @@
 import { ProfileKind, type Profile, type Role } from "@holdfast/proto/model/v1/model";
 import { useState, type ReactNode } from "react";
-import { formatCount } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { formatRole, nameOf } from "../../lib/profile-words.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Button } from "../../ui/button.tsx";
@@ -13,16 +13,16 @@ import type { EntryAccess } from "./use-access.ts";
 
 /** The number of rows shown at first, and added by each "Show more". */
 const pageRows = 50;
-/** A longer list has a field that filters it. */
+/** A list with more rows than this gets a search field. */
 const unfilteredMax = 10;
 
 interface AccessListProps {
   readonly access: EntryAccess;
-  /** Changes a role; `noRole` removes the entry's own share. It is undefined if the user may not share. */
-  readonly onChange: ((one: Access, role: Role) => void) | undefined;
+  /** Changes a role, where `noRole` removes the share on this entry. It is undefined if the user may not share. */
+  readonly onChange: ((access: Access, role: Role) => void) | undefined;
 }
 
-/** The owner and all who have access, each with the role and where it comes from. */
+/** Lists the owner and everyone who has access, with each role and the share that grants it. */
 export function AccessList({ access: { owner, others }, onChange }: AccessListProps): ReactNode {
   const [typed, setTyped] = useState("");
   const [shownCount, setShownCount] = useState(pageRows);
@@ -36,28 +36,32 @@ export function AccessList({ access: { owner, others }, onChange }: AccessListPr
         <input
           type="search"
           className={styles["filter"]}
-          aria-label="Find among those who have access"
-          placeholder={`Find among ${formatCount(others.length)} who have access`}
+          aria-label={t("Search people and groups with access")}
+          placeholder={t("Search {count, number} people and groups", { count: others.length })}
           value={typed}
           onChange={({ target }) => setTyped(target.value)}
         />
       )}
-      <div className={styles["people"]} role="group" aria-label="Who has access" tabIndex={onChange ? -1 : 0}>
+      <div className={styles["people"]} role="group" aria-label={t("Who has access")} tabIndex={onChange ? -1 : 0}>
         <ul>
-          {owner !== undefined && wanted === "" && <Row profile={owner}>owner</Row>}
-          {matching.slice(0, shownCount).map((one) => (
-            <Row key={one.grantee.id} profile={one.grantee} note={explainAccess(one)}>
-              {onChange === undefined ? formatRole(one.role) : <AccessMenu one={one} onChange={onChange} />}
+          {owner !== undefined && wanted === "" && <Row profile={owner}>{t("owner")}</Row>}
+          {matching.slice(0, shownCount).map((access) => (
+            <Row key={access.grantee.id} profile={access.grantee} note={explainAccess(access)}>
+              {onChange === undefined ? formatRole(access.role) : <AccessMenu access={access} onChange={onChange} />}
             </Row>
           ))}
         </ul>
         {matching.length > shownCount && (
           <Button look="quiet" onClick={() => setShownCount(shownCount + pageRows)}>
-            Show more ({formatCount(matching.length - shownCount)} left)
+            {t("Show more ({count, number} left)", { count: matching.length - shownCount })}
           </Button>
         )}
-        {wanted !== "" && matching.length === 0 && <p role="status">Nobody with such a name has a share.</p>}
-        {hasGroup && others.length > 1 && <p>If somebody is also in a group, the stronger role counts.</p>}
+        {wanted !== "" && matching.length === 0 && (
+          <p role="status">{t("No person or group with access matches this name.")}</p>
+        )}
+        {hasGroup && others.length > 1 && (
+          <p>{t("A person who is also in a group gets the higher of the two roles.")}</p>
+        )}
       </div>
     </>
   );
@@ -66,7 +70,7 @@ export function AccessList({ access: { owner, others }, onChange }: AccessListPr
 interface RowProps {
   readonly profile: Profile;
   readonly note?: string;
-  /** The role. */
+  /** The role, as text or as a menu. */
   readonly children: ReactNode;
 }
 
@@ -76,7 +80,7 @@ function Row({ profile, note = "", children }: RowProps): ReactNode {
     <li>
       <Avatar profile={profile} />
       <span className={styles["words"]}>
-        {isSelf ? "You" : nameOf(profile)}
+        {isSelf ? t("You") : nameOf(profile)}
         <small>{isSelf ? profile.email : describeProfile(profile)}</small>
         <small>{note}</small>
       </span>
@@ -86,31 +90,31 @@ function Row({ profile, note = "", children }: RowProps): ReactNode {
 }
 
 interface AccessMenuProps {
-  readonly one: Access;
-  readonly onChange: (one: Access, role: Role) => void;
+  readonly access: Access;
+  readonly onChange: (access: Access, role: Role) => void;
 }
 
-function AccessMenu({ one, onChange }: AccessMenuProps): ReactNode {
-  const { grantee, role, ownRole, inherited } = one;
+function AccessMenu({ access, onChange }: AccessMenuProps): ReactNode {
+  const { grantee, role, ownRole, inherited } = access;
   // The server omits the id of a parent folder that the user cannot see.
-  const entryId = Number(inherited?.entryId ?? 0);
+  const parentId = Number(inherited?.entryId ?? 0);
   const inheritedRole: number = inherited?.role ?? noRole;
   const openParent = {
-    label: `Change it at “${inherited?.entryName}”…`,
-    onSelect: () => openDialog({ kind: "share", entryId }),
+    label: t("Change the sharing of “{folder}”…", { folder: inherited?.entryName ?? "" }),
+    onSelect: () => openDialog({ kind: "share", entryId: parentId }),
   };
   const removal = {
-    label: inherited === undefined ? "Remove access" : "Remove the share given here",
+    label: inherited === undefined ? t("Remove access") : t("Remove direct access"),
     isDangerous: true,
-    onSelect: () => onChange(one, noRole),
+    onSelect: () => onChange(access, noRole),
   };
   return (
     <RoleMenu
       label={nameOf(grantee)}
       role={role}
       roleMin={inheritedRole}
-      onChange={(chosen) => onChange(one, chosen)}
-      items={[...(entryId === 0 ? [] : [openParent]), ...(ownRole === noRole ? [] : [removal])]}
+      onChange={(chosen) => onChange(access, chosen)}
+      items={[...(parentId === 0 ? [] : [openParent]), ...(ownRole === noRole ? [] : [removal])]}
     />
   );
 }

@@ -2,6 +2,7 @@ import type { Share } from "@holdfast/proto/master/v1/shares";
 import type { Link } from "@holdfast/proto/model/v1/link";
 import type { Profile } from "@holdfast/proto/model/v1/model";
 import type { ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { isStopped } from "../../lib/link-words.ts";
 import { formatRole, nameOf } from "../../lib/profile-words.ts";
 import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
@@ -20,10 +21,12 @@ interface AccessReviewProps {
 
 type Change = () => Promise<unknown>;
 
-/** The links and shares that former managers have left on an entry and below it, with buttons that keep or revoke each. */
+/**
+ * Lists the links and shares that former managers left on an entry or inside it, with buttons to keep or revoke them.
+ */
 export function AccessReview({ entryId, formerManager }: AccessReviewProps): ReactNode {
   const granteeId = formerManager?.id ?? 0n;
-  const { data } = useQuery({
+  const { data, error: loadError } = useQuery({
     queryKey: ["links", entryId, "review", String(granteeId)],
     queryFn: ({ signal }) => links.reviewAccess({ entryId: BigInt(entryId), granteeId }, { signal }),
   });
@@ -33,6 +36,12 @@ export function AccessReview({ entryId, formerManager }: AccessReviewProps): Rea
     },
     onSettled: reloadAccess,
   });
+  if (loadError !== null)
+    return (
+      <p role="alert">
+        {t("The links and shares of former managers could not be checked.")} {problemOf(loadError)}
+      </p>
+    );
   if (data === undefined) return null;
   const action = (label: string, ...changes: readonly Change[]) => (
     <Button look="quiet" onClick={() => isPending || mutate(changes)}>
@@ -43,53 +52,56 @@ export function AccessReview({ entryId, formerManager }: AccessReviewProps): Rea
   // The entry's own stopped links are in the link section.
   const listed = data.links.filter((link) => formerManager !== undefined || Number(link.entryId) !== entryId);
   if (listed.length + addedShares.length + remainingShares.length === 0) return null;
-  const who = nameOf(formerManager);
+  const name = nameOf(formerManager);
   return (
-    <section className={styles["review"]} aria-label="Access to review">
-      <Group title={`${who} still has access through these shares`}>
+    <section className={styles["review"]} aria-label={t("Access to review")}>
+      <Group title={t("{name} still has access through these shares", { name })}>
         {remainingShares.map((share) => (
           <li key={keyOf(share)}>
             <span>{describeShare(share)}</span>
-            {!share.isInherited && action("Remove", removal(share))}
+            {!share.isInherited && action(t("Remove"), removal(share))}
           </li>
         ))}
       </Group>
       <Group
         title={
-          formerManager === undefined ? "Stopped links in this folder" : `${who} could see the URLs of these links`
+          formerManager === undefined
+            ? t("Stopped links in this folder")
+            : t("{name} could see the URLs of these links", { name })
         }
-        action={listed.length > 1 && action("Revoke all", ...listed.map(revocation))}
+        action={listed.length > 1 && action(t("Revoke all"), ...listed.map(revocation))}
       >
         {listed.map((link) => (
           <li key={link.linkId}>
             <span>
-              Link to “{link.entryName}”
+              {t("Link to “{name}”", { name: link.entryName })}
               <small>
-                Created by {nameOf(link.creator)} · {isStopped(link) ? "Stopped" : "Not stopped"}
+                {t("Created by {name}", { name: nameOf(link.creator) })} ·{" "}
+                {isStopped(link) ? t("Stopped") : t("Not stopped")}
               </small>
             </span>
             {isStopped(link) &&
-              action("Take over", () => links.takeOverLink({ requestId: randomHex(), linkId: link.linkId }))}
-            {action("Revoke", revocation(link))}
+              action(t("Take over"), () => links.takeOverLink({ requestId: randomHex(), linkId: link.linkId }))}
+            {action(t("Revoke"), revocation(link))}
           </li>
         ))}
       </Group>
       <Group
-        title="Shares added by people who can no longer share"
-        action={addedShares.length > 1 && action("Keep all", ...addedShares.map(confirmation))}
+        title={t("Shares added by people who can no longer share")}
+        action={addedShares.length > 1 && action(t("Keep all"), ...addedShares.map(confirmation))}
       >
         {addedShares.map((share) => (
           <li key={keyOf(share)}>
             <span>
               {describeShare(share)}
-              <small>Added by {nameOf(share.sharedBy)}</small>
+              <small>{t("Added by {name}", { name: nameOf(share.sharedBy) })}</small>
             </span>
-            {action("Keep", confirmation(share))}
-            {action("Remove", removal(share))}
+            {action(t("Keep"), confirmation(share))}
+            {action(t("Remove"), removal(share))}
           </li>
         ))}
       </Group>
-      {data.hasMore && <p>More will appear here once you have dealt with these.</p>}
+      {data.hasMore && <p>{t("More links and shares will appear after you have reviewed these.")}</p>}
       {error !== null && <p role="alert">{problemOf(error)}</p>}
     </section>
   );
@@ -123,7 +135,7 @@ function removal({ entryId, grantee }: Share): Change {
   return () => shares.removeShare({ requestId: randomHex(), entryId, granteeId: grantee?.id ?? 0n });
 }
 
-/** Keeps a share by granting it again, which records the current user as the one who shared. */
+/** Keeps a share by granting it again, which records the current user as the person who shared it. */
 function confirmation({ entryId, grantee, role }: Share): Change {
   return () => shares.setShares({ requestId: randomHex(), entryId, granteeIds: [grantee?.id ?? 0n], role });
 }
@@ -133,5 +145,6 @@ function keyOf({ entryId, grantee }: Share): string {
 }
 
 function describeShare({ grantee, role, entryName }: Share): string {
-  return `${nameOf(grantee)} ${formatRole(role)} ${entryName === "" ? "a folder above" : `“${entryName}”`}`;
+  const item = entryName === "" ? t("Parent folder") : entryName;
+  return [item, nameOf(grantee), formatRole(role)].join(" · ");
 }

@@ -3,6 +3,7 @@ import type { Profile } from "@holdfast/proto/model/v1/model";
 import { UserPlus, Users } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { formatRole, nameOf } from "../../lib/profile-words.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Button } from "../../ui/button.tsx";
@@ -12,11 +13,13 @@ import { useDrive } from "../files/drive-store.ts";
 import type { DriveEntry } from "../files/model/entry.ts";
 import { isPrivate, useMay } from "../files/permissions.ts";
 import styles from "./access-summary.module.css";
+import { formatNames } from "./model/names.ts";
 import { useAccess } from "./use-access.ts";
 
 const avatarsMax = 3;
 const rowsMax = 5;
 
+const placeholders = { private: t("Only you"), loading: "…", unknown: t("This list could not be loaded.") };
 interface Person {
   readonly profile: Profile;
   readonly role: string;
@@ -32,10 +35,10 @@ function usePeople(entryId: number): readonly Person[] | "private" | "loading" |
   if (isError) return "unknown";
   if (data === undefined) return "loading";
   const others = data.others.map(({ grantee, role }) => ({ profile: grantee, role: formatRole(role) }));
-  return data.owner === undefined ? others : [{ profile: data.owner, role: "owner" }, ...others];
+  return data.owner === undefined ? others : [{ profile: data.owner, role: t("owner") }, ...others];
 }
 
-/** The button above an open folder, with the avatars of the others who have access. */
+/** The Share button above an open folder, with the avatars of the other people who have access. */
 export function ShareButton({ folderId }: { readonly folderId: number }): ReactNode {
   const exists = useDrive(
     ({ entries, failures }) => entries.has(folderId) && failures.get(folderId)?.kind !== "notFound",
@@ -50,12 +53,17 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
   const others = typeof people === "string" ? [] : people.filter(({ profile }) => profile.email !== email);
   const shown = others.slice(0, avatarsMax).map(({ profile }) => profile);
   const moreCount = others.length - shown.length;
-  const [Icon, label] = mayShare ? [UserPlus, "Share"] : [Users, "Access"];
-  const names = shown.map(nameOf).join(", ") + (moreCount > 0 ? ` and ${formatCount(moreCount)} more` : "");
+  const [Icon, label] = mayShare ? [UserPlus, t("Share")] : [Users, t("Access")];
+  const names = formatNames(shown.map(nameOf), others.length);
   return (
     <>
       {shown.length > 0 && (
-        <span className={styles["avatars"]} role="img" aria-label={`Also has access: ${names}`} data-tip={names}>
+        <span
+          className={styles["avatars"]}
+          role="img"
+          aria-label={t("Shared with {names}", { names })}
+          data-tip={names}
+        >
           {shown.map((profile) => (
             <Avatar key={profile.id} profile={profile} sizePx={28} />
           ))}
@@ -81,26 +89,28 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
   const hasLink = useDrive(() => hasLinkAbove(entry.id));
   const email = useChrome((chrome) => chrome.email);
   return (
-    <section className={styles["summary"]} aria-label="Who has access">
-      <h3>Who has access</h3>
+    <section className={styles["summary"]} aria-label={t("Who has access")}>
+      <h3>{t("Who has access")}</h3>
       <button type="button" onClick={() => openDialog({ kind: "share", entryId: entry.id })}>
-        {mayShare ? "Share" : "Show all"}
+        {mayShare ? t("Share") : t("Show all")}
       </button>
       {typeof people === "string" ? (
-        <p>{{ private: "Only you", loading: "…", unknown: "Unknown: no answer" }[people]}</p>
+        <p>{placeholders[people]}</p>
       ) : (
         <ul>
           {people.slice(0, rowsMax).map(({ profile, role }) => (
             <li key={profile.id}>
               <Avatar profile={profile} sizePx={28} />
-              <span>{profile.email === email ? "You" : nameOf(profile)}</span>
+              <span>{profile.email === email ? t("You") : nameOf(profile)}</span>
               <small>{role}</small>
             </li>
           ))}
         </ul>
       )}
-      {typeof people !== "string" && people.length > rowsMax && <p>and {formatCount(people.length - rowsMax)} more</p>}
-      {hasLink && <p>It can also be reached by a link.</p>}
+      {typeof people !== "string" && people.length > rowsMax && (
+        <p>{t("and {count, number} more", { count: people.length - rowsMax })}</p>
+      )}
+      {hasLink && <p>{t("This item can also be accessed through a public link.")}</p>}
     </section>
   );
 }

@@ -1,16 +1,15 @@
 import type { Profile } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
 import { useId, useState, type ClipboardEvent, type KeyboardEvent, type ReactNode, type RefObject } from "react";
+import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
-import { useQuery } from "../../lib/query.ts";
-import { shares } from "../../lib/share-client.ts";
 import { Avatar } from "../../ui/avatar.tsx";
-import { useThrottled } from "../../ui/use-throttled.ts";
 import { isComposing } from "../../ui/use-window-event.ts";
 import { addressesIn, describeProfile } from "./model/access.ts";
 import styles from "./share-dialog.module.css";
+import { useGranteeSearch } from "./use-grantee-search.ts";
 
-/** A suggestion that was chosen, or an address or a group's name as it was typed. */
+/** A suggestion that the user selected, or an e-mail address or group name that they typed. */
 export type Grantee = Profile | string;
 
 /** The value of a `GranteeField`. */
@@ -20,9 +19,14 @@ export interface Chosen {
   readonly text: string;
 }
 
-/** Adds grantees without duplicates, by default those in the typed text, and clears the text. */
+/**
+ * Adds grantees, skipping duplicates, and clears the typed text. By default, it adds the grantees named in that text.
+ */
 export function withGrantees({ grantees, text }: Chosen, more: readonly Grantee[] = typedIn(text)): Chosen {
-  return { grantees: [...new Map([...grantees, ...more].map((one) => [keyOf(one), one])).values()], text: "" };
+  return {
+    grantees: [...new Map([...grantees, ...more].map((grantee) => [keyOf(grantee), grantee])).values()],
+    text: "",
+  };
 }
 
 function typedIn(text: string): readonly string[] {
@@ -30,14 +34,13 @@ function typedIn(text: string): readonly string[] {
   return addresses.length > 0 || text.trim() === "" ? addresses : [text.trim()];
 }
 
-const keyOf = (one: Grantee): string => (typeof one === "string" ? one : one.email || one.name).toLowerCase();
-
-const typingMs = 80;
+const keyOf = (grantee: Grantee): string =>
+  (typeof grantee === "string" ? grantee : grantee.email || grantee.name).toLowerCase();
 
 interface GranteeFieldProps {
   readonly chosen: Chosen;
   readonly onChange: (chosen: Chosen) => void;
-  /** The server's error message. A typed name that it quotes is highlighted. */
+  /** The server's error message. If the message quotes a name that the user typed, that name is highlighted. */
   readonly problem: string;
   readonly input: RefObject<HTMLInputElement | null>;
   /** The controls at the end of the field. */
@@ -58,7 +61,7 @@ export function GranteeField({ chosen, onChange, problem, input, children }: Gra
   const active = isShown ? found[Math.min(activeRow, found.length - 1)] : undefined;
   const add = (more?: readonly Grantee[]) => onChange(withGrantees(chosen, more));
   const remove = (gone: Grantee | undefined) => {
-    onChange({ text, grantees: grantees.filter((one) => one !== gone) });
+    onChange({ text, grantees: grantees.filter((grantee) => grantee !== gone) });
     input.current?.focus();
   };
   const onKeyDown = (event: KeyboardEvent) => {
@@ -72,7 +75,7 @@ export function GranteeField({ chosen, onChange, problem, input, children }: Gra
       setOpen(false);
       event.stopPropagation();
     } else if (key === "Backspace" && text === "") remove(grantees.at(-1));
-    // A suggestion for an earlier text may be somebody else.
+    // Outdated suggestions are ignored, because they may name a different person from the one who was typed.
     else if (key === "Enter" && text.trim() !== "") add(active !== undefined && isCurrent ? [active] : undefined);
     else if ([",", ";", " "].includes(key) && addressesIn(text).length > 0) add();
     else return;
@@ -87,18 +90,18 @@ export function GranteeField({ chosen, onChange, problem, input, children }: Gra
   return (
     <div className={styles["field"]}>
       <div className={styles["chips"]}>
-        {grantees.map((one) => (
-          <Chip key={keyOf(one)} grantee={one} problem={problem} onRemove={() => remove(one)} />
+        {grantees.map((grantee) => (
+          <Chip key={keyOf(grantee)} grantee={grantee} problem={problem} onRemove={() => remove(grantee)} />
         ))}
         <input
           ref={input}
           role="combobox"
-          aria-label="Add people and groups"
+          aria-label={t("Add people and groups")}
           aria-autocomplete="list"
           aria-expanded={isShown}
           aria-controls={listId}
           aria-activedescendant={active && `${listId}-${active.id}`}
-          placeholder={grantees.length === 0 ? "Add people and groups" : ""}
+          placeholder={grantees.length === 0 ? t("Add people and groups") : ""}
           autoComplete="off"
           autoCapitalize="none"
           spellCheck={false}
@@ -114,31 +117,25 @@ export function GranteeField({ chosen, onChange, problem, input, children }: Gra
         />
       </div>
       {children}
-      <Suggestions id={listId} found={isShown ? found : []} active={active} onChoose={(one) => add([one])} />
+      <Suggestions id={listId} found={isShown ? found : []} active={active} onChoose={(grantee) => add([grantee])} />
     </div>
   );
 }
 
 /**
- * Suggests grantees that are not chosen yet. Earlier suggestions stay until new ones arrive; `isCurrent` is false
- * meanwhile.
+ * Suggests grantees that have not been selected yet. The previous suggestions stay visible while new ones load, and
+ * `isCurrent` is false during that time.
  */
 function useSuggestions({ grantees, text }: Chosen): { found: readonly Profile[]; isCurrent: boolean } {
   const typed = text.trim();
-  const asked = useThrottled(typed, typingMs);
-  const { data, isPlaceholderData } = useQuery({
-    queryKey: ["grantees", asked],
-    queryFn: async ({ signal }) =>
-      asked === "" ? [] : (await shares.findGrantees({ text: asked }, { signal })).grantees,
-    placeholderData: (previous) => previous,
-  });
+  const { data, isPlaceholderData, searchedText } = useGranteeSearch(typed);
   const keys = new Set(grantees.map(keyOf));
-  const found = typed === "" ? [] : (data ?? []).filter((one) => !keys.has(keyOf(one)));
+  const found = typed === "" ? [] : (data ?? []).filter((grantee) => !keys.has(keyOf(grantee)));
   // An exact match comes first, even if a longer address begins with the same text.
-  const isExact = (one: Profile) => Number(keyOf(one) === typed.toLowerCase());
+  const isExact = (grantee: Profile) => Number(keyOf(grantee) === typed.toLowerCase());
   return {
-    found: found.sort((one, other) => isExact(other) - isExact(one)),
-    isCurrent: asked === typed && !isPlaceholderData,
+    found: found.sort((left, right) => isExact(right) - isExact(left)),
+    isCurrent: searchedText === typed && !isPlaceholderData,
   };
 }
 
@@ -154,25 +151,25 @@ function Suggestions({ id, found, active, onChoose }: SuggestionsProps): ReactNo
     <ul
       id={id}
       role="listbox"
-      aria-label="Suggestions"
+      aria-label={t("Suggestions")}
       className={styles["suggestions"]}
       hidden={found.length === 0}
-      // The field keeps the focus.
+      // Keep the focus in the text field when a suggestion is clicked.
       onMouseDown={(event) => event.preventDefault()}
     >
-      {found.map((one) => (
+      {found.map((grantee) => (
         <li
-          key={one.id}
-          id={`${id}-${one.id}`}
-          ref={(item) => void (one === active && item?.scrollIntoView({ block: "nearest" }))}
+          key={grantee.id}
+          id={`${id}-${grantee.id}`}
+          ref={(item) => void (grantee === active && item?.scrollIntoView({ block: "nearest" }))}
           role="option"
-          aria-selected={one === active}
-          onClick={() => onChoose(one)}
+          aria-selected={grantee === active}
+          onClick={() => onChoose(grantee)}
         >
-          <Avatar profile={one} sizePx={28} />
+          <Avatar profile={grantee} sizePx={28} />
           <span className={styles["words"]}>
-            {nameOf(one)}
-            <small>{describeProfile(one)}</small>
+            {nameOf(grantee)}
+            <small>{describeProfile(grantee)}</small>
           </span>
         </li>
       ))}
@@ -189,11 +186,13 @@ interface ChipProps {
 function Chip({ grantee, problem, onRemove }: ChipProps): ReactNode {
   const isTyped = typeof grantee === "string";
   const name = isTyped ? grantee : nameOf(grantee);
+  // Each language has its own quotation marks.
+  const isRefused = isTyped && problem.split(/["“”„«»]/).includes(name);
   return (
-    <span className={`${styles["chip"]} ${isTyped && problem.includes(`"${name}"`) ? styles["refused"] : ""}`}>
+    <span className={`${styles["chip"]} ${isRefused ? styles["refused"] : ""}`}>
       {!isTyped && <Avatar profile={grantee} sizePx={22} />}
       <span title={isTyped ? name : grantee.email}>{name}</span>
-      <button type="button" aria-label={`Remove ${name}`} onClick={onRemove}>
+      <button type="button" aria-label={t("Remove {name}", { name })} onClick={onRemove}>
         <X size={14} aria-hidden />
       </button>
     </span>

@@ -3,6 +3,7 @@ import { Check, Copy } from "lucide-react";
 import { useEffect, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import { copyText } from "../../lib/copy-text.ts";
+import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import { afterUnsavedInput } from "../../ui/unsaved-input.ts";
 import styles from "./link-section.module.css";
@@ -11,14 +12,18 @@ const copiedMs = 2000;
 
 /** Shows a link's URL with a copy button. If the browser refuses to copy, the URL is selected for Ctrl+C. */
 export function LinkAddress({ address: serverAddress }: { readonly address: string }): ReactNode {
-  // Without `--public-url` a gateway does not know under which path a proxy has put it.
+  // Without `--public-url`, the gateway does not know the path prefix that a reverse proxy serves it under.
   const address = serverAddress.replace(`//${location.host}/s/`, () => `//${location.host}${gatewayUrl("s/")}`);
   const input = useRef<HTMLInputElement>(null);
   const [isCopied, setCopied] = useState(false);
   useEffect(() => (isCopied ? after(copiedMs, () => setCopied(false)) : undefined), [isCopied]);
   if (address === "")
-    return <p className={styles["note"]}>Its address can’t be shown again, because the cluster has a new key.</p>;
-  // Whoever copies the URL is about to send it, and expects the settings on screen to be in force.
+    return (
+      <p className={styles["note"]}>
+        {t("This link’s URL can’t be shown again, because the server’s encryption key has changed.")}
+      </p>
+    );
+  // A user who copies the URL expects the settings on screen to apply, so ask about unsaved settings first.
   const copy = ({ currentTarget }: MouseEvent) =>
     afterUnsavedInput(
       () =>
@@ -28,16 +33,23 @@ export function LinkAddress({ address: serverAddress }: { readonly address: stri
   return (
     <>
       <div className={styles["address"]}>
-        <input ref={input} readOnly value={address} aria-label="Address" onFocus={({ target }) => target.select()} />
+        <input
+          ref={input}
+          readOnly
+          value={address}
+          aria-label={t("Link URL")}
+          onFocus={({ target }) => target.select()}
+        />
         <button type="button" onClick={copy}>
           <Icon size={16} aria-hidden />
-          <span aria-live="polite">{isCopied ? "Copied" : "Copy"}</span>
+          <span aria-live="polite">{isCopied ? t("Copied") : t("Copy")}</span>
         </button>
       </div>
       {isLoopbackUrl(address) && (
         <p className={styles["note"]}>
-          This address works only on this computer. For others, open Holdfast by its address in the network, and copy
-          the link there.
+          {t(
+            "This link works only on this computer. To share it with other people, open Holdfast at its network address and copy the link from there.",
+          )}
         </p>
       )}
     </>

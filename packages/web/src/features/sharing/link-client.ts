@@ -6,7 +6,7 @@ import { translated, transport } from "../../lib/rpc.ts";
 
 export const links = translated(createClient(LinkService, transport));
 
-/** Sends a change of links with a new request id. It stays pending until the links on screen are reloaded. */
+/** Returns a mutation that changes links with a new request id. It stays pending until the links have been reloaded. */
 export function useLinkChange<Input = void>(change: (requestId: string, input: Input) => Promise<unknown>) {
   return useMutation({
     mutationFn: (input: Input) => change(randomHex(), input),

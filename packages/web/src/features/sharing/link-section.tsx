@@ -1,10 +1,12 @@
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { FolderUp, Inbox, Link2, Plus } from "lucide-react";
 import { useId, useRef, useState, type ReactNode, type RefObject } from "react";
+import { t, tRich } from "../../lib/i18n.ts";
 import { demandsOf, isStopped, obstacleOf, usageOf } from "../../lib/link-words.ts";
 import { nameOf } from "../../lib/profile-words.ts";
 import { problemOf, useQuery } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
+import { HelpLink } from "../../ui/help-link.tsx";
 import { useNow } from "../../ui/use-now.ts";
 import { LinkAddress } from "./link-address.tsx";
 import { links, useLinkChange } from "./link-client.ts";
@@ -17,14 +19,20 @@ interface Linked {
   readonly kind: "folder" | "file";
 }
 
-/** The lower part of the share dialog, for an entry's owner and its managers: its links, and those of folders above it. */
+/**
+ * The part of the share dialog where owners and managers see the public links of an entry and of its parent folders.
+ */
 export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
   const { data, error } = useLinks(entry.id);
   const policy = data?.policy;
-  // The first row is always there, so that its switch keeps the focus.
+  // The first card is rendered even without a link, so that its switch keeps the focus when a link is created.
   const first = data?.links.find(({ isUploadOnly }) => !isUploadOnly);
   return (
-    <section className={styles["section"]} aria-label="Links" aria-busy={data === undefined && error === null}>
+    <section
+      className={styles["section"]}
+      aria-label={t("Public links")}
+      aria-busy={data === undefined && error === null}
+    >
       {data !== undefined && policy !== undefined && (
         <>
           <LinkCard entry={entry} link={first} policy={policy} />
@@ -35,6 +43,12 @@ export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
             <InheritedLink key={link.linkId} link={link} />
           ))}
           {!policy.isForbidden && <AddLinkButtons entry={entry} policy={policy} hasFirst={first !== undefined} />}
+          <p className={styles["note"]}>
+            {tRich("Learn more about <people>sharing with people</people> and <links>public links</links>.", {
+              people: (text) => <HelpLink page="how-to/share-files">{text}</HelpLink>,
+              links: (text) => <HelpLink page="how-to/share-with-a-link">{text}</HelpLink>,
+            })}
+          </p>
           {demandsOf(policy) !== "" && <p className={styles["note"]}>{demandsOf(policy)}</p>}
         </>
       )}
@@ -45,11 +59,11 @@ export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
 
 interface CarriedLinksProps {
   readonly entryId: number;
-  /** Gets the focus when a link has been revoked. */
+  /** The element that receives the focus after a link is revoked. */
   readonly popup: RefObject<HTMLElement | null>;
 }
 
-/** The links that an editor created before moving an entry to its owner. They can revoke these, but not change them. */
+/** The links that an editor created before moving the entry to its current owner. The editor can only revoke them. */
 export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
   const { data, error } = useLinks(entryId);
   const revoke = useLinkChange(async (requestId, linkId: bigint) => {
@@ -58,21 +72,24 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
   });
   if (data?.links.length === 0) return null;
   return (
-    <section className={styles["section"]} aria-label="Your links">
+    <section className={styles["section"]} aria-label={t("Your links")}>
       {data?.links.map((link) => (
         <div key={link.linkId} className={styles["card"]}>
           <p>
             {titleOf(link)}
-            {link.hasPassword && ", with a password"}
+            {link.hasPassword && ` · ${t("Password set")}`}
           </p>
           <p className={styles["note"]}>
-            You created this link before you moved the item here. It stops working if you lose the right to edit the
-            item.
+            {t(
+              "You created this link before you moved the item here. The link stops working if you lose permission to edit the item.",
+            )}
           </p>
           {obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>}
           <LinkAddress address={link.address} />
           <div className={styles["buttons"]}>
-            <Button onClick={() => revoke.isPending || revoke.mutate(link.linkId)}>Revoke link permanently</Button>
+            <Button onClick={() => revoke.isPending || revoke.mutate(link.linkId)}>
+              {t("Revoke link permanently")}
+            </Button>
           </div>
         </div>
       ))}
@@ -82,7 +99,7 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
 }
 
 function titleOf({ isUploadOnly }: Link): string {
-  return `Anyone with the link can ${isUploadOnly ? "send files here" : "view and download"}`;
+  return isUploadOnly ? t("Anyone with the link can upload files") : t("Anyone with the link can view and download");
 }
 
 function useLinks(entryId: number) {
@@ -115,8 +132,8 @@ function useNewLink(entry: Linked, policy: LinkPolicy) {
       <Problem error={create.error} />
     ) : (
       <PasswordForm
-        verb="Create the link"
-        hint="Tell it to your visitors in another way than the link."
+        verb={t("Create link")}
+        hint={t("Send the password to your visitors separately from the link.")}
         onSave={(password) => create.mutateAsync({ isUploadOnly: asked.isUploadOnly, password })}
         onClose={close}
       />
@@ -134,12 +151,12 @@ interface LinkCardProps {
 function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
   const titleId = useId();
   const toggle = useRef<HTMLButtonElement>(null);
-  const [isEnding, setEnding] = useState(false);
+  const [isRevoking, setRevoking] = useState(false);
   const newLink = useNewLink(entry, policy);
   const Icon = link?.isUploadOnly === true ? Inbox : Link2;
-  const title = link === undefined ? "Share by link" : titleOf(link);
+  const title = link === undefined ? t("Create a public link") : titleOf(link);
   const closeQuestion = () => {
-    setEnding(false);
+    setRevoking(false);
     toggle.current?.focus();
   };
   return (
@@ -150,7 +167,11 @@ function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
         </span>
         <div className={styles["words"]}>
           <p id={titleId}>{title}</p>
-          {link === undefined ? <p className={styles["note"]}>For people without an account</p> : <Usage link={link} />}
+          {link === undefined ? (
+            <p className={styles["note"]}>{t("Share with people who don’t have an account")}</p>
+          ) : (
+            <Usage link={link} />
+          )}
         </div>
         <button
           ref={toggle}
@@ -161,14 +182,14 @@ function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
           aria-labelledby={titleId}
           disabled={link === undefined && policy.isForbidden}
           onClick={({ currentTarget }) =>
-            link === undefined ? newLink.start(false, currentTarget) : setEnding(!isEnding)
+            link === undefined ? newLink.start(false, currentTarget) : setRevoking(!isRevoking)
           }
         />
       </div>
       {newLink.form}
       {link !== undefined && (
         <div key={link.linkId} className={styles["card"]}>
-          {isEnding && <RevokeQuestion link={link} onClose={closeQuestion} />}
+          {isRevoking && <RevokeQuestion link={link} onClose={closeQuestion} />}
           {obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>}
           {isStopped(link) && <TakeOver link={link} />}
           <LinkAddress address={link.address} />
@@ -189,10 +210,12 @@ function TakeOver({ link: { linkId, creator } }: { readonly link: Link }): React
   return (
     <div className={styles["form"]}>
       <div className={styles["buttons"]}>
-        <Button onClick={() => takeOver.isPending || takeOver.mutate()}>Take over this link</Button>
+        <Button onClick={() => takeOver.isPending || takeOver.mutate()}>{t("Take over this link")}</Button>
       </div>
       <p className={styles["note"]}>
-        It was created by {nameOf(creator)}. If you take it over, it works again for everyone who knows its URL.
+        {t("This link was created by {name}. If you take it over, it works again for everyone who knows its URL.", {
+          name: nameOf(creator),
+        })}
       </p>
       <Problem error={takeOver.error} />
     </div>
@@ -207,12 +230,12 @@ function RevokeQuestion({ link, onClose }: { readonly link: Link; readonly onClo
   });
   return (
     <div className={styles["form"]}>
-      <p role="alert">End this link? Its address stops working at once, and permanently.</p>
+      <p role="alert">{t("Revoke this link? It will stop working immediately. This cannot be undone.")}</p>
       <div className={styles["buttons"]}>
         <Button look="danger" autoFocus onClick={() => remove.isPending || remove.mutate()}>
-          End the link
+          {t("Revoke link")}
         </Button>
-        <Button onClick={onClose}>Keep it</Button>
+        <Button onClick={onClose}>{t("Keep link")}</Button>
       </div>
       <Problem error={remove.error} />
     </div>
@@ -227,8 +250,10 @@ function InheritedLink({ link }: { readonly link: Link }): ReactNode {
         <FolderUp size={18} aria-hidden />
       </span>
       <div className={styles["words"]}>
-        <p>The link to “{link.entryName}” includes this</p>
-        <p className={styles["note"]}>{obstacle || "To change or end it, open the sharing of that folder"}</p>
+        <p>{t("The public link to “{folder}” includes this item", { folder: link.entryName })}</p>
+        <p className={styles["note"]}>
+          {obstacle || t("To change or revoke the link, open the Share dialog of that folder")}
+        </p>
       </div>
     </div>
   );
@@ -243,13 +268,13 @@ function AddLinkButtons({ entry, policy, hasFirst }: Omit<LinkCardProps, "link">
         {hasFirst && (
           <Button look="quiet" onClick={({ currentTarget }) => start(false, currentTarget)}>
             <Plus size={16} aria-hidden />
-            Another link
+            {t("Add another link")}
           </Button>
         )}
         {entry.kind === "folder" && (
           <Button look="quiet" onClick={({ currentTarget }) => start(true, currentTarget)}>
             <Inbox size={16} aria-hidden />
-            Upload-only link
+            {t("Upload-only link")}
           </Button>
         )}
       </div>

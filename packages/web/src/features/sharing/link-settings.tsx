@@ -1,11 +1,12 @@
-/** The settings of a link: a chip for each, which opens its form. */
-import { formatBytes } from "@holdfast/base";
+/** The settings of a public link. Each setting is a button that opens a small form. */
+import { must } from "@holdfast/base";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
 import { CalendarDays, HardDrive, LockKeyhole, Users } from "lucide-react";
 import { useRef, useState, type ReactNode, type Ref } from "react";
 import { formatAmount, parseAmount } from "../../lib/amount.ts";
-import { formatDay, formatLastMinute } from "../../lib/format.ts";
+import { formatDay, formatLastMinute, formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { placesOf } from "../../lib/link-words.ts";
 import { nowMs } from "../../lib/time.ts";
 import { links, useLinkChange } from "./link-client.ts";
@@ -31,7 +32,8 @@ const gigabyte = 1e9;
  * sooner.
  */
 export function defaultEndMs(policy: LinkPolicy): number {
-  return endOfDayMs(dayAfter(nowMs(), Math.min(usualDays, daysMaxOf(policy) ?? usualDays))) ?? 0;
+  const days = Math.min(usualDays, daysMaxOf(policy) ?? usualDays);
+  return must(endOfDayMs(dayAfter(nowMs(), days)), "dayAfter returns a valid day");
 }
 
 function daysMaxOf({ requiresExpiry, expiryDaysMax }: LinkPolicy): number | undefined {
@@ -39,57 +41,63 @@ function daysMaxOf({ requiresExpiry, expiryDaysMax }: LinkPolicy): number | unde
 }
 
 export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "policy">): ReactNode {
-  const [openName, setOpenName] = useState<string>();
+  const [openLabel, setOpenLabel] = useState<string>();
   const opener = useRef<HTMLElement>(undefined);
   const leave = useRef<LeaveForm>(null);
   const update = useLinkChange((requestId, change: Change) =>
     links.updateLink({ requestId, linkId: link.linkId, ...change }),
   );
-  const endsAtMs = Number(link.expiresAtMs);
-  const end = endsAtMs > 0 ? `${endsAtMs > nowMs() ? "Ends" : "Ended"} ${formatDay(endsAtMs - 1)}` : "";
-  const size = `Up to ${formatBytes(Number(link.uploadBytesMax))}`;
+  const password = link.hasPassword ? t("Password set") : "";
+  const size = t("Up to {size}", { size: formatSize(link.uploadBytesMax) });
   const settings = [
-    { name: "End date", value: end, icon: CalendarDays, Form: EndSetting },
-    { name: "Password", value: link.hasPassword ? "Password set" : "", icon: LockKeyhole, Form: PasswordSetting },
-    { name: "Visitor limit", value: placesOf(link), icon: Users, Form: VisitorsSetting },
-    ...(link.isUploadOnly ? [{ name: "Size limit", value: size, icon: HardDrive, Form: SizeSetting }] : []),
+    { label: t("Expiry date"), value: describeExpiry(link), icon: CalendarDays, Form: ExpirySetting },
+    { label: t("Password"), value: password, icon: LockKeyhole, Form: PasswordSetting },
+    { label: t("Visitor limit"), value: placesOf(link), icon: Users, Form: VisitorsSetting },
+    ...(link.isUploadOnly ? [{ label: t("Size limit"), value: size, icon: HardDrive, Form: SizeSetting }] : []),
   ];
-  const Open = settings.find(({ name }) => name === openName)?.Form;
+  const OpenForm = settings.find(({ label }) => label === openLabel)?.Form;
   const close = () => {
-    setOpenName(undefined);
+    setOpenLabel(undefined);
     opener.current?.focus();
   };
   return (
     <>
       <div className={styles["chips"]}>
-        {settings.map(({ name, value, icon: Icon }) => (
+        {settings.map(({ label, value, icon: Icon }) => (
           <button
-            key={name}
+            key={label}
             type="button"
             data-on={value !== ""}
-            aria-expanded={name === openName}
+            aria-expanded={label === openLabel}
             onClick={({ currentTarget }) => {
               const open = () => {
                 opener.current = currentTarget;
-                setOpenName(name === openName ? undefined : name);
+                setOpenLabel(label === openLabel ? undefined : label);
               };
               if (leave.current === null) open();
               else leave.current(open);
             }}
           >
             <Icon size={16} aria-hidden />
-            {value || name}
+            {value || label}
           </button>
         ))}
       </div>
-      {Open !== undefined && (
-        <Open link={link} policy={policy} save={update.mutateAsync} leave={leave} onClose={close} />
+      {OpenForm !== undefined && (
+        <OpenForm link={link} policy={policy} save={update.mutateAsync} leave={leave} onClose={close} />
       )}
     </>
   );
 }
 
-function EndSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
+/** Returns "Expires 17 Jan" or "Expired 17 Jan". The text is empty if the link has no expiry date. */
+function describeExpiry({ expiresAtMs }: Link): string {
+  if (expiresAtMs === 0n) return "";
+  const when = formatDay(Number(expiresAtMs) - 1);
+  return expiresAtMs > nowMs() ? t("Expires {when}", { when }) : t("Expired {when}", { when });
+}
+
+function ExpirySetting({ link, policy, save, ...form }: SettingProps): ReactNode {
   const savedMs = Number(link.expiresAtMs);
   const [day, setDay] = useState(() => lastDayOf(savedMs > nowMs() ? savedMs : defaultEndMs(policy)));
   // An expiry time that was set in another time zone or through the API is kept, unless the user chooses another day.
@@ -98,9 +106,9 @@ function EndSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone.replaceAll("_", " ");
   return (
     <SettingForm
-      name="end date"
+      unsavedWarning={t("This expiry date is not saved yet. Save it or discard it to continue.")}
       isUnsaved={endMs !== savedMs}
-      label="Last day"
+      label={t("Expiry date")}
       input={{
         type: "date",
         value: day,
@@ -108,7 +116,11 @@ function EndSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
         max: daysMax === undefined ? "9999-12-30" : dayAfter(nowMs(), daysMax),
         onChange: ({ target }) => setDay(target.value),
       }}
-      hint={endMs === undefined ? "Choose a day." : `It works until ${formatLastMinute(endMs)} (${zone}).`}
+      hint={
+        endMs === undefined
+          ? t("Choose a date.")
+          : t("The link works until {time} ({zone}).", { time: formatLastMinute(endMs), zone })
+      }
       onSave={endMs === undefined ? undefined : () => save({ expiresAtMs: BigInt(endMs) })}
       onRemove={savedMs > 0 && !policy.requiresExpiry ? () => save({ expiresAtMs: 0n }) : undefined}
       {...form}
@@ -119,7 +131,7 @@ function EndSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
 function PasswordSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
   return (
     <PasswordForm
-      hint="Visitors who are there now must give it too. It can’t be shown again."
+      hint={t("Current visitors will also have to enter this password. It will not be shown again.")}
       onSave={(password) => save({ password })}
       onRemove={link.hasPassword && !policy.requiresPassword ? () => save({ password: "" }) : undefined}
       {...form}
@@ -136,9 +148,9 @@ export function PasswordForm({ onSave, ...rest }: PasswordFormProps): ReactNode 
   const [password, setPassword] = useState("");
   return (
     <SettingForm
-      name="password"
+      unsavedWarning={t("This password is not saved yet. Save it or discard it to continue.")}
       isUnsaved={password !== ""}
-      label="New password of the link"
+      label={t("New link password")}
       input={{
         type: "password",
         autoComplete: "new-password",
@@ -154,15 +166,21 @@ export function PasswordForm({ onSave, ...rest }: PasswordFormProps): ReactNode 
 
 function VisitorsSetting({ link, save, leave, onClose }: SettingProps): ReactNode {
   const [text, setText] = useState(String(link.visitorsMax || 1));
-  const [first, span] = link.isUploadOnly ? ["upload", "a week"] : ["preview or download", "12 hours"];
+  const hint = link.isUploadOnly
+    ? t(
+        "A visitor is counted when they first upload a file, and can then continue for a week. Opening the link does not count.",
+      )
+    : t(
+        "A visitor is counted when they first preview or download a file, and can then continue for 12 hours. Opening the link does not count.",
+      );
   return (
     <SettingForm
-      name="visitor limit"
+      unsavedWarning={t("This visitor limit is not saved yet. Save it or discard it to continue.")}
       isUnsaved={text !== String(link.visitorsMax)}
       leave={leave}
-      label="Visitors at most"
+      label={t("Maximum number of visitors")}
       input={{ type: "number", min: 1, max: 1000, value: text, onChange: ({ target }) => setText(target.value) }}
-      hint={`A visitor counts with their first ${first}, and can go on for ${span}. Opening the address costs nothing.`}
+      hint={hint}
       onSave={() => save({ visitorsMax: Number(text) })}
       onRemove={link.visitorsMax > 0 ? () => save({ visitorsMax: 0 }) : undefined}
       onClose={onClose}
@@ -173,17 +191,19 @@ function VisitorsSetting({ link, save, leave, onClose }: SettingProps): ReactNod
 function SizeSetting({ link, save, leave, onClose }: SettingProps): ReactNode {
   const savedText = formatAmount(Number(link.uploadBytesMax), gigabyte);
   const [text, setText] = useState(savedText);
-  const sizeBytes = parseAmount(text, gigabyte) ?? 0;
-  const received = `It has received ${formatBytes(Number(link.uploadedBytes))}. That counts for the folder’s owner.`;
+  const sizeBytes = parseAmount(text, gigabyte) || undefined;
+  const received = t("This link has received {size} so far. Uploads count towards the folder owner’s storage quota.", {
+    size: formatSize(link.uploadedBytes),
+  });
   return (
     <SettingForm
-      name="size limit"
+      unsavedWarning={t("This size limit is not saved yet. Save it or discard it to continue.")}
       isUnsaved={text !== savedText}
       leave={leave}
-      label="GB in all"
+      label={t("Total size limit (GB)")}
       input={{ inputMode: "decimal", value: text, onChange: ({ target }) => setText(target.value) }}
-      hint={sizeBytes === 0 ? "Give a number above 0, such as 0.5." : received}
-      onSave={sizeBytes === 0 ? undefined : () => save({ uploadBytesMax: BigInt(sizeBytes) })}
+      hint={sizeBytes === undefined ? t("Enter a number greater than 0, such as 0.5.") : received}
+      onSave={sizeBytes === undefined ? undefined : () => save({ uploadBytesMax: BigInt(sizeBytes) })}
       onClose={onClose}
     />
   );

@@ -1,8 +1,8 @@
-import { formatBytes } from "@holdfast/base";
 import type { Link, LinkVisit } from "@holdfast/proto/model/v1/link";
 import { useState, type ReactNode } from "react";
 import { clientWords } from "../../lib/client-words.ts";
-import { capitalized, formatDay, formatItems, formatMoment, formatTimeOfDay } from "../../lib/format.ts";
+import { formatDay, formatMoment, formatSize, formatTimeOfDay } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { problemOf, useQuery } from "../../lib/query.ts";
 import { links } from "./link-client.ts";
 import styles from "./link-section.module.css";
@@ -18,7 +18,7 @@ export function LinkVisits({ link }: { readonly link: Link }): ReactNode {
   const visits = data?.visits ?? [];
   return (
     <details className={styles["visits"]} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary>Who used it</summary>
+      <summary>{t("Visit history")}</summary>
       <ul>
         {visits.map((visit, position) => (
           <VisitRow key={position} visit={visit} />
@@ -26,23 +26,35 @@ export function LinkVisits({ link }: { readonly link: Link }): ReactNode {
       </ul>
       <p className={styles["note"]}>
         {problemOf(error)}
-        {data !== undefined && link.visitCount > visits.length && `These are the last ${visits.length}. `}
-        {visits.some(({ senderName }) => senderName !== "") && "Visitors can give any name."}
+        {data !== undefined &&
+          link.visitCount > visits.length &&
+          t("{count, plural, one {Only the last visit is shown.} other {Only the last # visits are shown.}}", {
+            count: visits.length,
+          })}{" "}
+        {visits.some(({ senderName }) => senderName !== "") &&
+          t("Visitors enter their own names, which are not verified.")}
       </p>
     </details>
   );
 }
 
+function describeAction({ uploadedFileCount: count, uploadedBytes, hasDownloaded }: LinkVisit): string {
+  if (count > 0)
+    return t("Uploaded {count, plural, one {# file} other {# files}} ({size})", {
+      count,
+      size: formatSize(uploadedBytes),
+    });
+  return hasDownloaded ? t("Viewed or downloaded files") : t("Opened the link");
+}
 function VisitRow({ visit }: { readonly visit: LinkVisit }): ReactNode {
-  const { senderName, uploadedFileCount, ip } = visit;
+  const { senderName, ip } = visit;
   const atMs = Number(visit.atMs);
-  const sent = `Sent ${formatItems(uploadedFileCount, "file")} (${formatBytes(Number(visit.uploadedBytes))})`;
-  const did = uploadedFileCount > 0 ? sent : visit.hasDownloaded ? "Viewed or downloaded files" : "Opened the link";
+  const action = describeAction(visit);
   return (
     <li>
       <div className={styles["words"]}>
-        <p>{senderName === "" ? did : `${senderName} · ${did}`}</p>
-        <p className={styles["note"]}>{[capitalized(clientWords(visit.client)), ip].filter(Boolean).join(" · ")}</p>
+        <p>{senderName === "" ? action : `${senderName} · ${action}`}</p>
+        <p className={styles["note"]}>{[clientWords(visit.client), ip].filter(Boolean).join(" · ")}</p>
       </div>
       <span className={styles["note"]} title={formatMoment(atMs)}>
         {formatDay(atMs)}, {formatTimeOfDay(atMs)}

@@ -3,29 +3,29 @@ import { roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { Check, ChevronDown } from "lucide-react";
 import type { ReactNode } from "react";
-import { capitalized } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { formatRole } from "../../lib/profile-words.ts";
 import overlay from "../../ui/overlay.module.css";
 import styles from "./share-dialog.module.css";
 
 const choices = [
-  { role: roles.viewer, hint: "Open, download and copy the current version" },
-  { role: roles.editor, hint: "Also add, change, delete and see version history" },
-  { role: roles.manager, hint: "Also share with others" },
+  { role: roles.viewer, label: t("Can view"), hint: t("Open, download and copy the current version") },
+  { role: roles.editor, label: t("Can edit"), hint: t("Also add, change and delete files, and see version history") },
+  { role: roles.manager, label: t("Can manage"), hint: t("Also share with other people") },
 ];
 
 interface RoleMenuProps {
-  /** Whose role it is, for screen readers. */
+  /** The name that screen readers announce before the role, such as the person's name. */
   readonly label: string;
   readonly role: number;
-  /** Weaker roles can't be chosen. */
+  /** The lowest role that the user can choose. */
   readonly roleMin?: number;
   readonly onChange: (role: Role) => void;
   /** Additional menu items, shown below the roles. */
   readonly items?: readonly { readonly label: string; readonly isDangerous?: boolean; readonly onSelect: () => void }[];
 }
 
-/** A button that names a role, with the menu of all roles. */
+/** A button that shows a role and opens a menu for changing it. */
 export function RoleMenu({ label, role, roleMin = 0, onChange, items = [] }: RoleMenuProps): ReactNode {
   return (
     <Menu.Root>
@@ -46,8 +46,10 @@ export function RoleMenu({ label, role, roleMin = 0, onChange, items = [] }: Rol
                   closeOnClick
                 >
                   <span className={styles["words"]}>
-                    {capitalized(formatRole(choice.role))}
-                    <small>{choice.role < roleMin ? "Less than a folder above gives" : choice.hint}</small>
+                    {choice.label}
+                    <small>
+                      {choice.role < roleMin ? t("A parent folder already grants a higher role") : choice.hint}
+                    </small>
                   </span>
                   {choice.role === role && <Check size={16} aria-hidden />}
                 </Menu.RadioItem>

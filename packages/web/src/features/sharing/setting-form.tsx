@@ -9,22 +9,29 @@ import {
   type ReactNode,
   type Ref,
 } from "react";
+import { t } from "../../lib/i18n.ts";
 import { problemOf, useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
 import { PasswordInput } from "../../ui/password-input.tsx";
 import { holdUnsavedInput } from "../../ui/unsaved-input.ts";
 import styles from "./link-section.module.css";
 
-/** Runs an action that replaces the form, after asking about anything that the user has typed into it. */
+/**
+ * Runs an action that replaces the form. If the user has typed an unsaved value, the form first asks whether to save
+ * it.
+ */
 export type LeaveForm = (action: () => void) => void;
 
 export interface SettingFormProps {
-  /** The setting in lower case, such as "password". */
-  readonly name: string;
+  /** The message that asks the user to save or discard an unsaved value. */
+  readonly unsavedWarning: string;
   readonly label: string;
   readonly input: ComponentProps<"input">;
   readonly hint: string;
-  /** The field shows a value that the link does not have. That includes a suggested one, which looks as if it were set. */
+  /**
+   * Whether the field differs from the saved setting. This is also true for a suggested value, which looks as if it
+   * were saved.
+   */
   readonly isUnsaved: boolean;
   /** The label of the submit button. The default is "Save". */
   readonly verb?: string;
@@ -36,11 +43,11 @@ export interface SettingFormProps {
 }
 
 /**
- * One field with its buttons. Esc closes it, and leaves the dialog open. An unsaved value is never dropped silently: copying
- * the link, closing the dialog or leaving the page first asks whether to save it.
+ * A form with one field. Esc closes the form but leaves the dialog open. If the value is unsaved, copying the link,
+ * closing the dialog or leaving the page first asks whether to save it.
  */
 export function SettingForm(props: SettingFormProps): ReactNode {
-  const { name, label, input, hint, isUnsaved, verb = "Save", onSave, onRemove, onClose } = props;
+  const { unsavedWarning, label, input, hint, isUnsaved, verb = t("Save"), onSave, onRemove, onClose } = props;
   const id = useId();
   const form = useRef<HTMLFormElement>(null);
   const [isTyped, setTyped] = useState(false);
@@ -74,7 +81,7 @@ export function SettingForm(props: SettingFormProps): ReactNode {
     >
       {isAsking && !isPending && (
         <p role="alert" className={styles["obstacle"]}>
-          This {name} is not saved yet. Save it or discard it to continue.
+          {unsavedWarning}
         </p>
       )}
       <label htmlFor={id}>{label}</label>
@@ -84,9 +91,9 @@ export function SettingForm(props: SettingFormProps): ReactNode {
           {verb}
         </Button>
         {onRemove === undefined || isAsking ? (
-          <Button onClick={finish}>{isAsking ? "Discard" : "Cancel"}</Button>
+          <Button onClick={finish}>{isAsking ? t("Discard") : t("Cancel")}</Button>
         ) : (
-          <Button onClick={() => mutate(onRemove)}>Remove</Button>
+          <Button onClick={() => mutate(onRemove)}>{t("Remove")}</Button>
         )}
       </div>
       <p id={`${id}h`} aria-live="polite" className={styles[error === null ? "note" : "problem"]}>

@@ -1,10 +1,10 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { isHoldfastError, listFewWords, must, roles } from "@holdfast/base";
+import { isHoldfastError, must, roleName, roles } from "@holdfast/base";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
 import { useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
-import { formatItems } from "../../lib/format.ts";
-import { formatRole, nameOf } from "../../lib/profile-words.ts";
+import { t } from "../../lib/i18n.ts";
+import { nameOf } from "../../lib/profile-words.ts";
 import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
@@ -20,19 +20,22 @@ import { AccessReview } from "./access-review.tsx";
 import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
 import { CarriedLinks, LinkSection } from "./link-section.tsx";
 import { noRole, type Access } from "./model/access.ts";
+import { formatNames } from "./model/names.ts";
 import { RoleMenu } from "./role-menu.tsx";
 import styles from "./share-dialog.module.css";
 import { Ownership } from "./team-folders.tsx";
 import { reloadAccess, useAccess } from "./use-access.ts";
 
+const namesShownMax = 3;
 /** The maximum number of grantees in one request. */
 const granteesAtOnceMax = 100;
 
-/** Who has access to a file or folder. Its owner and its managers change that here; others only read it. */
+/** Shows who has access to a file or folder. The owner and managers can also change that access here. */
 export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {
-  const entry = useEntry(entryId);
-  const { data, error } = useAccess(entryId);
-  // After this error, the previous response is no longer true.
+  const { entry, error: entryError } = useEntry(entryId);
+  const { data, error: accessError } = useAccess(entryId);
+  const error = accessError ?? entryError;
+  // If the entry is no longer found, the data from the previous response is outdated and must not be shown.
   const isGone = isHoldfastError(error, "notFound");
   const access = isGone ? undefined : data;
   const input = useRef<HTMLInputElement>(null);
@@ -46,27 +49,27 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
         <Dialog.Popup
           ref={popup}
           className={`${overlay["dialog"]} ${styles["dialog"]}`}
-          // A phone's keyboard would cover the list.
+          // On a touch screen, the field is not focused, because the on-screen keyboard would cover the list.
           initialFocus={() => (matchMedia("(hover: none)").matches ? null : input.current) ?? popup.current}
         >
-          <Head entry={entry} verb={mayShare ? "Share" : "Access to"} />
+          <Head entry={entry} mayShare={mayShare} />
           <div className={styles["body"]} aria-busy={data === undefined && error === null}>
             {mayShare && <AddForm entryId={entryId} input={input} onShared={showOutcome} />}
             {outcome}
             {mayShare && <AccessReview entryId={entryId} formerManager={formerManager} />}
             {error !== null && (
               <p role="alert" className={styles["problem"]}>
-                {isGone ? "You no longer have access to it, or it was deleted." : problemOf(error)}
+                {isGone ? t("This item was deleted, or you no longer have access to it.") : problemOf(error)}
               </p>
             )}
             {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
             {access !== undefined && mayShare && (
               <p className={styles["status"]}>
-                Editors and managers can see the version history. Viewers see only the current version.
+                {t("Editors and managers can see the version history. Viewers see only the current version.")}
               </p>
             )}
             {access !== undefined && !mayShare && (
-              <p className={styles["status"]}>Only its owner and its managers can share it.</p>
+              <p className={styles["status"]}>{t("Only the owner and managers can share this item.")}</p>
             )}
           </div>
           {mayShare && entry !== undefined && <LinkSection entry={entry} />}
@@ -79,30 +82,37 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
 }
 
 /** Returns the entry from the store, or loads it if it is missing, as the parent folder of a search result can be. */
-function useEntry(entryId: number): DriveEntry | undefined {
+function useEntry(entryId: number): { readonly entry: DriveEntry | undefined; readonly error: Error | null } {
   const [known] = useState(() => entriesOf([entryId])[0]);
-  const { data } = useQuery({
+  const { data, error } = useQuery({
     queryKey: ["entry to share", entryId],
     queryFn: async () =>
-      entryFromWire(must((await drive.getEntry({ entryId: BigInt(entryId) })).entry, "it was found")),
+      entryFromWire(
+        must((await drive.getEntry({ entryId: BigInt(entryId) })).entry, "getEntry returns the entry or fails"),
+      ),
     enabled: known === undefined,
   });
-  return known ?? data;
+  return { entry: known ?? data, error };
 }
 
-function Head({ entry, verb }: { readonly entry: DriveEntry | undefined; readonly verb: string }): ReactNode {
+function titleOf(entry: DriveEntry | undefined, mayShare: boolean): string {
+  if (entry === undefined) return mayShare ? t("Share") : t("Access");
+  return mayShare ? t("Share “{name}”", { name: entry.name }) : t("Access to “{name}”", { name: entry.name });
+}
+
+function Head({ entry, mayShare }: { readonly entry: DriveEntry | undefined; readonly mayShare: boolean }): ReactNode {
   const fileCount = entry?.below?.fileCount ?? 0;
   return (
     <div className={styles["head"]}>
       {entry !== undefined && <SmallThumbnail entry={entry} className={styles["picture"]} />}
       <div className={styles["words"]}>
-        <Dialog.Title>{entry === undefined ? verb : `${verb} “${entry.name}”`}</Dialog.Title>
+        <Dialog.Title>{titleOf(entry, mayShare)}</Dialog.Title>
         <small>
-          {fileCount > 0 && `${formatItems(fileCount, "file")} · `}
+          {fileCount > 0 && `${t("{count, plural, one {# file} other {# files}}", { count: fileCount })} · `}
           {entry && formatSize(entry)}
         </small>
       </div>
-      <IconButton label="Close" onClick={closeDialog}>
+      <IconButton label={t("Close")} onClick={closeDialog}>
         <X size={18} />
       </IconButton>
     </div>
@@ -140,7 +150,7 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
     onSuccess: (_answer, grantees) => {
       setChosen((now) => ({ ...now, grantees: now.grantees.filter((one) => !grantees.includes(one)) }));
       const names = grantees.map((one) => (typeof one === "string" ? one : nameOf(one)));
-      onShared(`Shared with ${listFewWords(names)}.`);
+      onShared(t("Shared with {names}.", { names: formatNames(names.slice(0, namesShownMax), names.length) }));
     },
     onSettled: () => void reloadAccess(),
   });
@@ -161,9 +171,9 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
     <form onSubmit={submit}>
       <GranteeField chosen={chosen} onChange={edit} problem={problem} input={input}>
         <div className={styles["giving"]}>
-          <RoleMenu label="Their role" role={role} onChange={setRole} />
+          <RoleMenu label={t("Role")} role={role} onChange={setRole} />
           <Button look="primary" type="submit" aria-busy={isPending}>
-            Share
+            {t("Share")}
           </Button>
         </div>
       </GranteeField>
@@ -179,37 +189,42 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
  * removal.
  */
 function useShareChange(entryId: number) {
-  const [lastChange, setLastChange] = useState<{ readonly text: string; readonly ended?: Access }>({ text: "" });
+  const [lastChange, setLastChange] = useState<{ readonly text: string; readonly removed?: Access }>({ text: "" });
   const [formerManager, setFormerManager] = useState<Profile>();
   const line = useRef<HTMLDivElement>(null);
   const { mutate, error, reset } = useMutation({
-    mutationFn: async ({ one: { grantee }, role }: { one: Access; role: Role }) => {
+    mutationFn: async ({ access: { grantee }, role }: { access: Access; role: Role }) => {
       if (role !== noRole) await setShares(entryId, [grantee], role);
       else await shares.removeShare({ requestId: randomHex(), entryId: BigInt(entryId), granteeId: grantee.id });
     },
-    onSuccess: (_answer, { one, role }) => {
-      const name = nameOf(one.grantee);
-      if (role === roles.manager) setFormerManager((known) => (known?.id === one.grantee.id ? undefined : known));
-      else if (one.ownRole === roles.manager) setFormerManager(one.grantee);
+    onSuccess: (_answer, { access, role }) => {
+      const name = nameOf(access.grantee);
+      if (role === roles.manager) setFormerManager((known) => (known?.id === access.grantee.id ? undefined : known));
+      else if (access.ownRole === roles.manager) setFormerManager(access.grantee);
       setLastChange(
         role === noRole
-          ? { text: `The share with ${name} has ended.`, ended: one }
-          : { text: `${name} ${formatRole(role)} now.` },
+          ? { text: t("This item is no longer shared directly with {name}.", { name }), removed: access }
+          : {
+              text: t(
+                "{role, select, viewer {{name} can now view.} editor {{name} can now edit.} other {{name} can now manage.}}",
+                { name, role: roleName(role) },
+              ),
+            },
       );
     },
     onSettled: () => void reloadAccess(),
   });
-  const undo = (one: Access) => {
+  const undo = (access: Access) => {
     line.current?.focus();
-    mutate({ one, role: one.ownRole });
+    mutate({ access, role: access.ownRole });
   };
-  const { text, ended } = lastChange;
+  const { text, removed } = lastChange;
   const outcome = (
     <div ref={line} tabIndex={-1} className={error === null ? styles["status"] : styles["problem"]}>
       <span role="status">{problemOf(error) || text}</span>
-      {ended !== undefined && error === null && (
-        <button key={ended.grantee.id} type="button" autoFocus onClick={() => undo(ended)}>
-          Undo
+      {removed !== undefined && error === null && (
+        <button key={removed.grantee.id} type="button" autoFocus onClick={() => undo(removed)}>
+          {t("Undo")}
         </button>
       )}
     </div>
@@ -218,5 +233,5 @@ function useShareChange(entryId: number) {
     reset();
     setLastChange({ text: message });
   };
-  return { outcome, showOutcome, formerManager, change: (one: Access, role: Role) => mutate({ one, role }) };
+  return { outcome, showOutcome, formerManager, change: (access: Access, role: Role) => mutate({ access, role }) };
 }

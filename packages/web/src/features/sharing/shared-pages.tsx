@@ -1,10 +1,11 @@
-import { listWords, sharedWithMeName } from "@holdfast/base";
+import { roleName } from "@holdfast/base";
 import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { Eye } from "lucide-react";
 import { useState, type ReactNode } from "react";
-import { formatCount, formatFolderPath, formatItems } from "../../lib/format.ts";
-import { formatRole, nameOf } from "../../lib/profile-words.ts";
+import { formatFolderPath } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
+import { nameOf } from "../../lib/profile-words.ts";
 import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
@@ -13,24 +14,28 @@ import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx
 import { serverOrder } from "../files/model/entry-order.ts";
 import { setHidden } from "../files/received-shares.ts";
 import type { EntryAction } from "../files/row-source.ts";
+import { formatNames } from "./model/names.ts";
 import { OffersButton } from "./transfer-dialog.tsx";
 
 const hiddenActions: readonly EntryAction[] = [
   ...openActions,
   {
-    label: "Show again",
+    label: t("Show again"),
     icon: Eye,
-    barWord: "Show again",
-    rowLabel: (name) => `Show again: ${name}`,
+    barWord: t("Show again"),
+    rowLabel: (name) => t("Show again: {name}", { name }),
     run: (ids) => setHidden(ids, false),
   },
 ];
 
-/** `/shared`: what others share with the user, and team folders; or those of them that the user has hidden. */
+/**
+ * `/shared`: the user's team folders and the items that other people share with them. A button switches to the items
+ * that the user has hidden.
+ */
 export function SharedWithMePage(): ReactNode {
   const [isHidden, showHidden] = useState(false);
   const [hiddenCount, setHiddenCount] = useState(0);
-  const title = isHidden ? "Hidden shares" : sharedWithMeName;
+  const title = isHidden ? t("Hidden items") : t("Shared with me");
   const source = useListing({
     viewKey: "shared",
     label: title,
@@ -43,16 +48,21 @@ export function SharedWithMePage(): ReactNode {
       return { rows: all.filter((share) => share.isHidden === isHidden).map(receivedRow) };
     },
     empty: isHidden ? (
-      <EmptyNote title="Nothing is hidden" text="What you hide stays shared with you, and waits here." />
+      <EmptyNote
+        title={t("No hidden items")}
+        text={t("Items that you hide appear here. They are still shared with you.")}
+      />
     ) : (
       <EmptyNote
-        title={hiddenCount > 0 ? "All is hidden" : "Nothing is shared with you"}
-        text="Files and folders that others share with you appear here."
+        title={hiddenCount > 0 ? t("All shared items are hidden") : t("Nothing is shared with you")}
+        text={t("Files and folders that other people share with you appear here.")}
       />
     ),
   });
   const toggle = (isHidden || hiddenCount > 0) && (
-    <Button onClick={() => showHidden(!isHidden)}>{isHidden ? "Back" : `Hidden (${formatCount(hiddenCount)})`}</Button>
+    <Button onClick={() => showHidden(!isHidden)}>
+      {isHidden ? t("Back") : t("Hidden ({count, number})", { count: hiddenCount })}
+    </Button>
   );
   const buttons = (
     <>
@@ -64,20 +74,25 @@ export function SharedWithMePage(): ReactNode {
 }
 
 function receivedRow({ entry, owner }: ReceivedShare) {
-  const from = owner?.kind === ProfileKind.TEAM ? "Team folder" : nameOf(owner);
-  return { entry, note: `${from} · you ${formatRole(entry?.role)}`, place: sharedWithMeName };
+  const from = owner?.kind === ProfileKind.TEAM ? t("Team folder") : nameOf(owner);
+  const role = t("{role, select, viewer {You can view} editor {You can edit} other {You can manage}}", {
+    role: roleName(entry?.role),
+  });
+  return { entry, note: `${from} · ${role}`, place: t("Shared with me") };
 }
 
 /** `/shared-by-me`: the user's own files and folders that have shares or links. */
 export function SharedByMePage(): ReactNode {
   const source = useListing({
     viewKey: "sharedByMe",
-    label: "Shared by me",
-    orderTitle: "First added",
+    label: t("Shared by me"),
+    orderTitle: t("Oldest first"),
     load: loadSharedByMe,
-    empty: <EmptyNote title="You share nothing" text="Select a file or folder and choose Share." />,
+    empty: (
+      <EmptyNote title={t("You haven’t shared anything yet")} text={t("Select a file or folder and choose Share.")} />
+    ),
   });
-  return <ListingSheet title="Shared by me" source={source} />;
+  return <ListingSheet title={t("Shared by me")} source={source} />;
 }
 
 /** Loads all pages at once, because the list is sorted in the browser. */
@@ -92,12 +107,16 @@ async function loadSharedByMe(_cursor: undefined, signal: AbortSignal): Promise<
   return { rows: all.map(givenRow) };
 }
 
-function givenRow({ entry, folderPath, shares: first, shareCount, linkCount }: SharedEntry) {
-  const names = first.slice(0, 3).map(({ grantee }) => nameOf(grantee));
-  const people = listWords(
-    shareCount > names.length ? [...names, `${formatCount(shareCount - names.length)} more`] : names,
+function givenRow({ entry, folderPath, shares: firstShares, shareCount, linkCount }: SharedEntry) {
+  const names = formatNames(
+    firstShares.slice(0, 3).map(({ grantee }) => nameOf(grantee)),
+    shareCount,
   );
   const place = formatFolderPath(folderPath);
-  const note = [people !== "" && `With ${people}`, linkCount > 0 && formatItems(linkCount, "link"), `in ${place}`];
+  const note = [
+    names !== "" && t("Shared with {names}", { names }),
+    linkCount > 0 && t("{count, plural, one {# public link} other {# public links}}", { count: linkCount }),
+    t("in {folder}", { folder: place }),
+  ];
   return { entry, place, note: note.filter(Boolean).join(" · ") };
 }

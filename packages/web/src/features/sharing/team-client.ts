@@ -14,7 +14,7 @@ export function useTeamFolders() {
   return useLive("team folders", async (signal) => (await teams.listTeamFolders({}, { signal })).teamFolders);
 }
 
-/** The transfers that wait for the user, and those that the user has offered. */
+/** The pending ownership transfers that were offered to the user or by the user. */
 export function useOffers() {
   return useLive("offers", async (signal) => (await teams.listTransferOffers({}, { signal })).offers);
 }

@@ -1,10 +1,12 @@
-/** Team folders as their members see them: on the Storage page, and in the share dialog. */
-import { formatBytes, roles } from "@holdfast/base";
+/** Shows members the storage usage of their team folders, on the Storage page and in the share dialog. */
+import { roleName } from "@holdfast/base";
 import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
-import { formatExactDate } from "../../lib/format.ts";
+import { formatExactDate, formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
+import { problemOf } from "../../lib/query.ts";
 import { closeDialog, openDialog } from "../../ui/overlay-store.ts";
 import { useMay } from "../files/permissions.ts";
 import { useTeamFolders } from "./team-client.ts";
@@ -12,12 +14,13 @@ import styles from "./teams.module.css";
 
 /** Lists the user's team folders on the Storage page. It is hidden if there are none. */
 export function TeamFoldersSection(): ReactNode {
-  const { data: teamFolders = [] } = useTeamFolders();
-  if (teamFolders.length === 0) return null;
+  const { data: teamFolders, error } = useTeamFolders();
+  if (error === null && !teamFolders?.length) return null;
   return (
-    <section className={styles["section"]} aria-label="Team folders">
-      <h2>Team folders, which take none of your space</h2>
-      {teamFolders.map((team) => (
+    <section className={styles["section"]} aria-label={t("Team folders")}>
+      <h2>{t("Team folders (not counted towards your storage quota)")}</h2>
+      {error !== null && <p role="alert">{problemOf(error)}</p>}
+      {teamFolders?.map((team) => (
         <TeamRow key={team.teamId} team={team}>
           <Link to="/f/$folderId" params={{ folderId: String(team.entryId) }} className={styles["link"] ?? ""}>
             {team.name}
@@ -36,20 +39,31 @@ interface OwnershipProps {
 
 /** The last section of the share dialog: a team folder's usage, or the button that transfers ownership. */
 export function Ownership({ entryId, isInFolder }: OwnershipProps): ReactNode {
-  const team = useTeamFolders().data?.find((one) => Number(one.entryId) === entryId);
-  const mayTransfer = useMay("purge", entryId) && isInFolder;
-  if (team === undefined && !mayTransfer) return null;
+  const { data: teamFolders, error } = useTeamFolders();
+  // Only owners may delete permanently, so this permission identifies the owner.
+  const isOwner = useMay("purge", entryId);
+  const team = teamFolders?.find((teamFolder) => Number(teamFolder.entryId) === entryId);
+  const mayTransfer = isOwner && isInFolder;
+  if (team === undefined && !mayTransfer && error === null) return null;
   return (
     <div className={styles["owning"]}>
-      {team !== undefined ? (
-        <TeamRow team={team}>Team folder</TeamRow>
-      ) : (
-        <div className={styles["row"]}>
-          <button type="button" className={styles["link"]} onClick={() => openDialog({ kind: "transfer", entryId })}>
-            Transfer ownership…
-          </button>
-        </div>
+      {error !== null && (
+        <p role="alert" className={styles["row"]}>
+          {t("Your team folders could not be loaded.")} {problemOf(error)}
+        </p>
       )}
+      {team !== undefined && <TeamRow team={team}>{t("Team folder")}</TeamRow>}
+      {team === undefined && mayTransfer && <TransferButton entryId={entryId} />}
+    </div>
+  );
+}
+
+function TransferButton({ entryId }: { readonly entryId: number }): ReactNode {
+  return (
+    <div className={styles["row"]}>
+      <button type="button" className={styles["link"]} onClick={() => openDialog({ kind: "transfer", entryId })}>
+        {t("Transfer ownership…")}
+      </button>
     </div>
   );
 }
@@ -59,7 +73,9 @@ function TeamRow({ team, children }: { readonly team: TeamFolder; readonly child
   const usedBytes = Number(team.usedBytes);
   const quotaBytes = Number(team.quotaBytes);
   const trashBytes = Number(team.trashBytes);
-  const role: number = team.role;
+  // The managers of a team folder have the owner role.
+  const isManager = roleName(team.role) === "owner";
+  const used = formatSize(usedBytes);
   return (
     <div className={styles["row"]}>
       <div className={styles["words"]}>
@@ -70,27 +86,36 @@ function TeamRow({ team, children }: { readonly team: TeamFolder; readonly child
           </span>
         )}
         <small>
-          {formatBytes(usedBytes)}
-          {quotaBytes > 0 && ` of ${formatBytes(quotaBytes)}`} used
-          {trashBytes > 0 && ` · ${formatBytes(trashBytes)} in its trash`}
+          {quotaBytes > 0
+            ? t("{used} of {total} used", { used, total: formatSize(quotaBytes) })
+            : t("{used} used", { used })}
+          {trashBytes > 0 && ` · ${t("{size} in the trash", { size: formatSize(trashBytes) })}`}
         </small>
-        {team.managers.length === 0 && <small>Nobody manages it. An administrator can appoint somebody.</small>}
+        {team.managers.length === 0 && (
+          <small>{t("This team folder has no manager. An administrator can assign one.")}</small>
+        )}
         {appointment !== undefined && (
           <small>
-            The administrator {nameOf(appointment.administrator)} made {nameOf(appointment.manager)} a manager on{" "}
-            {formatExactDate(Number(appointment.atMs))}, because none was left.
+            {t(
+              "The administrator {administrator} made {manager} a manager on {date}, because this team folder had no manager.",
+              {
+                administrator: nameOf(appointment.administrator),
+                manager: nameOf(appointment.manager),
+                date: formatExactDate(Number(appointment.atMs)),
+              },
+            )}
           </small>
         )}
       </div>
-      {role === roles.owner && (
+      {isManager && (
         <Link
           to="/trash/team/$teamFolderId"
           params={{ teamFolderId: String(team.entryId) }}
           className={styles["link"] ?? ""}
-          aria-label={`Open its trash: ${name}`}
+          aria-label={t("Open the trash of {name}", { name })}
           onClick={closeDialog}
         >
-          Open its trash
+          {t("Open the trash")}
         </Link>
       )}
     </div>

@@ -1,28 +1,33 @@
-import { formatBytes, isHoldfastError, listWords, roles } from "@holdfast/base";
+import { isHoldfastError, roleName, roles } from "@holdfast/base";
 import type { TransferOffer } from "@holdfast/proto/master/v1/teams";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { useId, useRef, useState, type ReactNode } from "react";
 import { formText, submitHandler } from "../../lib/form-text.ts";
-import { formatCount, formatDay, formatItems } from "../../lib/format.ts";
-import { formatRole, nameFor, nameOf } from "../../lib/profile-words.ts";
-import { problemOf, queryClient, useMutation, useQuery } from "../../lib/query.ts";
+import { formatDay, formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
+import { nameOf } from "../../lib/profile-words.ts";
+import { problemOf, queryClient, useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
-import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
-import { useThrottled } from "../../ui/use-throttled.ts";
 import { entriesOf } from "../files/drive-store.ts";
 import { noRole } from "./model/access.ts";
+import { formatNames } from "./model/names.ts";
 import { teams, useOffers, useTeamFolders } from "./team-client.ts";
 import styles from "./teams.module.css";
 import { useAccess } from "./use-access.ts";
+import { useGranteeSearch } from "./use-grantee-search.ts";
 
-const typingMs = 150;
 const namedMax = 5;
-const keptRoles = [roles.manager, roles.editor, roles.viewer];
+const keptRoles = [
+  { role: roles.manager, label: t("Can manage") },
+  { role: roles.editor, label: t("Can edit") },
+  { role: roles.viewer, label: t("Can view") },
+  { role: noRole, label: t("No access") },
+] as const;
 
 /** Offers a file or folder to another owner. */
 export function TransferDialog({ entryId }: { readonly entryId: number }): ReactNode {
@@ -30,84 +35,94 @@ export function TransferDialog({ entryId }: { readonly entryId: number }): React
   const [receiverName, setReceiverName] = useState("");
   const [formId, listId] = [useId(), useId()];
   const input = useRef<HTMLInputElement>(null);
-  const waiting = useOffers().data?.find((offer) => Number(offer.entryId) === entryId);
-  const losing = (useAccess(entryId).data?.others ?? []).filter(({ ownRole }) => !ownRole);
+  const offers = useOffers();
+  const pendingOffer = offers.data?.find((offer) => Number(offer.entryId) === entryId);
+  const access = useAccess(entryId);
+  // These people have access only through a parent folder, which the entry is about to leave.
+  const losingAccess = (access.data?.others ?? []).filter(({ ownRole }) => ownRole === noRole);
   const { mutate, error, isPending } = useMutation({
     mutationFn: (keptRole: Role) =>
       teams.offerTransfer({ requestId: randomHex(), entryId: BigInt(entryId), receiverName, keptRole }),
     onSuccess: (answer) => {
       closeDialog();
       // The response has a name only if the transfer took effect immediately.
-      const isOffered = answer.name === "";
-      const detail = isOffered ? "They find the offer under “Shared with me”, and have 14 days." : "";
-      showToast(`“${name}” ${isOffered ? "is offered" : "belongs"} to ${receiverName} now`, { detail });
+      if (answer.name !== "")
+        return void showToast(t("“{name}” now belongs to {owner}", { name, owner: receiverName }));
+      showToast(t("“{name}” was offered to {receiver}", { name, receiver: receiverName }), {
+        detail: t("They have 14 days to accept the offer under “Shared with me”."),
+      });
     },
   });
   const submit = submitHandler((form) =>
-    mutate(keptRoles.find((role) => String(role) === formText(form, "role")) ?? noRole),
+    mutate(keptRoles.find(({ role }) => String(role) === formText(form, "role"))?.role ?? noRole),
   );
-  const names = losing.slice(0, namedMax).map(({ grantee }) => nameOf(grantee));
-  if (losing.length > namedMax) names.push(`${formatCount(losing.length - namedMax)} more`);
+  const names = formatNames(
+    losingAccess.slice(0, namedMax).map(({ grantee }) => nameOf(grantee)),
+    losingAccess.length,
+  );
   return (
     <Modal
-      title={`Transfer “${name}”`}
-      text="It moves to the new owner once they accept, with its versions, shares and links. Only they can give it back."
+      title={t("Transfer “{name}”", { name })}
+      text={t(
+        "When the new owner accepts, the item moves to them with its versions, shares and links. Only the new owner can transfer it back.",
+      )}
       onClose={closeDialog}
       initialFocus={input}
-      footer={<FormButtons formId={formId} verb="Transfer" isDisabled={isPending} onCancel={closeDialog} />}
+      footer={<FormButtons formId={formId} verb={t("Transfer")} isDisabled={isPending} onCancel={closeDialog} />}
     >
       <form id={formId} className={styles["form"]} onSubmit={submit}>
-        {waiting !== undefined && <OfferRow offer={waiting} onEnded={() => input.current?.focus()} />}
+        {pendingOffer !== undefined && <OfferRow offer={pendingOffer} onEnded={() => input.current?.focus()} />}
         <label className={styles["field"]}>
-          New owner
+          {t("New owner")}
           <input
             ref={input}
             value={receiverName}
             list={listId}
-            placeholder="E-mail address or team folder"
+            placeholder={t("E-mail address or team folder")}
             autoComplete="off"
             autoCapitalize="none"
             required
             onChange={({ target }) => setReceiverName(target.value)}
           />
-          <span className={styles["note"]}>A team folder that you manage gets it at once.</span>
+          <span className={styles["note"]}>
+            {t("If you choose a team folder that you manage, the item is transferred immediately.")}
+          </span>
         </label>
         <Receivers id={listId} typed={receiverName} />
         <label className={styles["field"]}>
-          Afterwards you
+          {t("Your access after the transfer")}
           <select name="role" defaultValue={roles.editor}>
-            {keptRoles.map((role) => (
+            {keptRoles.map(({ role, label }) => (
               <option key={role} value={role}>
-                {formatRole(role)}
+                {label}
               </option>
             ))}
-            <option value={noRole}>keep no share of it</option>
           </select>
           <span className={styles["note"]}>
-            Unless you can manage it, your links stop until the new owner takes them over.
+            {t("Unless you keep the manager role, your public links stop working until the new owner takes them over.")}
           </span>
         </label>
-        {names.length > 0 && (
-          <p className={styles["note"]}>Access through a folder above it ends for {listWords(names)}.</p>
+        {losingAccess.length > 0 && (
+          <p className={styles["note"]}>
+            {t("These people and groups will lose the access that they have through a parent folder: {names}.", {
+              names,
+            })}
+          </p>
         )}
-        <Problem error={error} />
+        <Problem error={error ?? access.error ?? offers.error} />
       </form>
     </Modal>
   );
 }
 
+/** Suggests new owners. A failure to load them is not reported, because the user can still type a name. */
 function Receivers({ id, typed }: { readonly id: string; readonly typed: string }): ReactNode {
-  const text = useThrottled(typed.trim(), typingMs);
   const { data: teamFolders = [] } = useTeamFolders();
-  const { data: grantees = [] } = useQuery({
-    queryKey: ["grantees", text],
-    queryFn: async ({ signal }) => (text === "" ? [] : (await shares.findGrantees({ text }, { signal })).grantees),
-    placeholderData: (previous) => previous,
-  });
+  const { data: grantees = [] } = useGranteeSearch(typed.trim());
   return (
     <datalist id={id}>
       {teamFolders.map(({ teamId, name }) => (
-        <option key={teamId} value={name} label="Team folder" />
+        <option key={teamId} value={name} label={t("Team folder")} />
       ))}
       {grantees.map(({ id: key, name, email }) => email !== "" && <option key={key} value={email} label={name} />)}
     </datalist>
@@ -115,7 +130,8 @@ function Receivers({ id, typed }: { readonly id: string; readonly typed: string 
 }
 
 /**
- * Shows an error. The standard advice for some kinds is about uploads and files, so they get only the server's message.
+ * Shows an error. For some kinds of error, the standard advice is about uploads and files, so only the server's message
+ * is shown.
  */
 function Problem({ error }: { readonly error: Error | null }): ReactNode {
   const isPlain = isHoldfastError(error, "notFound", "quotaExceeded", "denied");
@@ -128,28 +144,33 @@ function Problem({ error }: { readonly error: Error | null }): ReactNode {
 
 /** The button on "Shared with me" that lists the pending ownership transfers. It is hidden if there are none. */
 export function OffersButton(): ReactNode {
-  const { data: offers = [] } = useOffers();
+  const { data: offers = [], error } = useOffers();
   const [isOpen, setOpen] = useState(false);
   const close = useRef<HTMLButtonElement>(null);
-  if (offers.length === 0 && !isOpen) return null;
+  if (offers.length === 0 && error === null && !isOpen) return null;
   return (
     <>
       <Button {...(offers.some(({ isIncoming }) => isIncoming) && { look: "primary" })} onClick={() => setOpen(true)}>
-        Offers ({formatCount(offers.length)})
+        {error === null ? t("Offers ({count, number})", { count: offers.length }) : t("Offers")}
       </Button>
       {isOpen && (
         <Modal
           isWide
-          title="Offers of ownership"
-          text={offers.length === 0 ? "No more offers wait." : "What is accepted counts for its new owner's space."}
+          title={t("Ownership transfers")}
+          text={
+            offers.length === 0 && error === null
+              ? t("There are no more pending offers.")
+              : t("Accepted items count towards the new owner’s storage quota.")
+          }
           onClose={() => setOpen(false)}
           initialFocus={close}
           footer={
             <Button ref={close} onClick={() => setOpen(false)}>
-              Done
+              {t("Done")}
             </Button>
           }
         >
+          {error !== null && <Problem error={error} />}
           {offers.map((offer) => (
             <OfferRow key={offer.entryId} offer={offer} onEnded={() => close.current?.focus()} />
           ))}
@@ -168,7 +189,11 @@ function OfferRow({ offer, onEnded }: { readonly offer: TransferOffer; readonly 
       const request = { requestId: randomHex(), entryId };
       if (isAccepted) {
         const accepted = await teams.acceptTransfer(request);
-        showToast(`“${accepted.name}” belongs to ${nameFor(receiver, email)} now`);
+        showToast(
+          receiver?.email === email
+            ? t("“{name}” now belongs to you", { name: accepted.name })
+            : t("“{name}” now belongs to {owner}", { name: accepted.name, owner: nameOf(receiver) }),
+        );
       } else await teams.endTransferOffer(request);
     },
     onSuccess: () => {
@@ -176,26 +201,45 @@ function OfferRow({ offer, onEnded }: { readonly offer: TransferOffer; readonly 
       return queryClient.invalidateQueries({ queryKey: ["offers"] });
     },
   });
-  const kept = keptRole ? `; afterwards ${nameFor(offeredBy, email)} ${formatRole(keptRole)}` : "";
-  const ending = isIncoming ? "Decline" : "Withdraw";
+  const parties = { sender: nameOf(offeredBy), receiver: nameOf(receiver) };
   return (
     <div className={styles["row"]}>
       <div className={styles["words"]}>
         {name}
-        <small>{`From ${nameFor(offeredBy, email)} to ${nameFor(receiver, email)}${kept}`}</small>
+        <small>{t("From {sender} to {receiver}", parties)}</small>
+        {keptRole !== noRole && (
+          <small>
+            {t(
+              "{role, select, viewer {{name} will still be able to view it.} editor {{name} will still be able to edit it.} other {{name} will still be able to manage it.}}",
+              { name: parties.sender, role: roleName(keptRole) },
+            )}
+          </small>
+        )}
         <small>
-          {formatItems(Number(offer.fileCount), "file")} · {formatBytes(Number(offer.sizeBytes))} · until{" "}
-          {formatDay(Number(offer.expiresAtMs))}
+          {t("{count, plural, one {# file} other {# files}} · {size}", {
+            count: Number(offer.fileCount),
+            size: formatSize(offer.sizeBytes),
+          })}{" "}
+          · {t("Expires {when}", { when: formatDay(Number(offer.expiresAtMs)) })}
         </small>
         <Problem error={error} />
       </div>
       <div className={styles["buttons"]}>
-        <Button aria-label={`${ending} ${name}`} disabled={isPending} onClick={() => mutate(false)}>
-          {ending}
+        <Button
+          aria-label={isIncoming ? t("Decline {name}", { name }) : t("Withdraw {name}", { name })}
+          disabled={isPending}
+          onClick={() => mutate(false)}
+        >
+          {isIncoming ? t("Decline") : t("Withdraw")}
         </Button>
         {isIncoming && (
-          <Button look="primary" aria-label={`Accept ${name}`} disabled={isPending} onClick={() => mutate(true)}>
-            Accept
+          <Button
+            look="primary"
+            aria-label={t("Accept {name}", { name })}
+            disabled={isPending}
+            onClick={() => mutate(true)}
+          >
+            {t("Accept")}
           </Button>
         )}
       </div>

@@ -22,7 +22,7 @@ export function reloadAccess(): Promise<unknown> {
   return Promise.all(["access", "links"].map((key) => queryClient.invalidateQueries({ queryKey: [key] })));
 }
 
-/** Loads who has access to an entry, and again after shares have changed or it was moved. */
+/** Loads who has access to an entry. It reloads when shares change or the entry is moved. */
 export function useAccess(entryId: number, isEnabled = true) {
   const query = useQuery<EntryAccess>({
     queryKey: ["access", entryId],

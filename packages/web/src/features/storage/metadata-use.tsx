@@ -1,6 +1,7 @@
-import { formatBytes, safeInteger } from "@holdfast/base";
 import type { MetadataUse as Use } from "@holdfast/proto/master/v1/usage";
 import type { ReactNode } from "react";
+import { formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
@@ -14,7 +15,9 @@ const allEntriesId = 0n;
 
 interface MetadataUseProps {
   readonly usage: Usage;
-  /** Called before a removal, so that the parent can move the focus from a button that may disappear. */
+  /**
+   * Called before properties are removed, so that the parent can move the focus away from a button that may disappear.
+   */
   readonly onRemove: () => void;
 }
 
@@ -30,32 +33,43 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
     },
     onSettled: reloadUsage,
   });
-  const askToRemove = (entryId: bigint, what: string) =>
+  const askToRemove = (entryId: bigint, title: string) =>
     openDialog({
       kind: "confirm",
-      title: `Remove the custom properties of ${what}?`,
-      text: "WebDAV apps store labels and other notes in these properties. File contents are not changed. This cannot be undone.",
-      verb: "Remove properties",
+      title,
+      text: t(
+        "WebDAV apps store labels and other notes in these properties. File contents are not changed. This cannot be undone.",
+      ),
+      verb: t("Remove properties"),
       onConfirm: () => mutate(entryId),
     });
   const uses = query.data?.entries ?? [];
   const problem = problemOf(error ?? query.error);
   return (
-    <section className={styles["uploads"]} aria-label="Metadata">
+    <section className={styles["uploads"]} aria-label={t("Metadata")}>
       <header className={styles["head"]}>
-        <h2>{`${formatBytes(usage.metadataBytes)} of ${formatBytes(usage.metadataBytesMax)} metadata used`}</h2>
+        <h2>
+          {t("{used} of {total} metadata used", {
+            used: formatSize(usage.metadataBytes),
+            total: formatSize(usage.metadataBytesMax),
+          })}
+        </h2>
         {uses.some(({ propertyBytes }) => propertyBytes > 0n) && (
-          <Button disabled={isPending} onClick={() => askToRemove(allEntriesId, "all your files and folders")}>
-            Remove all properties
+          <Button
+            disabled={isPending}
+            onClick={() => askToRemove(allEntriesId, t("Remove the custom properties of all your files and folders?"))}
+          >
+            {t("Remove all properties")}
           </Button>
         )}
       </header>
       <p className={styles["quiet"]}>
-        Custom properties, S3 tags, older versions, shares and links count as metadata, also in the trash. At the limit,
-        you can’t add more of them or save new versions. These items use the most.
+        {t(
+          "Custom properties, S3 tags, older versions, shares and links count as metadata, even in the trash. When you reach the limit, you can’t add more metadata or save new versions. These items use the most metadata.",
+        )}
       </p>
       {problem !== "" && <p role="alert">{problem}</p>}
-      <ul tabIndex={0} aria-label="Items with the most metadata">
+      <ul tabIndex={0} aria-label={t("Items with the most metadata")}>
         {uses.map((use) => (
           <li key={use.path}>
             <span className={styles["name"]}>
@@ -65,11 +79,11 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
             {use.entry !== undefined && use.propertyBytes > 0n && (
               <Button
                 look="quiet"
-                aria-label={`Remove properties of ${use.path}`}
+                aria-label={t("Remove properties of {path}", { path: use.path })}
                 disabled={isPending}
-                onClick={() => use.entry && askToRemove(use.entry.entryId, nameOf(use))}
+                onClick={() => use.entry && askToRemove(use.entry.entryId, removalQuestion(use))}
               >
-                Remove properties
+                {t("Remove properties")}
               </Button>
             )}
           </li>
@@ -79,11 +93,15 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
   );
 }
 
-function nameOf({ path, entry }: Use): string {
-  return (entry?.childCount ?? 0) > 0 ? `${path} and everything in it` : path;
+function removalQuestion({ path, entry }: Use): string {
+  return (entry?.childCount ?? 0) > 0
+    ? t("Remove the custom properties of {path} and everything in it?", { path })
+    : t("Remove the custom properties of {path}?", { path });
 }
 
 function describe({ metadataBytes, propertyBytes }: Use): string {
-  const total = formatBytes(safeInteger(metadataBytes));
-  return propertyBytes === 0n ? total : `${total} · ${formatBytes(safeInteger(propertyBytes))} in custom properties`;
+  const total = formatSize(metadataBytes);
+  return propertyBytes === 0n
+    ? total
+    : t("{total} · {size} in custom properties", { total, size: formatSize(propertyBytes) });
 }

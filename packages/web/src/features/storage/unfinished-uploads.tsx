@@ -1,7 +1,8 @@
-import { formatBytes, safeInteger } from "@holdfast/base";
+import { safeInteger } from "@holdfast/base";
 import type { UnfinishedUpload } from "@holdfast/proto/master/v1/uploads";
 import type { ReactNode } from "react";
-import { formatExactDate, formatFolderPath, formatItems } from "../../lib/format.ts";
+import { formatExactDate, formatFolderPath, formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -34,18 +35,23 @@ export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNo
   const problem = problemOf(error ?? query.error);
   if (uploads.length === 0 && problem === "") return null;
   return (
-    <section className={styles["uploads"]} aria-label="Unfinished uploads">
+    <section className={styles["uploads"]} aria-label={t("Unfinished uploads")}>
       <header className={styles["head"]}>
-        <h2>{uploads.length === 0 ? "Unfinished uploads" : formatItems(uploads.length, "unfinished upload")}</h2>
+        <h2>
+          {uploads.length === 0
+            ? t("Unfinished uploads")
+            : t("{count, plural, one {# unfinished upload} other {# unfinished uploads}}", { count: uploads.length })}
+        </h2>
         {uploads.length > 1 && (
           <Button disabled={isPending} onClick={() => mutate(uploads)}>
-            Cancel all
+            {t("Cancel all")}
           </Button>
         )}
       </header>
       <p className={styles["quiet"]} hidden={uploads.length === 0}>
-        Some may still be running. To continue one, upload the same file again from the same device. They are deleted a
-        week after they began.
+        {t(
+          "Some of these uploads may still be running. To resume an upload, upload the same file again from the same device. Unfinished uploads are deleted automatically one week after they started.",
+        )}
       </p>
       {problem !== "" && <p role="alert">{problem}</p>}
       <ul>
@@ -57,11 +63,11 @@ export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNo
             </span>
             <Button
               look="quiet"
-              aria-label={`Cancel ${upload.name}`}
+              aria-label={t("Cancel {name}", { name: upload.name })}
               disabled={isPending}
               onClick={() => mutate([upload])}
             >
-              Cancel
+              {t("Cancel")}
             </Button>
           </li>
         ))}
@@ -82,14 +88,20 @@ async function loadUploads(): Promise<readonly UnfinishedUpload[]> {
 }
 
 function describe(upload: UnfinishedUpload): string {
-  const { storedBytes, sizeBytes, startedAtMs, folderPath, clientName, linkId, senderName = "a visitor" } = upload;
-  const withoutFolder = clientName === undefined ? "its folder is gone" : "from a sync app";
-  const stored = formatBytes(safeInteger(storedBytes));
+  const { storedBytes, sizeBytes, startedAtMs, folderPath, clientName, linkId, senderName } = upload;
+  const withoutFolder = clientName === undefined ? t("Its folder was deleted") : t("From a sync app");
+  const sender =
+    senderName === undefined
+      ? t("From a visitor of a public link")
+      : t("From {name} through a public link", { name: senderName });
+  const stored = formatSize(storedBytes);
   const started = formatExactDate(safeInteger(startedAtMs));
   return [
-    sizeBytes === 0n ? `${stored} so far` : `${stored} of ${formatBytes(safeInteger(sizeBytes))}`,
-    ...(linkId === undefined ? [] : [`from ${senderName} through a link`]),
-    `began ${started}`,
+    sizeBytes === 0n
+      ? t("{size} so far", { size: stored })
+      : t("{done} of {total}", { done: stored, total: formatSize(sizeBytes) }),
+    ...(linkId === undefined ? [] : [sender]),
+    t("Started {date}", { date: started }),
     folderPath === "" ? withoutFolder : formatFolderPath(folderPath),
   ].join(" · ");
 }

@@ -10,11 +10,11 @@ const extensions = [
 const partsOf = (...given: Parameters<typeof partsByType>) =>
   partsByType(...given).map(({ name, bytes }) => `${name} ${bytes}`);
 
-test("the parts add up to the size of the files, also after some were deleted", () => {
+test("the segments add up to the total file size, even after files were deleted", () => {
   expect(partsOf(500, extensions)).toEqual(["Documents 300", "Videos 100", "Other and small files 100"]);
   expect(partsOf(200, extensions)).toEqual(["Documents 150", "Videos 50"]);
 });
 
-test("unknown types are not passed off as other files", () => {
+test("without a breakdown by type, all files form one segment", () => {
   expect(partsOf(500, undefined)).toEqual(["Files 500"]);
 });

@@ -1,7 +1,8 @@
 import { kindOf, safeInteger, sumOf, type FileKind } from "@holdfast/base";
 import type { ExtensionUsage } from "@holdfast/proto/master/v1/usage";
+import { t } from "../../lib/i18n.ts";
 
-/** One part of the bar. */
+/** One segment of the storage usage bar. */
 export interface UsagePart {
   readonly name: string;
   readonly bytes: number;
@@ -9,12 +10,14 @@ export interface UsagePart {
   readonly colour: string;
 }
 
+const typeColour = (type: string) => `var(--t-${type})`;
+
 const groups: readonly (Omit<UsagePart, "bytes"> & { readonly kinds: readonly FileKind[] })[] = [
-  { name: "Videos", colour: "var(--t-video)", kinds: ["video"] },
-  { name: "Pictures", colour: "var(--t-picture)", kinds: ["picture"] },
-  { name: "Audio", colour: "var(--t-music)", kinds: ["music"] },
-  { name: "Documents", colour: "var(--t-document)", kinds: ["pdf", "document", "sheet", "slides", "text"] },
-  { name: "Archives", colour: "var(--t-archive)", kinds: ["archive"] },
+  { name: t("Videos"), colour: typeColour("video"), kinds: ["video"] },
+  { name: t("Images"), colour: typeColour("picture"), kinds: ["picture"] },
+  { name: t("Audio"), colour: typeColour("music"), kinds: ["music"] },
+  { name: t("Documents"), colour: typeColour("document"), kinds: ["pdf", "document", "sheet", "slides", "text"] },
+  { name: t("Archives"), colour: typeColour("archive"), kinds: ["archive"] },
 ];
 
 /**
@@ -25,7 +28,7 @@ export function partsByType(
   filesBytes: number,
   extensions: readonly Pick<ExtensionUsage, "extension" | "bytes">[] | undefined,
 ): UsagePart[] {
-  if (extensions === undefined) return [{ name: "Files", bytes: filesBytes, colour: "var(--accent)" }];
+  if (extensions === undefined) return [{ name: t("Files"), bytes: filesBytes, colour: "var(--accent)" }];
   const bytesOf = (kinds: readonly FileKind[]): number =>
     sumOf(
       extensions.filter(({ extension }) => kinds.includes(kindOf({ kind: "file", name: `file.${extension}` }))),
@@ -36,6 +39,6 @@ export function partsByType(
     .map(({ name, colour, kinds }) => ({ name, colour, bytes: Math.round(scale * bytesOf(kinds)) }))
     .sort((one, other) => other.bytes - one.bytes);
   const otherBytes = scale < 1 ? 0 : filesBytes - sumOf(named, ({ bytes }) => bytes);
-  const other = { name: "Other and small files", bytes: otherBytes, colour: "var(--t-slides)" };
+  const other = { name: t("Other and small files"), bytes: otherBytes, colour: typeColour("slides") };
   return [...named, other].filter(({ bytes }) => bytes > 0);
 }

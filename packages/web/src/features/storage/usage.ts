@@ -1,5 +1,6 @@
 import { safeInteger } from "@holdfast/base";
 import type { GetUsageBreakdownResponse, GetUsageResponse } from "@holdfast/proto/drive/v1/drive";
+import type { UseQueryResult } from "@tanstack/react-query";
 import { queryClient, useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
 import { useThrottled } from "../../ui/use-throttled.ts";
@@ -18,7 +19,8 @@ export interface Usage {
   /** The number of files and folders, including the trash, and its limit. It is undefined if the server omits it. */
   readonly entries: { readonly count: number; readonly max: number } | undefined;
   /**
-   * The size of properties, S3 tags, older versions, shares and links. It and its limit are 0 if the server omits them.
+   * The total size of properties, S3 tags, older versions, shares and links. This and `metadataBytesMax` are 0 if the
+   * server omits them.
    */
   readonly metadataBytes: number;
   readonly metadataBytesMax: number;
@@ -26,20 +28,20 @@ export interface Usage {
 
 const reloadEveryMs = 1000;
 
-/** Loads the usage, and again after changes of files. Undefined until it is loaded; it stays if loading fails later. */
-export function useUsage(): Usage | undefined {
+/** Loads the user's storage usage, and reloads it when files change. */
+export function useUsage(): UseQueryResult<Usage> {
   const query = useQuery({ queryKey: ["usage"], queryFn: async () => usageFromWire(await drive.getUsage({})) });
   const tick = useDrive((state) => state.tick);
   useRefetchOnChange(query, useThrottled(tick, reloadEveryMs));
-  return query.data;
+  return query;
 }
 
-/** Like `useUsage`, for the usage by file type and the older versions by age. It stays undefined if loading fails. */
-export function useUsageBreakdown(): GetUsageBreakdownResponse | undefined {
+/** Like `useUsage`, but loads the usage by file type and the totals of older versions by age. */
+export function useUsageBreakdown(): UseQueryResult<GetUsageBreakdownResponse> {
   const query = useQuery({ queryKey: ["usage", "breakdown"], queryFn: () => drive.getUsageBreakdown({}) });
   const changeCount = useDrive((state) => state.changeCount);
   useRefetchOnChange(query, useThrottled(changeCount, reloadEveryMs));
-  return query.data;
+  return query;
 }
 
 /** Reloads the usage and its breakdown immediately. Call it after the user has freed space. */

@@ -1,13 +1,14 @@
-import { formatBytes } from "@holdfast/base";
 import { ChevronDown } from "lucide-react";
 import { useState, type MouseEvent, type ReactNode } from "react";
-import { formatCount, formatItems, formatWhen } from "../../lib/format.ts";
+import { formatSize, formatWhen } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { Button } from "../../ui/button.tsx";
 import { openMenu } from "../../ui/overlay-store.ts";
 import { Switch } from "../../ui/switch.tsx";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
 import { useNow } from "../../ui/use-now.ts";
 import styles from "./conflict-table.module.css";
+import type { ExistingFile } from "./existing-files.ts";
 import { LocalThumbnail } from "./local-thumbnail.tsx";
 import { answerFor, answersFor, type Answer } from "./model/conflict-answers.ts";
 import { describeDifference } from "./model/difference.ts";
@@ -18,8 +19,8 @@ import { changeUploads, existingOf, fileOf, uploadQueue, useUploads } from "./up
 const rowsAtOnce = 30;
 
 /**
- * Lists the files whose names exist already with other content, both versions side by side. Other uploads continue
- * meanwhile. It keeps its answers while it is hidden.
+ * Asks what to do with uploads that would overwrite a different file, and shows both files side by side. Other uploads
+ * continue in the meantime. The table keeps the user's choices while it is hidden.
  */
 export function ConflictTable({ isHidden }: { readonly isHidden: boolean }): ReactNode {
   const { moving, comparing } = useUploads((view) => view.summary);
@@ -35,7 +36,7 @@ export function ConflictTable({ isHidden }: { readonly isHidden: boolean }): Rea
     });
   const chooseForAll = (event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
-      label: "Same choice for all",
+      label: t("Apply to all"),
       anchor: event.currentTarget,
       align: "end",
       items: answersFor(items.map(existingOf)).map(({ value, label }) => ({
@@ -45,23 +46,25 @@ export function ConflictTable({ isHidden }: { readonly isHidden: boolean }): Rea
     });
   const uploadCount = items.filter((item) => answerOf(item) !== "skip").length;
   return (
-    <section className={styles["conflicts"]} aria-label="Names that are taken" hidden={isHidden}>
+    <section className={styles["conflicts"]} aria-label={t("Name conflicts")} hidden={isHidden}>
       <header className={styles["head"]}>
         <div>
-          <h2>{`${formatItems(items.length, "name")} ${items.length === 1 ? "is" : "are"} already here`}</h2>
-          {moving > 0 && <p>Everything else goes on meanwhile.</p>}
+          <h2>
+            {t("{count, plural, one {# file already exists} other {# files already exist}}", { count: items.length })}
+          </h2>
+          {moving > 0 && <p>{t("Your other uploads continue while you decide.")}</p>}
         </div>
         {items.length > 1 && (
           <Button aria-haspopup="menu" onClick={chooseForAll}>
-            Same choice for all
+            {t("Apply to all")}
             <ChevronDown size={16} />
           </Button>
         )}
       </header>
       <div className={styles["columns"]} aria-hidden>
-        <span>Name</span>
-        <span>New</span>
-        <span>Here now</span>
+        <span>{t("Name")}</span>
+        <span>{t("New file")}</span>
+        <span>{t("Existing file")}</span>
       </div>
       <ul className={styles["rows"]}>
         {items.slice(0, shownCount).map((item) => (
@@ -69,52 +72,54 @@ export function ConflictTable({ isHidden }: { readonly isHidden: boolean }): Rea
         ))}
         {items.length > shownCount && (
           <li className={styles["more"]}>
-            <Button onClick={() => setShownCount(shownCount + rowsAtOnce)}>Show more</Button>
+            <Button onClick={() => setShownCount(shownCount + rowsAtOnce)}>{t("Show more")}</Button>
           </li>
         )}
       </ul>
       <footer className={styles["foot"]}>
-        <p>Replace keeps the old file as a version.</p>
+        <p>{t("If you replace a file, the old file is kept in its version history.")}</p>
         <Button look="quiet" onClick={() => decide(() => "skip")}>
-          {items.length === 1 ? "Skip it" : `Skip all ${formatCount(items.length)}`}
+          {t("{count, plural, one {Skip this file} other {Skip all # files}}", { count: items.length })}
         </Button>
         <Button look="primary" disabled={comparing > 0} onClick={() => decide(answerOf)}>
-          {comparing > 0 ? "Comparing…" : uploadCount === 0 ? "Done" : `Upload ${formatItems(uploadCount, "file")}`}
+          {comparing > 0
+            ? t("Comparing…")
+            : t("{count, plural, =0 {Done} one {Upload # file} other {Upload # files}}", { count: uploadCount })}
         </Button>
       </footer>
     </section>
   );
 }
 
+function describeConflict(file: File, existing: ExistingFile | undefined): string {
+  if (existing === undefined) return t("No file to compare with");
+  if (existing.isLost) return t("The existing file’s data is lost");
+  return describeDifference({ sizeBytes: file.size, modifiedAtMs: file.lastModified }, existing);
+}
 interface ConflictRowProps {
   readonly item: UploadItem;
   readonly answer: Answer;
   readonly onAnswer: (answer: Answer) => void;
 }
 
-/** Compares a new file with the stored one. On a narrow screen, a one-line summary replaces the two columns. */
+/** Compares a new file with the existing file. On a narrow screen, a one-line summary replaces the two columns. */
 function ConflictRow({ item, answer, onAnswer }: ConflictRowProps): ReactNode {
   const nowMs = useNow();
   const file = fileOf(item);
   const existing = existingOf(item);
-  const difference =
-    existing === undefined
-      ? "No file to compare with"
-      : existing.isLost
-        ? "The stored file is lost"
-        : describeDifference({ sizeBytes: file.size, modifiedAtMs: file.lastModified }, existing);
+  const difference = describeConflict(file, existing);
   return (
     <li className={styles["row"]}>
       <p className={styles["name"]}>
         {item.name}
-        {item.folderPath !== "" && <small>in {item.folderPath}</small>}
-        {existing?.isLocked === true && <small>It is locked, and can’t be replaced.</small>}
+        {item.folderPath !== "" && <small>{t("in {folder}", { folder: item.folderPath })}</small>}
+        {existing?.isLocked === true && <small>{t("The existing file is locked and can’t be replaced.")}</small>}
         <small className={styles["difference"]}>{difference}</small>
       </p>
       <span className={styles["side"]}>
         <LocalThumbnail file={file} className={styles["picture"]} />
         <span className={styles["facts"]}>
-          {formatBytes(file.size)}
+          {formatSize(file.size)}
           <small>{formatWhen(file.lastModified, nowMs)}</small>
         </span>
       </span>
@@ -125,7 +130,7 @@ function ConflictRow({ item, answer, onAnswer }: ConflictRowProps): ReactNode {
           <>
             <SmallThumbnail entry={existing} className={styles["picture"]} />
             <span className={styles["facts"]}>
-              {existing.isLost ? "Lost" : formatBytes(existing.sizeBytes)}
+              {existing.isLost ? t("Lost") : formatSize(existing.sizeBytes)}
               <small>{formatWhen(existing.modifiedAtMs, nowMs)}</small>
             </span>
           </>
@@ -133,7 +138,7 @@ function ConflictRow({ item, answer, onAnswer }: ConflictRowProps): ReactNode {
       </span>
       <span className={styles["choice"]}>
         <Switch
-          label={`What to do with ${item.name}`}
+          label={t("What to do with {name}", { name: item.name })}
           value={answer}
           options={answersFor([existing])}
           onChange={onAnswer}

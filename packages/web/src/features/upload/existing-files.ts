@@ -6,13 +6,13 @@ import { hashRanges, type FileRange } from "./range-hashes.ts";
 
 export interface ExistingFile extends Pictured {
   readonly modifiedAtMs: number;
-  /** The content is equal, so nothing needs to be uploaded. */
+  /** Whether both files have the same content, so that nothing needs to be uploaded. */
   readonly isSame: boolean;
   /** Whether the stored content is lost. `isSame` is then false, because uploading the file restores it. */
   readonly isLost: boolean;
   /** Whether a client has locked the file, or holds a deep lock on a folder above it. */
   readonly isLocked: boolean;
-  /** Others have access to it, and may be able to replace it too. */
+  /** Whether other people have access to the file, and so may replace it at the same time. */
   readonly isShared: boolean;
 }
 

@@ -1,6 +1,7 @@
 import { ignoringInstancesOf } from "@holdfast/base";
 import { CircleAlert } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
 import { chooseFiles } from "../../lib/upload-port.ts";
 import { Button } from "../../ui/button.tsx";
 import styles from "./interrupted-uploads.module.css";
@@ -25,12 +26,12 @@ interface Uploader {
   readonly partSizeBytes: number;
 }
 
-/** The number of cards on screen. More appear as the user deals with these. */
+/** The maximum number of cards on screen. Further cards appear as the user resumes or dismisses uploads. */
 const cardsMax = 2;
 
 /**
- * Shows the uploads that a reload, a closed tab or a crash interrupted. Those whose files are still readable resume
- * automatically.
+ * Shows the uploads that were interrupted by a reload, a closed tab or a crash. An upload resumes automatically if the
+ * browser can still read its files.
  */
 export function InterruptedUploads(uploader: Uploader): ReactNode {
   const batches = useStoppedBatches(uploader);
@@ -60,7 +61,7 @@ function useStoppedBatches({ account, partSizeBytes }: Uploader): readonly Saved
       for (const batch of stopped()) {
         const handles = await loadHandles(batch);
         if (handles === undefined || !(await mayRead(handles.roots, "queryPermission"))) continue;
-        // Another tab may have been quicker.
+        // Another tab may have resumed the batch in the meantime.
         const isStillStopped = stopped().some(({ batchKey }) => batchKey === batch.batchKey);
         if (isStillStopped && !ended.signal.aborted) void resumeBatch(batch, handles, partSizeBytes);
       }
@@ -85,33 +86,40 @@ function StoppedCard({ batch, partSizeBytes }: StoppedCardProps): ReactNode {
   const [canResume, setCanResume] = useState(batch.hasHandles);
   const { parentId, folderName, progress } = batch;
   const isFolder = progress.names[0]?.endsWith("/") === true;
-  const isOne = progress.names.length === 1;
   const resume = async () => {
     const handles = await loadHandles(batch);
     if (handles === undefined || !(await mayRead(handles.roots, "requestPermission"))) return setCanResume(false);
     await resumeBatch(batch, handles, partSizeBytes);
   };
+  const count = progress.names.length;
   const advice = canResume
-    ? "Your browser may ask whether it can read the rest."
-    : `Drop ${isOne ? "it" : "them"} on ${folderName} again, or choose ${isOne ? "it" : "them"} here.`;
+    ? t("Your browser may ask for permission to read the remaining files.")
+    : t("To resume, drop the same {count, plural, one {item} other {items}} on {folder} again, or use this button.", {
+        count,
+        folder: folderName,
+      });
   return (
-    <section className={styles["card"]} aria-label="Interrupted upload">
+    <section className={styles["card"]} aria-label={t("Interrupted upload")}>
       <CircleAlert size={20} aria-hidden />
       <div role="alert">
         <p className={styles["title"]}>{describeStop(progress)}</p>
-        <p className={styles["text"]}>{`${advice} What has arrived is kept.`}</p>
+        <p className={styles["text"]}>
+          {advice} {t("Everything that was already uploaded is kept.")}
+        </p>
       </div>
       <div className={styles["buttons"]}>
         <Button look="quiet" onClick={() => forgetBatch(batch)}>
-          Dismiss
+          {t("Dismiss")}
         </Button>
         {canResume ? (
           <Button look="primary" onClick={() => void resume()}>
-            Go on
+            {t("Resume")}
           </Button>
         ) : (
           <Button look="primary" onClick={() => chooseFiles({ parentId, folderName }, isFolder ? "folder" : "files")}>
-            {isFolder ? "Choose the folder" : isOne ? "Choose the file" : "Choose the files"}
+            {isFolder
+              ? t("Choose the folder")
+              : t("{count, plural, one {Choose the file} other {Choose the files}}", { count })}
           </Button>
         )}
       </div>

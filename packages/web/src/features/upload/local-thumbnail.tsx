@@ -2,7 +2,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { TypeTile } from "../../ui/type-tile.tsx";
 import styles from "./local-thumbnail.module.css";
 
-/** Decoding larger pictures would block the page noticeably. */
+/** Larger images get no thumbnail, because decoding them would block the page noticeably. */
 const decodedBytesMax = 12_000_000;
 const decodableTypes = /^image\/(jpeg|png|webp|gif|avif)$/;
 

@@ -1,5 +1,6 @@
 import { errorFromHttp, HoldfastError } from "@holdfast/base";
 import { pageMark } from "../../lib/base-path.ts";
+import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 
 const silenceMaxMs = 30_000;
@@ -34,7 +35,7 @@ export function putBytes(
       cancelSilence();
       options.signal.removeEventListener("abort", abort);
       if (request.status >= 200 && request.status < 300) resolve();
-      else if (options.signal.aborted) reject(new HoldfastError("cancelled", "Stopped."));
+      else if (options.signal.aborted) reject(new HoldfastError("cancelled", t("The upload was cancelled.")));
       else reject(errorFromHttp(request.status, request.responseText));
     };
     request.open("PUT", url);

@@ -1,4 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
+import { t } from "../../lib/i18n.ts";
 import { sha256Of } from "../../lib/sha256.ts";
 
 export interface FileRange {
@@ -6,7 +7,7 @@ export interface FileRange {
   readonly lengthBytes: number;
 }
 
-/** Browsers hash in other threads, so several ranges at once are faster. */
+/** Browsers compute hashes in other threads, so hashing several ranges in parallel is faster. */
 const rangesAtOnce = 4;
 
 /** The last SHA-256 of each range of a file, with the `quickSum` of the bytes from which it was computed. */
@@ -31,16 +32,18 @@ export async function hashRange(file: File, { offsetBytes, lengthBytes }: FileRa
     return sha256;
   } catch (cause) {
     if (!(cause instanceof DOMException)) throw cause;
-    const message = "The file was changed or removed after you chose it. Nothing of it was stored; choose it again.";
+    const message = t(
+      "The file was changed or deleted after you chose it, so it was not uploaded. Choose the file again.",
+    );
     throw new HoldfastError("precondition", message, { cause });
   }
 }
 
-/** As `hashRange`, for each of the ranges. Errors: those of `hashRange`, cancelled. */
+/** Like `hashRange`, for several ranges. Errors: those of `hashRange`, and cancelled. */
 export async function hashRanges(file: File, ranges: readonly FileRange[], signal?: AbortSignal): Promise<string[]> {
   const hashes: string[] = [];
   for (let first = 0; first < ranges.length; first += rangesAtOnce) {
-    if (signal?.aborted === true) throw new HoldfastError("cancelled", "Stopped.");
+    if (signal?.aborted === true) throw new HoldfastError("cancelled", t("The upload was cancelled."));
     hashes.push(
       ...(await Promise.all(ranges.slice(first, first + rangesAtOnce).map((range) => hashRange(file, range)))),
     );

@@ -13,7 +13,7 @@ import { heldNames, holdName } from "../../lib/tab-lock.ts";
 import { nowMs } from "../../lib/time.ts";
 import type { BatchProgress } from "./model/batch-progress.ts";
 
-/** Whose batch it is, and where it goes. */
+/** The account that uploads a batch, and the folder that receives it. */
 export interface BatchTarget {
   readonly account: string;
   readonly parentId: number;
@@ -24,7 +24,9 @@ export interface SavedBatch extends BatchTarget {
   readonly batchKey: string;
   readonly progress: BatchProgress;
   readonly savedAtMs: number;
-  /** Whether its page was closed normally. A page that crashes, or that a phone terminates, cannot record this. */
+  /**
+   * Whether the batch's page was closed normally. A page that crashes, or that a phone terminates, cannot record this.
+   */
   readonly isClosed: boolean;
   readonly hasHandles: boolean;
 }
@@ -39,9 +41,9 @@ const prefix = "holdfast.batch.";
 const keptMs = 30 * dayMs;
 const store = createStore("holdfast-uploads", "batches");
 const listeners = new Set<() => void>();
-/** The batches of this page. */
+/** The keys of the batches that this page is uploading. */
 const running = new Set<string>();
-/** The browser may forbid its database, or it may be full. */
+/** Ignores the errors of an IndexedDB that is blocked or full. */
 const ignoreRefusal = ignoringInstancesOf(DOMException);
 
 /** Records a running batch until `end` is called, and shows other tabs that its page is open. */
@@ -110,7 +112,9 @@ export function savedBatches(account: string): readonly SavedBatch[] {
     .sort((left, right) => right.savedAtMs - left.savedAtMs);
 }
 
-/** Finds the batches whose page has crashed or was terminated. Asking the other tabs can take two seconds. */
+/**
+ * Finds the batches that were running in a page that crashed or was terminated. Asking other tabs can take two seconds.
+ */
 export async function findAbandoned(account: string): Promise<readonly SavedBatch[]> {
   const open = savedBatches(account).filter(({ isClosed }) => !isClosed);
   if (open.length === 0) return [];
@@ -118,7 +122,7 @@ export async function findAbandoned(account: string): Promise<readonly SavedBatc
   return open.filter(({ batchKey }) => !held.has(prefix + batchKey));
 }
 
-/** Calls `listener` when any tab changes a saved batch. Returns a function that ends that. */
+/** Calls `listener` when any tab changes a saved batch. Returns a function that removes the listener. */
 export function onBatchesChanged(listener: () => void): () => void {
   const onStorage = ({ key }: StorageEvent) => key?.startsWith(prefix) !== false && listener();
   listeners.add(listener);
@@ -160,8 +164,8 @@ function sentKey(path: string, { size, lastModified }: File): string {
 }
 
 /**
- * Removes names that were dropped on the same folder again from the interrupted batches, since a new batch uploads
- * them.
+ * Removes items from interrupted batches when the user drops them on the same folder again, because the new batch
+ * uploads them.
  */
 export function takeOver({ account, parentId }: BatchTarget, dropped: ReadonlySet<string>): void {
   for (const batch of savedBatches(account)) {

@@ -1,4 +1,4 @@
-import { formatItems } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { loadSentFiles, type BatchLog } from "./saved-batches.ts";
 import { join, type WalkChunk } from "./walk-drop.ts";
@@ -21,5 +21,6 @@ export async function* withoutSent(
     sentCount += sent.length;
     yield { folders, files: missing };
   }
-  if (sentCount > 0) showToast(`${formatItems(sentCount, "file")} had arrived already`);
+  if (sentCount > 0)
+    showToast(t("{count, plural, one {# file was} other {# files were}} already uploaded", { count: sentCount }));
 }

@@ -1,46 +1,48 @@
-import { backOffMs, ignoreHoldfastError } from "@holdfast/base";
+import { backOffMs, ignoreHoldfastError, must } from "@holdfast/base";
 import { create } from "zustand";
 import { isLinkPage } from "../../lib/base-path.ts";
-import { explainFailure, isRetryable } from "../../lib/failure.ts";
+import { explainFailure, failureText, isRetryable } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { randomFraction, randomHex } from "../../lib/random.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { after, delay, every, nowMs } from "../../lib/time.ts";
 import { defaultPartSizeBytes, type UploadOffer } from "../../lib/upload-port.ts";
 import { showToast } from "../../ui/toast-store.ts";
+import { formatNames } from "../sharing/model/names.ts";
 import type { ExistingFile } from "./existing-files.ts";
 import { droppedName, progressOf } from "./model/batch-progress.ts";
 import { startRate, withSample, type Rate } from "./model/rate.ts";
-import type { UploadEffect, UploadItem } from "./model/upload-item.ts";
+import { wholeFileKey, type UploadEffect, type UploadItem } from "./model/upload-item.ts";
 import { retriesMax, retryPauses, UploadQueue } from "./model/upload-queue.ts";
 import { hasUnfinished, summarize, type UploadSummary } from "./model/upload-summary.ts";
 import { classifyFailure, sendRequest, type ItemEffect, type RequestOutcome } from "./upload-requests.ts";
 import { forgetUpload, recallUpload, rememberUpload, type FileIdentity } from "./upload-memory.ts";
 import { BatchLog, takeOver, type BatchTarget, type SavedBatch, type SavedHandles } from "./saved-batches.ts";
-import { tellIfOvertaken } from "./overtaken.ts";
+import { warnIfAlsoReplaced } from "./concurrent-replace.ts";
 import { withoutSent } from "./sent-files.ts";
-import { checkRoom } from "./short-room.ts";
+import { checkFreeSpace } from "./free-space.ts";
 import { chunkFiles, join, walkEntries, walkHandles, type WalkChunk } from "./walk-drop.ts";
 
 interface UploadView {
-  /** Increases four times a second while something changes. */
+  /** A counter that increases four times a second while the queue changes. */
   readonly tick: number;
-  /** Whose uploads these are; undefined before the first one. */
+  /** The account that the uploads belong to. It is undefined before the first upload. */
   readonly account: string | undefined;
   readonly summary: UploadSummary;
   readonly rate: Rate;
-  /** Files found so far while a dropped folder is being read; otherwise undefined. */
+  /** The number of files found so far while a dropped folder is being read. It is undefined at other times. */
   readonly preparing: number | undefined;
-  /** Set while files are being sent that need more space than is left. */
-  readonly roomWarning: string | undefined;
+  /** A warning that is set while the files being uploaded need more space than is free. */
+  readonly spaceWarning: string | undefined;
 }
 
 /** A batch that is not complete. */
 interface OpenBatch {
   readonly log: BatchLog;
-  /** Files that an earlier page has uploaded. */
+  /** The number of files that were uploaded before the page was reloaded. */
   readonly earlierCount: number;
   readonly replaced?: UploadOffer["replaced"];
-  /** All its files are in the queue. */
+  /** Whether all files of the batch have been added to the queue. */
   isCounted: boolean;
 }
 
@@ -50,7 +52,7 @@ const updateViewMs = 250;
 export const useUploads = create<UploadView>(() => ({
   tick: 0,
   account: undefined,
-  roomWarning: undefined,
+  spaceWarning: undefined,
   summary: summarize([]),
   rate: startRate(0, 0),
   preparing: undefined,
@@ -63,7 +65,7 @@ const files = new Map<number, File>();
 const identities = new Map<number, FileIdentity>();
 const stops = new Map<number, AbortController>();
 const existingFiles = new Map<number, ExistingFile>();
-/** By batch id. */
+/** The incomplete batches, by batch id. */
 const openBatches = new Map<number, OpenBatch>();
 /** Whether the page is reloading on purpose, so that the browser must not ask for confirmation. */
 let isLeaving = false;
@@ -73,7 +75,7 @@ let isClosed = false;
 /** Returns the page's upload queue. The first call creates it, and only that call uses `partSizeBytes`. */
 export function uploadQueue(partSizeBytes = defaultPartSizeBytes): UploadQueue {
   if (queue !== undefined) return queue;
-  // A file may not use all requests, so that a large file does not block small ones.
+  // One file must not use all available requests, so that a large file does not block small files.
   queue = new UploadQueue(
     { partSizeBytes, requestsMax: requestsMax(), partsPerFileMax: requestsMax() - 1, foldersMax: 4 },
     () => randomHex(),
@@ -88,14 +90,14 @@ export function uploadQueue(partSizeBytes = defaultPartSizeBytes): UploadQueue {
 }
 
 /**
- * Reloads the page, because another user has signed in. The previous user will find their uploads as interrupted ones.
+ * Reloads the page after a different user has signed in. The previous user's uploads are saved as interrupted uploads.
  */
 export function leaveUploads(): void {
   isLeaving = true;
   location.reload();
 }
 
-/** Uploads dropped or selected files. Settles when all are in the queue. */
+/** Uploads dropped or selected files. Resolves when all of them are in the queue. */
 export async function takeOffer(
   offer: UploadOffer,
   { account, partSizeBytes }: { readonly account: string; readonly partSizeBytes: number },
@@ -155,12 +157,12 @@ async function queueFiles(
   openBatches.set(batchId, open);
   isDirty = true;
   updateView();
-  void checkRoom(target.items.values(), parentId).then((warning) =>
-    useUploads.setState(({ summary }) => ({ roomWarning: summary.moving > 0 ? warning : undefined })),
+  void checkFreeSpace(target.items.values(), parentId).then((warning) =>
+    useUploads.setState(({ summary }) => ({ spaceWarning: summary.moving > 0 ? warning : undefined })),
   );
   if (unreadable.length > 0)
-    showToast(`Could not read ${unreadable.slice(0, 3).join(", ")}${unreadable.length > 3 ? " and others" : ""}`, {
-      detail: "Everything else is being uploaded.",
+    showToast(t("Could not read {names}", { names: formatNames(unreadable.slice(0, 3), unreadable.length) }), {
+      detail: t("The other files are being uploaded."),
       isError: true,
     });
 }
@@ -175,7 +177,7 @@ export function changeUploads(change: (queue: UploadQueue) => void): void {
   updateView();
 }
 
-/** Applies an action to the items that it fits. `retry` affects only failed items, and `resume` only paused ones. */
+/** Applies an action to several items. `retry` affects only failed items, and `resume` affects only paused items. */
 export function changeItems(items: Iterable<UploadItem>, how: "pause" | "resume" | "retry" | "cancel"): void {
   changeUploads((target) => {
     for (const { id, status } of items) {
@@ -233,7 +235,7 @@ async function execute(effect: UploadEffect): Promise<void> {
   const stop = stops.get(item.id) ?? new AbortController();
   stops.set(item.id, stop);
   try {
-    const part = effect.kind === "putPart" ? effect.part : 0;
+    const part = effect.kind === "putPart" ? effect.part : wholeFileKey;
     const onProgress = (bytes: number) => {
       uploadQueue().progressed(item.id, part, bytes);
       isDirty = true;
@@ -253,7 +255,7 @@ function onOutcome(item: UploadItem, outcome: RequestOutcome): void {
   else if (outcome.kind === "completed") {
     const existing = existingFiles.get(item.id);
     const seen = existing?.isShared === true ? existing : openBatches.get(item.batchId)?.replaced;
-    if (seen !== undefined && item.sent?.choice === "replace") void tellIfOvertaken(item.name, seen);
+    if (seen !== undefined && item.sent?.choice === "replace") void warnIfAlsoReplaced(item.name, seen);
     target.completed(item.id);
     finish(item);
   } else if (outcome.kind === "compared") {
@@ -284,12 +286,13 @@ function onFailure(effect: ItemEffect, thrown: unknown): void {
   }
   const part = effect.kind === "putPart" ? { part: effect.part } : {};
   const failure = classifyFailure(effect, error);
-  const isFirstRefusal = failure.kind === "tooLarge" && target.bodyBytesMax === 0;
+  const isFirstRefusal = failure.kind === "tooLarge" && target.bodyBytesMax === undefined;
   target.failed(effect.item.id, failure, { ...part, nowMs: nowMs(), jitter: randomFraction() });
-  if (isFirstRefusal && target.bodyBytesMax > 0)
-    showToast("Uploads go on in small pieces", {
-      detail:
-        "The proxy in front of this Drive takes no larger ones. An administrator can make uploads faster by raising its limit (nginx: client_max_body_size 0).",
+  if (isFirstRefusal && target.bodyBytesMax !== undefined)
+    showToast(t("Uploads continue in smaller parts"), {
+      detail: t(
+        "The reverse proxy in front of Holdfast rejects large requests. An administrator can speed up uploads by raising its limit (nginx: client_max_body_size 0).",
+      ),
     });
 }
 
@@ -300,15 +303,19 @@ async function makeFolder(effect: Extract<UploadEffect, { kind: "makeFolder" }>)
     try {
       const parentId = BigInt(effect.parentId);
       const answer = await drive.createFolder({ requestId, parentId, name: effect.name, keepExisting: true });
-      target.folderMade(effect.batchId, effect.path, Number(answer.entry?.entryId ?? 0n));
+      target.folderCreated(
+        effect.batchId,
+        effect.path,
+        Number(must(answer.entry, "createFolder returns the folder").entryId),
+      );
       break;
     } catch (thrown) {
       if (attempt < retriesMax && isRetryable(thrown)) {
         await delay(backOffMs(retryPauses, attempt, randomFraction()));
         continue;
       }
-      const { title, advice } = explainFailure(thrown);
-      const message = `The folder “${effect.name}” could not be made. ${title}. ${advice}`;
+      const reason = failureText(explainFailure(thrown));
+      const message = `${t("The folder “{name}” could not be created.", { name: effect.name })} ${reason}`;
       target.folderRefused(effect.batchId, effect.path, message);
       break;
     }
@@ -316,7 +323,7 @@ async function makeFolder(effect: Extract<UploadEffect, { kind: "makeFolder" }>)
   run();
 }
 
-/** The stored file that has an item's name, once they were compared. */
+/** Returns the existing file with the same name as an item. It is undefined until the two have been compared. */
 export function existingOf(item: UploadItem): ExistingFile | undefined {
   return existingFiles.get(item.id);
 }
@@ -363,6 +370,6 @@ function updateView(): void {
   useUploads.setState((view) => {
     const isFirst = view.summary.moving === 0 && summary.moving > 0;
     const rate = isFirst ? startRate(summary.sentBytes, nowMs()) : withSample(view.rate, summary.sentBytes, nowMs());
-    return { tick: view.tick + 1, summary, rate, roomWarning: summary.moving > 0 ? view.roomWarning : undefined };
+    return { tick: view.tick + 1, summary, rate, spaceWarning: summary.moving > 0 ? view.spaceWarning : undefined };
   });
 }

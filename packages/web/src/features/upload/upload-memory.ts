@@ -40,7 +40,7 @@ function read(): Record<string, string> {
   );
 }
 
-/** If the storage is full or forbidden, the upload works but cannot continue after a reload. */
+/** Saves the upload ids. If `localStorage` is full or blocked, uploads still work but cannot resume after a reload. */
 function write(known: Readonly<Record<string, string>>): void {
   tryStorage(() => localStorage.setItem(key, JSON.stringify(known)));
 }

@@ -1,9 +1,9 @@
-import { formatBytes } from "@holdfast/base";
 import { Link } from "@tanstack/react-router";
 import { ChevronDown, ChevronUp, Pause, Play, RotateCcw, X } from "lucide-react";
 import { useEffect, useMemo, useRef, useState, type ReactNode } from "react";
 import { isLinkPage } from "../../lib/base-path.ts";
-import { formatDuration, formatItems, formatRate } from "../../lib/format.ts";
+import { formatDuration, formatRate, formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import type { UploadOffer } from "../../lib/upload-port.ts";
 import { IconButton } from "../../ui/button.tsx";
@@ -63,7 +63,7 @@ function keepToastsAbove(corner: HTMLDivElement): () => void {
   };
 }
 
-/** The uploads of this page, with their progress, problems and buttons. */
+/** Shows the progress, errors and controls of this tab's uploads. */
 export function UploadProgress(): ReactNode {
   const summary = useUploads((view) => view.summary);
   const preparing = useUploads((view) => view.preparing);
@@ -74,7 +74,7 @@ export function UploadProgress(): ReactNode {
   const hasFailed = summary.failed > 0;
   useEffect(() => {
     if (!isAllDone) return setOpen(true);
-    // On a link's page the panel stays open, because it covers nothing and is the sender's only receipt.
+    // On a public link page the panel stays open, because it covers nothing and is the sender's only confirmation.
     return isLinkPage ? undefined : after(collapseAfterMs, () => setOpen(false));
   }, [isAllDone, isAsking, hasFailed]);
   const changeAll = (how: Parameters<typeof changeItems>[1]) => changeItems(uploadQueue().items.values(), how);
@@ -83,43 +83,43 @@ export function UploadProgress(): ReactNode {
     changeUploads((queue) => queue.clearFinished());
   };
   return (
-    <section className={`${styles["panel"]} ${isAsking && isOpen ? styles["wide"] : ""}`} aria-label="Uploads">
+    <section className={`${styles["panel"]} ${isAsking && isOpen ? styles["wide"] : ""}`} aria-label={t("Uploads")}>
       <header className={styles["head"]}>
         <div className={styles["headline"]}>
           <p role="status">{headlineOf(summary, preparing)}</p>
           <Pace summary={summary} />
         </div>
         {summary.moving > 0 && (
-          <IconButton label="Pause all" onClick={() => changeAll("pause")}>
+          <IconButton label={t("Pause all")} onClick={() => changeAll("pause")}>
             <Pause size={16} />
           </IconButton>
         )}
         {summary.paused > 0 && summary.moving === 0 && (
-          <IconButton label="Resume all" onClick={() => changeAll("resume")}>
+          <IconButton label={t("Resume all")} onClick={() => changeAll("resume")}>
             <Play size={16} />
           </IconButton>
         )}
         {hasFailed && (
-          <IconButton label="Try the failed ones again" onClick={() => changeAll("retry")}>
+          <IconButton label={t("Retry failed uploads")} onClick={() => changeAll("retry")}>
             <RotateCcw size={16} />
           </IconButton>
         )}
         <IconButton
-          label={isOpen ? "Minimise" : "Show the files"}
+          label={isOpen ? t("Minimise") : t("Show files")}
           aria-expanded={isOpen}
           onClick={() => setOpen(!isOpen)}
         >
           {isOpen ? <ChevronDown size={18} /> : <ChevronUp size={18} />}
         </IconButton>
         {preparing === undefined && arrived + summary.failed === summary.total && (
-          <IconButton label="Close" onClick={close}>
+          <IconButton label={t("Close")} onClick={close}>
             <X size={18} />
           </IconButton>
         )}
       </header>
       {summary.moving + summary.paused > 0 && (
         <div className={styles["total"]}>
-          <ProgressBar label="All uploads" summary={summary} />
+          <ProgressBar label={t("All uploads")} summary={summary} />
         </div>
       )}
       {isOpen && <Problems />}
@@ -134,12 +134,15 @@ function Pace({ summary }: { readonly summary: UploadSummary }): ReactNode {
   const rate = useUploads((view) => view.rate);
   const { moving, identical, totalBytes, sentBytes } = summary;
   if (moving === 0) {
-    const note = `${formatItems(identical, "identical file")} ${identical === 1 ? "was" : "were"} already here`;
+    const note = t("{count, plural, one {# identical file already exists} other {# identical files already exist}}", {
+      count: identical,
+    });
     return identical > 0 && <p className={styles["pace"]}>{note}</p>;
   }
   const leftMs = timeLeftMs(rate, totalBytes - sentBytes);
-  const info = [`${formatBytes(sentBytes)} of ${formatBytes(totalBytes)}`];
-  if (leftMs !== undefined) info.push(formatRate(rate.bytesPerSecond), `${formatDuration(leftMs)} left`);
+  const info = [t("{done} of {total}", { done: formatSize(sentBytes), total: formatSize(totalBytes) })];
+  if (leftMs !== undefined)
+    info.push(formatRate(rate.bytesPerSecond), t("{duration} left", { duration: formatDuration(leftMs) }));
   return <p className={styles["pace"]}>{info.join(" · ")}</p>;
 }
 
@@ -157,7 +160,7 @@ function Rows({ shownMax }: { readonly shownMax: number }): ReactNode {
       hidden={rows.length === 0}
       tabIndex={0}
       role="group"
-      aria-label="Files being uploaded"
+      aria-label={t("Files being uploaded")}
     >
       <ul className={styles["canvas"]} style={{ height: rows.length * rowPx }}>
         {drawn.map((line) => {
@@ -174,13 +177,13 @@ function Rows({ shownMax }: { readonly shownMax: number }): ReactNode {
  * space.
  */
 function Problems(): ReactNode {
-  const { tick, roomWarning, summary } = useUploads();
+  const { tick, spaceWarning, summary } = useUploads();
   const problems = useMemo(() => problemsOf(uploadQueue().items.values()), [tick]);
   // The warning is also hidden if files turn out to be identical, because its figure includes them.
-  const isWarningOver = summary.identical > 0 || problems.some(({ isOutOfRoom }) => isOutOfRoom);
-  const warning = isWarningOver ? undefined : roomWarning;
+  const isWarningOver = summary.identical > 0 || problems.some(({ isOutOfSpace }) => isOutOfSpace);
+  const warning = isWarningOver ? undefined : spaceWarning;
   if (problems.length === 0 && warning === undefined) return null;
-  const storage = !isLinkPage && <Link to="/storage">Open Storage</Link>;
+  const storage = !isLinkPage && <Link to="/storage">{t("Manage storage")}</Link>;
   return (
     <div className={styles["problems"]} role="alert" tabIndex={0}>
       {warning !== undefined && (
@@ -188,10 +191,10 @@ function Problems(): ReactNode {
           {warning} {storage}
         </p>
       )}
-      {problems.slice(0, problemsMax).map(({ subject, message, isOutOfRoom }) => (
+      {problems.slice(0, problemsMax).map(({ subject, message, isOutOfSpace }) => (
         <p key={message} className={styles["reason"]}>
           <b>{subject}</b>
-          {message} {isOutOfRoom && storage}
+          {message} {isOutOfSpace && storage}
         </p>
       ))}
     </div>

@@ -2,6 +2,7 @@ import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, must, toHex 
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import { explainFailure, failureText, isRetryable } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { findExisting, type ExistingFile } from "./existing-files.ts";
 import type { UploadEffect, UploadFailure, UploadItem } from "./model/upload-item.ts";
@@ -17,8 +18,8 @@ export type ItemEffect = Exclude<UploadEffect, { kind: "makeFolder" | "abort" | 
 export interface RequestContext {
   readonly file: File;
   readonly signal: AbortSignal;
-  /** The largest request body that proxies accept; 0 = no limit is known. */
-  readonly bodyBytesMax: number;
+  /** The largest request body that the reverse proxy accepts, or undefined if no limit is known. */
+  readonly bodyBytesMax: number | undefined;
   readonly onProgress: (bytes: number) => void;
 }
 
@@ -59,7 +60,7 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
         parentId: BigInt(effect.parentId),
         sizeBytes: BigInt(item.sizeBytes),
         conflict: policies[conflictOf(item)],
-        bodyBytesMax: context.bodyBytesMax,
+        bodyBytesMax: context.bodyBytesMax ?? 0,
         modifiedAtMs: BigInt(keptModifiedAtMs(context.file.lastModified)),
       };
       const { partSizeBytes } = await drive.startUpload(upload, { signal });
@@ -70,7 +71,7 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
         kind: "compared",
         existing: await findExisting({ parentId: effect.parentId, name: item.name }, context),
       };
-    case "look":
+    case "findStoredParts":
       return { kind: "started", ...(await findEqualParts(item, context)) };
     case "commit":
       await commit(item, context);
@@ -78,13 +79,16 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
   }
 }
 
-/** Finds the stored parts that have the file's bytes. A file can change and keep its name, size and date. */
+/**
+ * Finds the stored parts that still match the file. A file's content can change without its name, size or date
+ * changing.
+ */
 async function findEqualParts(
   item: UploadItem,
   { file, signal }: RequestContext,
 ): Promise<{ readonly partSizeBytes: number; readonly storedParts: readonly number[] }> {
   const { upload } = await drive.getUpload({ uploadId: item.uploadId }, { signal });
-  if (upload === undefined) throw new HoldfastError("notFound", "This upload is not known any more.");
+  if (upload === undefined) throw new HoldfastError("notFound", t("This upload no longer exists on the server."));
   const { partSizeBytes, parts } = upload;
   const ranges = parts.map(({ part }) => partRange(item, upload, part));
   const hashes = await hashRanges(file, ranges, signal);
@@ -92,12 +96,14 @@ async function findEqualParts(
   return { partSizeBytes, storedParts: equal.map(({ part }) => part) };
 }
 
-/** Reads the file once more, and commits only if the stored parts are what it holds now. Errors: checksumMismatch. */
+/**
+ * Reads the file again, and commits the upload only if the stored parts match its content. Errors: checksumMismatch.
+ */
 async function commit(item: UploadItem, context: RequestContext): Promise<void> {
   const { file, signal, bodyBytesMax } = context;
   const parts = must(item.parts, "an upload is started before it is committed");
   // If the list of hashes is too large for a proxy, the parts are compared here instead of on the server.
-  const passesProxy = bodyBytesMax === 0 || parts.count * listedPartBytes <= bodyBytesMax;
+  const passesProxy = bodyBytesMax === undefined || parts.count * listedPartBytes <= bodyBytesMax;
   if (!passesProxy && (await findEqualParts(item, context)).storedParts.length < parts.count)
     throw new HoldfastError("checksumMismatch", "The stored parts differ from the file.");
   const ranges = passesProxy ? Array.from({ length: parts.count }, (_, part) => partRange(item, parts, part)) : [];
@@ -112,13 +118,16 @@ export function classifyFailure(effect: ItemEffect, error: HoldfastError): Uploa
   const message = failureText(failure);
   if (error.kind === "nameTaken") return { kind: "nameTaken", message };
   // The panel adds a link to the storage page.
-  if (error.kind === "quotaExceeded") return { kind: "outOfRoom", message: failure.title };
-  if (error.kind === "noSpace") return { kind: "outOfRoom", message };
+  if (error.kind === "quotaExceeded") return { kind: "outOfSpace", message: failure.title };
+  if (error.kind === "noSpace") return { kind: "outOfSpace", message };
   if (effect.kind === "commit" && error.kind === "checksumMismatch")
-    return { kind: "changed", message: "The file keeps changing, so it was not stored. Try again when it is closed." };
+    return {
+      kind: "changed",
+      message: t("The file keeps changing, so it was not uploaded. Close the app that is using it and try again."),
+    };
   const hasBody = effect.kind === "putWhole" || effect.kind === "putPart";
   if (hasBody && error.kind === "tooLarge") return { kind: "tooLarge", message };
-  const isInUpload = effect.kind === "look" || effect.kind === "putPart" || effect.kind === "commit";
+  const isInUpload = effect.kind === "findStoredParts" || effect.kind === "putPart" || effect.kind === "commit";
   if (isInUpload && isHoldfastError(error, "notFound")) return { kind: "lost", message };
   return { kind: isRetryable(error) ? "retryable" : "fatal", message };
 }

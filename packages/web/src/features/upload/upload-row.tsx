@@ -1,9 +1,9 @@
-import { formatBytes } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
 import { Check, CircleAlert, Pause, Play, RotateCcw, X } from "lucide-react";
 import type { ReactNode } from "react";
 import { isLinkPage } from "../../lib/base-path.ts";
-import { formatCount, formatItems } from "../../lib/format.ts";
+import { formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
 import { TypeTile } from "../../ui/type-tile.tsx";
 import { LocalThumbnail } from "./local-thumbnail.tsx";
@@ -13,16 +13,16 @@ import { changeItems, fileOf, uploadQueue } from "./upload-engine.ts";
 import styles from "./upload-panel.module.css";
 
 const words: Readonly<Record<Exclude<UploadStatus, "uploading" | "done">, string>> = {
-  waiting: "Waiting",
-  comparing: "Comparing…",
-  finishing: "Finishing…",
-  retrying: "Trying again soon",
-  paused: "Paused",
-  asking: "The name is taken",
-  failed: "Not uploaded",
-  identical: "Same content. Nothing to upload.",
-  skipped: "Skipped",
-  cancelled: "Cancelled",
+  waiting: t("Waiting"),
+  comparing: t("Comparing…"),
+  finishing: t("Finishing…"),
+  retrying: t("Retrying soon"),
+  paused: t("Paused"),
+  asking: t("File already exists"),
+  failed: t("Not uploaded"),
+  identical: t("An identical file already exists"),
+  skipped: t("Skipped"),
+  cancelled: t("Cancelled"),
 };
 
 /** A file or a dropped folder in the upload panel. It renders at every tick, because items are changed in place. */
@@ -47,7 +47,7 @@ export function UploadRow({ row, top }: { readonly row: PanelRow; readonly top: 
         <p className={styles[summary.failed > 0 ? "problem" : "detail"]}>
           {folderName === "" ? describeFile(first) : describeFolder(summary, first)}
         </p>
-        {hasBar && <ProgressBar label={`Upload of ${name}`} summary={summary} />}
+        {hasBar && <ProgressBar label={t("Upload of {name}", { name })} summary={summary} />}
       </div>
       <RowButtons row={row} name={name} summary={summary} />
     </li>
@@ -59,7 +59,7 @@ interface ProgressBarProps {
   readonly summary: UploadSummary;
 }
 
-/** Shows the share of the bytes that was sent. */
+/** Shows the percentage of bytes that have been sent. */
 export function ProgressBar({ label, summary }: ProgressBarProps): ReactNode {
   const percent = summary.totalBytes === 0 ? 0 : (summary.sentBytes / summary.totalBytes) * 100;
   return (
@@ -77,16 +77,18 @@ export function ProgressBar({ label, summary }: ProgressBarProps): ReactNode {
 }
 
 function describeFile(item: UploadItem): string {
-  if (item.status === "uploading") return `${formatBytes(sentBytes(item))} of ${formatBytes(item.sizeBytes)}`;
-  return item.status === "done" ? formatBytes(item.sizeBytes) : words[item.status];
+  if (item.status === "uploading")
+    return t("{done} of {total}", { done: formatSize(sentBytes(item)), total: formatSize(item.sizeBytes) });
+  return item.status === "done" ? formatSize(item.sizeBytes) : words[item.status];
 }
 
 /** Describes the progress of a dropped folder. `first` is its most active file. */
 function describeFolder({ total, done, identical, failed }: UploadSummary, first: UploadItem): string {
   const arrived = done + identical;
-  if (arrived === total) return total === 0 ? words.skipped : formatItems(total, "file");
-  const count = `${formatCount(arrived)} of ${formatItems(total, "file")}`;
-  if (failed > 0) return `${count} · ${formatCount(failed)} failed`;
+  if (arrived === total)
+    return total === 0 ? words.skipped : t("{count, plural, one {# file} other {# files}}", { count: total });
+  const count = t("{done, number} of {total, plural, one {# file} other {# files}}", { done: arrived, total });
+  if (failed > 0) return `${count} · ${t("{count, plural, one {# file} other {# files}} failed", { count: failed })}`;
   if (first.status === "retrying" || first.status === "paused") return `${count} · ${words[first.status]}`;
   return first.status === "waiting" ? count : `${count} · ${first.name}`;
 }
@@ -108,33 +110,33 @@ function RowButtons({ row: { folderName, items }, name, summary }: RowButtonsPro
         <Button
           look="quiet"
           className={styles["show"] ?? ""}
-          aria-label={`Show ${name}`}
+          aria-label={t("Show {name}", { name })}
           onClick={() => void navigate({ to: "/f/$folderId", params: { folderId: String(folder.entryId) } })}
         >
-          Show
+          {t("Show")}
         </Button>
       )}
-      {isOver && total > 0 && <Check size={18} className={styles["done"]} aria-label="Uploaded" role="img" />}
+      {isOver && total > 0 && <Check size={18} className={styles["done"]} aria-label={t("Uploaded")} role="img" />}
       {failed > 0 && folderName === "" && (
-        <CircleAlert size={18} className={styles["failed"]} aria-label="Failed" role="img" />
+        <CircleAlert size={18} className={styles["failed"]} aria-label={t("Failed")} role="img" />
       )}
       {moving > 0 && (
-        <IconButton label={`Pause ${name}`} onClick={() => changeItems(items, "pause")}>
+        <IconButton label={t("Pause {name}", { name })} onClick={() => changeItems(items, "pause")}>
           <Pause size={16} />
         </IconButton>
       )}
       {moving === 0 && paused > 0 && (
-        <IconButton label={`Resume ${name}`} onClick={() => changeItems(items, "resume")}>
+        <IconButton label={t("Resume {name}", { name })} onClick={() => changeItems(items, "resume")}>
           <Play size={16} />
         </IconButton>
       )}
       {moving + paused === 0 && failed > 0 && (
-        <IconButton label={`Try ${name} again`} onClick={() => changeItems(items, "retry")}>
+        <IconButton label={t("Retry {name}", { name })} onClick={() => changeItems(items, "retry")}>
           <RotateCcw size={16} />
         </IconButton>
       )}
       {!isOver && (
-        <IconButton label={`Cancel ${name}`} onClick={() => changeItems(items, "cancel")}>
+        <IconButton label={t("Cancel {name}", { name })} onClick={() => changeItems(items, "cancel")}>
           <X size={16} />
         </IconButton>
       )}

@@ -8,8 +8,8 @@ export interface WalkChunk {
 const chunkFilesMax = 200;
 
 /**
- * Reads dropped files and folders in pieces, so that large folders do not block the page. `onUnreadable` is called for
- * unreadable ones.
+ * Reads dropped files and folders in chunks, so that large folders do not block the page. It calls `onUnreadable` for
+ * each item that cannot be read.
  */
 export function walkEntries(
   entries: readonly FileSystemEntry[],
@@ -64,7 +64,7 @@ async function* walk<Item extends { readonly name: string }>(
         if (file !== undefined) chunk.files.push({ folderPath, file });
       }
     } catch {
-      // The browser cannot read this item. The user is told, and the other items are still uploaded.
+      // The browser cannot read this item. The user is described, and the other items are still uploaded.
       reader.onUnreadable(item.name);
     }
     if (chunk.files.length + chunk.folders.length >= chunkFilesMax) {

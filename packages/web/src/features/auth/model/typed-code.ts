@@ -6,7 +6,7 @@ export function codeDigits(text: string): string {
   return text.replaceAll(/[^0-9]/g, "").slice(0, codeLength);
 }
 
-/** Six digits are easier to compare in two groups: "1234" -> "123 4". */
+/** Splits a code into two groups, which are easier to read: "1234" -> "123 4". */
 export function shownCode(digits: string): string {
   return digits.length > 3 ? `${digits.slice(0, 3)} ${digits.slice(3)}` : digits;
 }

@@ -1,148 +1,169 @@
 import { isLoopbackUrl } from "@holdfast/base";
+import { t } from "../../../lib/i18n.ts";
 
 /** A kind of device or app, with the instructions for connecting it. */
 export interface DeviceKind {
   readonly label: string;
   readonly detail: string;
-  /** The name of its app password. It is undefined if the app gets one by signing in through the browser. */
+  /** The name for the device's app password. It is undefined if the app signs in through the browser instead. */
   readonly passwordName: string | undefined;
-  /** Returns the URL to enter in the app. `drive` is the URL of the web app, without a trailing slash. */
-  readonly addressAt: (drive: string, loginName: string) => string;
+  /** Returns the URL to enter in the app. `baseUrl` is the URL of the web app, without a trailing slash. */
+  readonly addressAt: (baseUrl: string, loginName: string) => string;
   readonly steps: readonly string[];
-  readonly note: string;
+  readonly note?: string;
 }
 
-const webDavAt = (drive: string) => `${drive}/dav/`;
+const webDavAt = (baseUrl: string) => `${baseUrl}/dav/`;
 
 /** All kinds, in the order in which the page offers them. */
 export const deviceKinds = {
   phone: {
-    label: "Phone or tablet",
-    detail: "Uploads your photos",
-    passwordName: "Phone",
-    addressAt: (drive) => drive,
+    label: t("Phone or tablet"),
+    detail: t("Upload your photos"),
+    passwordName: t("Phone"),
+    addressAt: (baseUrl) => baseUrl,
     steps: [
-      "Install the Nextcloud app for Android or iOS.",
-      "Choose “Log in”, then the QR code, and scan this one.",
-      "For your photos, turn on “Auto upload” in the app.",
+      t("Install the Nextcloud app for Android or iOS."),
+      t("In the app, choose “Log in”, tap the QR code icon, and scan the code on this page."),
+      t("To upload your photos automatically, turn on “Auto upload” in the app."),
     ],
-    note: "The ownCloud app for Android takes the address, user name and password that come with the code.",
+    note: t(
+      "In the ownCloud app for Android, enter the server URL, user name and password that are shown with the QR code.",
+    ),
   },
   sync: {
-    label: "Sync app",
-    detail: "Keeps a folder in sync",
+    label: t("Sync app"),
+    detail: t("Keep a folder in sync"),
     passwordName: undefined,
-    addressAt: (drive) => drive,
+    addressAt: (baseUrl) => baseUrl,
     steps: [
-      "Install the Nextcloud desktop app for Windows, macOS or Linux.",
-      "Choose “Log in”, and enter the address below.",
-      "Your browser opens. Sign in there, and choose “Connect”.",
+      t("Install the Nextcloud desktop app for Windows, macOS or Linux."),
+      t("Choose “Log in”, and enter the server URL shown here."),
+      t("When your browser opens, sign in and choose “Connect”."),
     ],
-    note: "The app gets a password of its own. You don’t need to copy one.",
+    note: t("The app receives its own app password automatically, so you don’t need to copy one."),
   },
   finder: {
     label: "Finder",
-    detail: "A drive on a Mac",
+    detail: t("Network drive on a Mac"),
     passwordName: "Finder",
     addressAt: webDavAt,
     steps: [
-      "In Finder, choose Go, then “Connect to Server”.",
-      "Enter the address, then the user name and the password.",
-      "Let the keychain remember the password.",
+      t("In Finder, open the Go menu and choose “Connect to Server”."),
+      t("Enter the server URL, then the user name and password."),
+      t("Choose to remember the password in your keychain."),
     ],
-    note: "",
   },
   explorer: {
-    label: "File Explorer",
-    detail: "A drive in Windows",
-    passwordName: "File Explorer",
+    label: t("File Explorer"),
+    detail: t("Network drive in Windows"),
+    passwordName: t("File Explorer"),
     addressAt: webDavAt,
     steps: [
-      "Right-click “This PC”, and choose “Map network drive”.",
-      "Enter the address as the folder, and tick “Connect using different credentials”.",
-      "Enter the user name and the password.",
+      t("Right-click “This PC”, and choose “Map network drive”."),
+      t("Enter the server URL in the Folder field, and tick “Connect using different credentials”."),
+      t("Enter the user name and password."),
     ],
-    note: "Windows refuses to open files of more than 50 MB this way. The sync app has no such limit.",
+    note: t("Windows can’t open files larger than 50 MB from this network drive. The sync app has no such limit."),
   },
   linux: {
     label: "Linux",
     detail: "GNOME Files, Dolphin",
-    passwordName: "Linux file manager",
-    addressAt: (drive) => webDavAt(drive).replace(/^http/, "dav"),
+    passwordName: t("Linux file manager"),
+    addressAt: (baseUrl) => webDavAt(baseUrl).replace(/^http/, "dav"),
     steps: [
-      "In your file manager, press Ctrl+L.",
-      "Enter the address. In Dolphin, put “web” in front of it.",
-      "Enter the user name and the password.",
+      t("In your file manager, press Ctrl+L."),
+      t("Enter the server URL. In Dolphin, add “web” to the start of the URL."),
+      t("Enter the user name and password."),
     ],
-    note: "",
   },
   other: {
-    label: "rclone and others",
-    detail: "Any WebDAV program",
-    passwordName: "WebDAV program",
-    addressAt: (drive, loginName) => `${drive}/remote.php/dav/files/${loginName}`,
+    label: t("rclone and others"),
+    detail: t("Any WebDAV client"),
+    passwordName: t("WebDAV client"),
+    addressAt: (baseUrl, loginName) => `${baseUrl}/remote.php/dav/files/${loginName}`,
     steps: [
-      "Add a connection of the type WebDAV. In rclone, run “rclone config”.",
-      "Enter the address, the user name and the password.",
-      "If you are asked for a vendor, choose Nextcloud. Otherwise rclone misses changes that keep the size of a file.",
+      t("Add a WebDAV connection. In rclone, run “rclone config”."),
+      t("Enter the server URL, user name and password."),
+      t(
+        "If you are asked for a vendor, choose Nextcloud. Otherwise, rclone misses changes that don’t alter a file’s size.",
+      ),
     ],
-    note: "",
   },
   s3: {
     label: "S3",
-    detail: "restic, aws, scripts",
-    passwordName: "S3 program",
+    detail: t("restic, aws, scripts"),
+    passwordName: t("S3 client"),
     addressAt: (endpoint) => endpoint,
     steps: [
-      "Make a key, and give it to the program with the endpoint.",
-      "Name one of your top folders as the bucket, or let the program make one. Most programs refuse a name with spaces.",
+      t("Create an S3 key, and enter the key and the endpoint in your client."),
+      t(
+        "Use one of your top-level folders as the bucket, or let the client create a bucket. Most clients don’t accept bucket names with spaces.",
+      ),
     ],
-    note: "",
   },
 } as const satisfies Record<string, DeviceKind>;
 
 export type DeviceKindId = keyof typeof deviceKinds;
 
-/** Returns warnings about what will not work for this kind of device at the URL `drive`, each with a remedy. */
-export function obstaclesOf(kindId: DeviceKindId, drive: string): readonly string[] {
-  const { protocol, hostname, pathname } = new URL(drive);
-  const isLocal = isLoopbackUrl(drive);
+/** Returns warnings about problems that this kind of device will have with `baseUrl`. Each warning suggests a fix. */
+export function obstaclesOf(kindId: DeviceKindId, baseUrl: string): readonly string[] {
+  const { protocol, hostname, pathname } = new URL(baseUrl);
+  const isLocal = isLoopbackUrl(baseUrl);
   const isPlain = protocol === "http:";
   const isExplorer = kindId === "explorer";
-  const reach = kindId === "phone" ? "A phone can’t reach" : "Only programs on this computer can reach";
+  const unreachable =
+    kindId === "phone"
+      ? t(
+          "A phone can’t reach {hostname}, because that address only works on this computer. Open Holdfast at its network address, or ask an administrator for that address.",
+          { hostname },
+        )
+      : t(
+          "Only apps on this computer can reach {hostname}. To connect another device, open Holdfast at its network address, or ask an administrator for that address.",
+          { hostname },
+        );
+  const unencrypted =
+    kindId === "s3"
+      ? t(
+          "This connection does not use HTTPS, so other people on the network can read your files. Use it only on a network that you trust.",
+        )
+      : t(
+          "This connection does not use HTTPS, so other people on the network can read your password and your files. Use it only on a network that you trust.",
+        );
   const obstacles = [
-    isLocal &&
-      `${reach} ${hostname}: on every device that means the device itself. Open the Drive at its address in your network, or ask an administrator for one.`,
+    isLocal && unreachable,
     isExplorer &&
       isPlain &&
-      "Windows won’t sign in at this address, because it sends passwords only over HTTPS. Use the sync app, or ask an administrator to turn on HTTPS.",
+      t(
+        "Windows can’t sign in at this URL, because it sends passwords only over HTTPS. Use the sync app, or ask an administrator to turn on HTTPS.",
+      ),
     isExplorer &&
       pathname !== "/" &&
-      `Windows also asks for the folders above ${pathname}/dav/, which the proxy in front of the Drive must answer. If it can’t connect, use the sync app.`,
-    !isExplorer &&
-      isPlain &&
-      !isLocal &&
-      `This address has no HTTPS, so others in the network can read ${kindId === "s3" ? "" : "the password and "}your files. Use it only in a network that you trust.`,
+      t(
+        "Windows also requests the parent folders of {path}, so the reverse proxy in front of Holdfast must answer those requests. If Windows can’t connect, use the sync app.",
+        { path: `${pathname}/dav/` },
+      ),
+    !isExplorer && isPlain && !isLocal && unencrypted,
   ];
   return obstacles.filter((obstacle) => obstacle !== false);
 }
 
 /**
- * Whether a device of this kind is still expected.
+ * Whether the page is still waiting for a device of this kind to connect.
  *
- * @param made The passwords that the page has made.
+ * @param created The app passwords that were created on this page.
  * @param arrived The app passwords that were first used since the page was opened.
  */
 export function isWaitingFor(
   kindId: DeviceKindId,
-  made: Partial<Record<DeviceKindId, { readonly name: string }>>,
+  created: Partial<Record<DeviceKindId, { readonly name: string }>>,
   arrived: readonly { readonly name: string }[],
 ): boolean {
   // An app that signs in through the browser chooses its own name, so any unfamiliar name counts as that app.
   if (deviceKinds[kindId].passwordName === undefined) {
-    return arrived.every(({ name }) => Object.values(made).some((password) => password.name === name));
+    return arrived.every(({ name }) => Object.values(created).some((password) => password.name === name));
   }
-  const own = made[kindId];
+  const own = created[kindId];
   return own !== undefined && !arrived.some(({ name }) => name === own.name);
 }
 

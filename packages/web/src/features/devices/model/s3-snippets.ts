@@ -1,18 +1,21 @@
+import { t } from "../../../lib/i18n.ts";
+
 /** The settings that an S3 client needs. See `holdfast.devices.v1.CreateS3KeyResponse`. */
 export interface S3Login {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
-  /** Empty while S3 is off. */
+  /** The URL of the S3 API. It is empty if S3 is turned off. */
   readonly s3Endpoint: string;
 }
 
 /** S3 clients require a region, and Holdfast accepts any. */
 export const s3Region = "us-east-1";
 
-export const s3OffWords =
-  "S3 is off at this address. An administrator turns it on by starting Holdfast with --s3-port.";
+export const s3OffMessage = t(
+  "S3 is turned off on this server. An administrator can turn it on by starting Holdfast with --s3-port.",
+);
 
-/** The variables that most S3 programs read, as NAME=value. */
+/** Returns the environment variables that most S3 clients read, in the form NAME=value. */
 export function s3Variables({ accessKeyId, secretAccessKey, s3Endpoint }: S3Login): readonly string[] {
   return [
     `AWS_ACCESS_KEY_ID=${accessKeyId}`,
@@ -36,8 +39,8 @@ export const s3Snippets = {
 } as const satisfies Record<string, (login: S3Login) => readonly string[]>;
 
 /**
- * Exports the variables. Commands still pass the endpoint, because older clients ignore its variable and would contact
- * AWS.
+ * Returns shell commands that export the variables. The example commands also pass the endpoint explicitly, because
+ * older clients ignore `AWS_ENDPOINT_URL` and would contact AWS.
  */
 function exportsOf(login: S3Login): readonly string[] {
   return s3Variables(login).map((variable) => `export ${variable}`);

@@ -1,4 +1,5 @@
 import { clientWords } from "../../../lib/client-words.ts";
+import { t } from "../../../lib/i18n.ts";
 
 /** See `holdfast.master.v1.AccountIncident`. */
 export interface Incident {
@@ -9,7 +10,7 @@ export interface Incident {
   readonly subject: string;
 }
 
-export interface ToldIncident {
+export interface IncidentDescription {
   readonly text: string;
   /** Whether somebody other than the account's owner may have caused it. */
   readonly isWarning: boolean;
@@ -17,23 +18,25 @@ export interface ToldIncident {
 
 /** A sentence for each kind of incident. */
 const sentences: Readonly<Record<string, (incident: Incident) => string>> = {
-  userCreated: () => "Account made",
-  userReplaced: () => "An administrator set a new password",
-  userPasswordChanged: () => "Password changed",
-  sessionStarted: ({ subject }) => `Signed in with ${clientWords(subject)}`,
-  attemptsFailed: ({ count }) => (count === 1 ? "A wrong password" : `${count} wrong passwords in a row`),
-  appPasswordCreated: ({ subject }) => `New app password “${subject}”`,
-  appPasswordEnded: ({ subject }) => `App password “${subject}” ended`,
-  s3KeyCreated: ({ subject }) => `New S3 key “${subject}”`,
-  s3KeyEnded: ({ subject }) => `S3 key “${subject}” ended`,
-  authenticatorSet: () => "Authenticator app set up",
-  authenticatorRemoved: () => "Authenticator app removed",
-  passkeyAdded: ({ subject }) => `New passkey of ${subject}`,
-  passkeyRemoved: ({ subject }) => `Passkey of ${subject} removed`,
-  identityConnected: ({ subject }) => `Connected with ${subject}`,
-  identityDisconnected: ({ subject }) => `No longer connected with ${subject}`,
-  codeWaysSet: () => "An administrator changed how you get codes",
-  accountLinkIssued: ({ subject }) => (subject === "invitation" ? "Invited" : "A link for a new password was made"),
+  userCreated: () => t("Account created"),
+  userReplaced: () => t("An administrator set a new password"),
+  userPasswordChanged: () => t("Password changed"),
+  sessionStarted: ({ subject }) => t("Signed in with {client}", { client: clientWords(subject) }),
+  attemptsFailed: ({ count }) =>
+    t("{count, plural, one {Incorrect password entered} other {# incorrect passwords in a row}}", { count }),
+  appPasswordCreated: ({ subject }) => t("App password “{name}” created", { name: subject }),
+  appPasswordEnded: ({ subject }) => t("App password “{name}” revoked", { name: subject }),
+  s3KeyCreated: ({ subject }) => t("S3 key “{name}” created", { name: subject }),
+  s3KeyEnded: ({ subject }) => t("S3 key “{name}” revoked", { name: subject }),
+  authenticatorSet: () => t("Authenticator app set up"),
+  authenticatorRemoved: () => t("Authenticator app removed"),
+  passkeyAdded: ({ subject }) => t("Passkey “{name}” added", { name: subject }),
+  passkeyRemoved: ({ subject }) => t("Passkey “{name}” removed", { name: subject }),
+  identityConnected: ({ subject }) => t("Connected to {provider}", { provider: subject }),
+  identityDisconnected: ({ subject }) => t("Disconnected from {provider}", { provider: subject }),
+  codeWaysSet: () => t("An administrator changed how you receive sign-in codes"),
+  accountLinkIssued: ({ subject }) =>
+    subject === "invitation" ? t("Invitation created") : t("Password reset link created"),
 };
 
 /** The kinds of incident that somebody other than the account's owner may have caused. */
@@ -46,25 +49,35 @@ const suspiciousKinds = new Set([
   "accountLinkIssued",
 ]);
 
-/** Puts incidents, newest first, into words. Kinds that this version of the page does not know are left out. */
-export function tellIncidents(incidents: readonly Incident[]): readonly (Incident & ToldIncident)[] {
+/**
+ * Describes each incident in a list that is sorted newest first. Kinds that this version of the web app does not know
+ * are skipped.
+ */
+export function describeIncidents(incidents: readonly Incident[]): readonly (Incident & IncidentDescription)[] {
   return incidents.flatMap((incident, position) => {
     const text = sentences[incident.kind]?.(incident);
     if (text === undefined) return [];
     const before = incidents.slice(position + 1);
     if (isInvitation(incident)) return [{ ...incident, text, isWarning: false }];
-    if (isAcceptance(incident, before)) return [{ ...incident, text: "Invitation accepted", isWarning: false }];
-    const earlier = before.filter(({ kind }) => kind === "sessionStarted");
-    const isNewClient =
-      incident.kind === "sessionStarted" &&
-      earlier.length > 0 &&
-      earlier.every(({ subject }) => clientWords(subject) !== clientWords(incident.subject));
-    const isWarning = isNewClient || suspiciousKinds.has(incident.kind);
-    const told = isNewClient ? `New sign-in with ${clientWords(incident.subject)}` : text;
-    return [{ ...incident, text: told, isWarning }];
+    if (isAcceptance(incident, before)) return [{ ...incident, text: t("Invitation accepted"), isWarning: false }];
+    if (isFromNewClient(incident, before))
+      return [
+        {
+          ...incident,
+          text: t("New sign-in with {client}", { client: clientWords(incident.subject) }),
+          isWarning: true,
+        },
+      ];
+    return [{ ...incident, text, isWarning: suspiciousKinds.has(incident.kind) }];
   });
 }
 
+/** Whether an incident is a sign-in from a browser or system that none of the earlier sign-ins used. */
+function isFromNewClient({ kind, subject }: Incident, before: readonly Incident[]): boolean {
+  if (kind !== "sessionStarted") return false;
+  const knownClients = before.filter((earlier) => earlier.kind === kind).map((earlier) => clientWords(earlier.subject));
+  return knownClients.length > 0 && !knownClients.includes(clientWords(subject));
+}
 function isInvitation({ kind, subject }: Incident): boolean {
   return kind === "accountLinkIssued" && subject === "invitation";
 }

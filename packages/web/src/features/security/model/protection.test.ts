@@ -4,12 +4,12 @@ import { judgeProtection, type Factors } from "./protection.ts";
 const judge = (factors: Partial<Factors>) =>
   judgeProtection({ passkeyCount: 0, hasAuthenticator: false, recoveryCodesLeft: 0, codesSentTo: [], ...factors });
 
-test("an account is well protected only if its password is not enough, and a lost phone is not the end", () => {
+test("an account is well protected only with a second factor and a way to sign in after losing the phone", () => {
   const weak = [{}, { passkeyCount: 2 }, { hasAuthenticator: true }];
   expect(weak.map((factors) => judge(factors).isGood)).toEqual([false, false, false]);
-  expect(judge({ codesSentTo: ["+4915112345678"] })).toMatchObject({ isGood: true, detail: "Codes by SMS are ready." });
+  expect(judge({ codesSentTo: ["+4915112345678"] })).toMatchObject({ isGood: true, detail: "Codes by SMS" });
   expect(judge({ passkeyCount: 1, hasAuthenticator: true, recoveryCodesLeft: 8 })).toMatchObject({
     isGood: true,
-    detail: "A passkey, an authenticator app and 8 recovery codes are ready.",
+    detail: "1 passkey · Authenticator app · 8 recovery codes",
   });
 });

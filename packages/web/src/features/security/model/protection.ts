@@ -1,12 +1,11 @@
-import { listWords } from "@holdfast/base";
-import { capitalized, formatItems } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 
 /** The authentication factors that an account has besides its password. */
 export interface Factors {
   readonly passkeyCount: number;
   readonly hasAuthenticator: boolean;
   readonly recoveryCodesLeft: number;
-  /** E-mail addresses and telephone numbers. */
+  /** The e-mail addresses and phone numbers that receive sign-in codes. */
   readonly codesSentTo: readonly string[];
 }
 
@@ -16,33 +15,44 @@ export interface Protection {
   readonly detail: string;
 }
 
-/** Says how well an account is protected. A passkey alone is not enough, because the password still signs in. */
+/**
+ * Rates how well an account is protected. A passkey alone is not enough, because the password can still be used to sign
+ * in.
+ */
 export function judgeProtection(factors: Factors): Protection {
   const { passkeyCount, hasAuthenticator, recoveryCodesLeft, codesSentTo } = factors;
   if (!hasAuthenticator && codesSentTo.length === 0) {
     return {
       isGood: false,
-      title: "Your account has no two-factor authentication",
-      detail: `${passkeyCount > 0 ? "A passkey does not switch the password off. " : ""}Set up an authenticator app below, so that a stolen password is not enough.`,
+      title: t("Two-factor authentication is turned off"),
+      detail:
+        passkeyCount > 0
+          ? t(
+              "Your password still works without your passkey. Set up an authenticator app below, so that nobody can sign in with a stolen password.",
+            )
+          : t("Set up an authenticator app below, so that nobody can sign in with a stolen password."),
     };
   }
   if (recoveryCodesLeft === 0 && passkeyCount === 0 && codesSentTo.length === 0) {
     return {
       isGood: false,
-      title: "You have no recovery codes left",
-      detail: "Without your phone you could not sign in. Replace the authenticator app below to get new ones.",
+      title: t("You have no recovery codes left"),
+      detail: t(
+        "If you lose your phone, you won’t be able to sign in. Replace the authenticator app below to get new recovery codes.",
+      ),
     };
   }
-  const ready = [
-    passkeyCount === 1 ? "a passkey" : passkeyCount > 1 && `${passkeyCount} passkeys`,
-    hasAuthenticator && "an authenticator app",
-    codesSentTo.some((to) => to.includes("@")) && "codes by e-mail",
-    codesSentTo.some((to) => !to.includes("@")) && "codes by SMS",
-    recoveryCodesLeft > 0 && formatItems(recoveryCodesLeft, "recovery code"),
-  ].filter((words) => words !== false);
+  const methods = [
+    passkeyCount > 0 && t("{count, plural, one {# passkey} other {# passkeys}}", { count: passkeyCount }),
+    hasAuthenticator && t("Authenticator app"),
+    codesSentTo.some((to) => to.includes("@")) && t("Codes by e-mail"),
+    codesSentTo.some((to) => !to.includes("@")) && t("Codes by SMS"),
+    recoveryCodesLeft > 0 &&
+      t("{count, plural, one {# recovery code} other {# recovery codes}}", { count: recoveryCodesLeft }),
+  ].filter((method) => method !== false);
   return {
     isGood: true,
-    title: "Your account is well protected",
-    detail: `${capitalized(listWords(ready))} are ready.`,
+    title: t("Your account is well protected"),
+    detail: methods.join(" · "),
   };
 }

@@ -6,19 +6,20 @@ import { accessOf, addressesIn, explainAccess } from "./access.ts";
 
 const share = (role: Role, entryName?: string) =>
   create(ShareSchema, { grantee: { id: 7n }, role, isInherited: entryName !== undefined, entryName: entryName ?? "" });
-const told = (...shares: ReturnType<typeof share>[]) => accessOf(shares).map((one) => [one.role, explainAccess(one)]);
+const described = (...shares: ReturnType<typeof share>[]) =>
+  accessOf(shares).map((one) => [one.role, explainAccess(one)]);
 
-test("line 9: of several shares the strongest counts, and is explained", () => {
-  expect(told(share(Role.EDITOR))).toEqual([[Role.EDITOR, ""]]);
-  expect(told(share(Role.VIEWER), share(Role.VIEWER, "2026"), share(Role.EDITOR, "Trips"))).toEqual([
-    [Role.EDITOR, "Can edit, because “Trips” is shared with them. That is stronger than “can view” here"],
+test("the highest role of several shares applies, and its source is explained", () => {
+  expect(described(share(Role.EDITOR))).toEqual([[Role.EDITOR, ""]]);
+  expect(described(share(Role.VIEWER), share(Role.VIEWER, "2026"), share(Role.EDITOR, "Trips"))).toEqual([
+    [Role.EDITOR, "Inherited from “Trips”. This overrides the role “can view” that was granted on this item."],
   ]);
-  expect(told(share(Role.MANAGER), share(Role.VIEWER, ""))).toEqual([
-    [Role.MANAGER, "Given here, and stronger than “can view” from a folder above"],
+  expect(described(share(Role.MANAGER), share(Role.VIEWER, ""))).toEqual([
+    [Role.MANAGER, "Granted on this item. This overrides the role “can view” from a parent folder."],
   ]);
 });
 
-test("addresses are found in the recipients of a mail and in a column", () => {
+test("e-mail addresses are extracted from a pasted recipient list or spreadsheet column", () => {
   const pasted = '"Doe, Jo" <Jo@example.org>; o\'neil@example.org\nmailto:jo@example.org\tBoard';
   expect(addressesIn(pasted)).toEqual(["jo@example.org", "o'neil@example.org"]);
 });

@@ -1,19 +1,19 @@
 import type { Share } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile, type Role } from "@holdfast/proto/model/v1/model";
-import { capitalized, formatItems } from "../../../lib/format.ts";
+import { locale, t } from "../../../lib/i18n.ts";
 import { formatRole, nameOf } from "../../../lib/profile-words.ts";
 
-/** The role of somebody who has no share. */
+/** The role of a person or group without a share. */
 export const noRole = 0;
 
 /** The access that one person or group has to an entry. */
 export interface Access {
   readonly grantee: Profile;
-  /** The effective role, which is the stronger of `ownRole` and the inherited one. */
+  /** The effective role, which is the higher of `ownRole` and the inherited role. */
   readonly role: number;
   /** The role from the entry's own share, or `noRole`. */
   readonly ownRole: Role;
-  /** The strongest share of a parent folder. Among equally strong ones, it is the nearest. */
+  /** The share on a parent folder that grants the highest role. If several grant that role, this is the nearest. */
   readonly inherited: Share | undefined;
 }
 
@@ -32,27 +32,33 @@ export function accessOf(shares: readonly Share[]): Access[] {
       inherited: isInherited && isStronger ? share : known.inherited,
     });
   }
-  const collator = new Intl.Collator("en", { numeric: true });
+  const collator = new Intl.Collator(locale, { numeric: true });
   return [...all.values()].sort((one, other) => collator.compare(nameOf(one.grantee), nameOf(other.grantee)));
 }
 
 /** Explains how a parent folder's share affects the role. The text is empty if nothing is inherited. */
 export function explainAccess({ ownRole, inherited }: Access): string {
   if (inherited === undefined) return "";
-  const folder = inherited.entryName === "" ? "a folder above" : `“${inherited.entryName}”`;
+  // The server omits the name of a parent folder that the user cannot see.
+  const folder = inherited.entryName;
   const inheritedRole: number = inherited.role;
-  if (ownRole > inheritedRole) return `Given here, and stronger than “${formatRole(inheritedRole)}” from ${folder}`;
-  const reason = `${capitalized(formatRole(inheritedRole))}, because ${folder} is shared with them`;
-  return ownRole > noRole && ownRole < inheritedRole
-    ? `${reason}. That is stronger than “${formatRole(ownRole)}” here`
-    : reason;
+  if (ownRole > inheritedRole) {
+    const role = formatRole(inheritedRole);
+    return folder === ""
+      ? t("Granted on this item. This overrides the role “{role}” from a parent folder.", { role })
+      : t("Granted on this item. This overrides the role “{role}” from “{folder}”.", { role, folder });
+  }
+  const source = folder === "" ? t("Inherited from a parent folder.") : t("Inherited from “{folder}”.", { folder });
+  if (ownRole === noRole || ownRole === inheritedRole) return source;
+  return `${source} ${t("This overrides the role “{role}” that was granted on this item.", { role: formatRole(ownRole) })}`;
 }
 
 /** Returns the line below a name: a person's e-mail address, a group's size, or "Team folder". */
 export function describeProfile({ kind, name, email, memberCount, isDisabled }: Profile): string {
-  if (kind === ProfileKind.GROUP) return `Group · ${formatItems(memberCount, "member")}`;
-  if (kind === ProfileKind.TEAM) return "Team folder";
-  return [name !== "" && email, isDisabled && "account disabled"].filter(Boolean).join(" · ");
+  if (kind === ProfileKind.GROUP)
+    return t("Group · {count, plural, one {# member} other {# members}}", { count: memberCount });
+  if (kind === ProfileKind.TEAM) return t("Team folder");
+  return [name !== "" && email, isDisabled && t("Account disabled")].filter(Boolean).join(" · ");
 }
 
 /** Extracts the distinct e-mail addresses from a text, such as a list of recipients, in lower case. */

@@ -1,10 +1,11 @@
-import { formatBytes } from "@holdfast/base";
-import { formatCount, formatItems } from "../../../lib/format.ts";
+import { formatSize } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
+import { formatNames } from "../../sharing/model/names.ts";
 import { isFinished, topFolderOf, type UploadItem } from "./upload-item.ts";
 
 /** The progress of a batch, with everything that is needed to describe it after its page was closed. */
 export interface BatchProgress {
-  /** Dropped files and folders that are not complete; a folder's name ends with "/". At most `namesMax`. */
+  /** The first `namesMax` dropped files and folders that are incomplete. A folder's name ends with "/". */
   readonly names: readonly string[];
   /** The number of incomplete files and folders that did not fit into `names`. */
   readonly moreCount: number;
@@ -12,13 +13,13 @@ export interface BatchProgress {
   readonly totalCount: number;
   /** False while the dropped folders are still being read. */
   readonly isCounted: boolean;
-  /** This is set if the only thing missing is the rest of one partly uploaded file. */
+  /** This is set if only one file remains and it is partly uploaded. */
   readonly lastFile?: { readonly storedBytes: number; readonly sizeBytes: number };
 }
 
 const namesMax = 100;
 
-/** The name under which an item was dropped; a folder's ends with "/". */
+/** Returns the name of the dropped file or folder that an item belongs to. A folder's name ends with "/". */
 export function droppedName(item: UploadItem): string {
   return item.folderPath === "" ? item.name : `${topFolderOf(item)}/`;
 }
@@ -50,13 +51,18 @@ export function progressOf(
   };
 }
 
-/** For example "The upload of Manual stopped at 63 of 300 files". */
+/** Describes an interrupted batch, for example "The upload of Manual stopped at 63 of 300 files". */
 export function describeStop({ names, moreCount, doneCount, totalCount, isCounted, lastFile }: BatchProgress): string {
-  const first = (names[0] ?? "files").replace(/\/$/, "");
-  const otherCount = names.length - 1 + moreCount;
-  const stopped = `The upload of ${otherCount > 0 ? `${first} and ${formatCount(otherCount)} more` : first} stopped`;
-  if (lastFile !== undefined)
-    return `${stopped} at ${formatBytes(lastFile.storedBytes)} of ${formatBytes(lastFile.sizeBytes)}`;
-  if (totalCount <= 1) return `${stopped} before it was stored`;
-  return `${stopped} at ${formatCount(doneCount)} of ${isCounted ? "" : "at least "}${formatItems(totalCount, "file")}`;
+  const first = names[0]?.replace(/\/$/, "");
+  if (first === undefined) return t("An upload was interrupted");
+  const name = formatNames([first], names.length + moreCount);
+  if (lastFile !== undefined) {
+    const [done, total] = [formatSize(lastFile.storedBytes), formatSize(lastFile.sizeBytes)];
+    return t("The upload of {name} stopped at {done} of {total}", { name, done, total });
+  }
+  if (totalCount <= 1) return t("The upload of {name} stopped before it finished", { name });
+  const values = { name, done: doneCount, total: totalCount };
+  return isCounted
+    ? t("The upload of {name} stopped at {done, number} of {total, number} files", values)
+    : t("The upload of {name} stopped at {done, number} of at least {total, number} files", values);
 }

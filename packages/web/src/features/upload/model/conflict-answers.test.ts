@@ -9,7 +9,7 @@ test("Replace is offered unless all files are locked", () => {
   expect(offers.map(String)).toEqual(["keepBoth,replace,skip", "keepBoth,skip", "keepBoth,replace,skip"]);
 });
 
-test("a locked file is kept, also if it is lost or Replace was chosen for all", () => {
+test("a locked file is never replaced, even if it is lost or Replace was chosen for all files", () => {
   expect([answerFor(free, "replace"), answerFor({ ...free, isLost: true }, undefined)]).toEqual(["replace", "replace"]);
   expect([answerFor(locked, "replace"), answerFor({ ...locked, isLost: true }, undefined)]).toEqual([
     "keepBoth",

@@ -1,13 +1,15 @@
-/** What can be done with a file whose name is taken. */
+import { t } from "../../../lib/i18n.ts";
+
+/** The choices for an upload that has the same name as an existing item. */
 const allAnswers = [
-  { value: "keepBoth", label: "Keep both" },
-  { value: "replace", label: "Replace" },
-  { value: "skip", label: "Skip" },
+  { value: "keepBoth", label: t("Keep both") },
+  { value: "replace", label: t("Replace") },
+  { value: "skip", label: t("Skip") },
 ] as const;
 
 export type Answer = (typeof allAnswers)[number]["value"];
 
-/** The file that has the name; undefined if it is a folder, or not known yet. */
+/** The existing file with the same name. It is undefined if the name belongs to a folder, or before the comparison. */
 type Stored = { readonly isLost: boolean; readonly isLocked: boolean } | undefined;
 
 /** Returns the answers that apply to at least one of the files. A locked file cannot be replaced. */

@@ -1,18 +1,26 @@
-import { distinctBytesFormat } from "@holdfast/base";
+import { formatSize } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
 
 interface Version {
   readonly sizeBytes: number;
   readonly modifiedAtMs: number;
 }
 
-/** Some file systems keep dates in steps of two seconds. */
+/** Dates this close together count as equal, because some file systems store dates in steps of two seconds. */
 const sameDateMs = 2000;
 
-/** How a file differs from the stored one of its name, for example "Newer, 265 kB against 352 kB". */
+/** Describes how a new file differs from the existing file, for example "Newer · 265 kB instead of 352 kB". */
 export function describeDifference(local: Version, stored: Version): string {
   const laterMs = local.modifiedAtMs - stored.modifiedAtMs;
-  const age = Math.abs(laterMs) <= sameDateMs ? "Same date" : laterMs > 0 ? "Newer" : "Older";
-  const format = distinctBytesFormat([local.sizeBytes, stored.sizeBytes]);
-  if (local.sizeBytes === stored.sizeBytes) return `${age}, other content, both ${format(local.sizeBytes)}`;
-  return `${age}, ${format(local.sizeBytes)} against ${format(stored.sizeBytes)}`;
+  const age = Math.abs(laterMs) <= sameDateMs ? t("Same date") : laterMs > 0 ? t("Newer") : t("Older");
+  const [size, oldSize] = formatDistinctSizes(local.sizeBytes, stored.sizeBytes);
+  if (local.sizeBytes === stored.sizeBytes) return `${age} · ${t("Same size ({size}), different content", { size })}`;
+  return `${age} · ${t("{size} instead of {oldSize}", { size, oldSize })}`;
+}
+
+/** Formats two sizes for comparison. If rounding would make different sizes look equal, both are given in bytes. */
+export function formatDistinctSizes(firstBytes: number, secondBytes: number): readonly [string, string] {
+  const isAmbiguous = firstBytes !== secondBytes && formatSize(firstBytes) === formatSize(secondBytes);
+  const format = (count: number) => (isAmbiguous ? t("{count, number} bytes", { count }) : formatSize(count));
+  return [format(firstBytes), format(secondBytes)];
 }

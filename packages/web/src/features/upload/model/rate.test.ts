@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { startRate, timeLeftMs, withSample } from "./rate.ts";
 
-test("a steady flow gives its rate, and time left only once it is stable", () => {
+test("a steady upload gives its rate, and the remaining time is estimated once the rate is stable", () => {
   let rate = startRate(0, 0);
   for (let second = 1; second <= 2; second++) rate = withSample(rate, second * 1000, second * 1000);
   expect(timeLeftMs(rate, 10_000)).toBeUndefined();

@@ -4,7 +4,7 @@ interface BatchFolder {
   state: "waiting" | "ready" | "failed";
   /** The id on the server, which is valid once the folder is ready. */
   entryId: number;
-  /** Files and subfolders that wait for this folder. */
+  /** The files and subfolders that are waiting for this folder to be created. */
   readonly heldItemIds: number[];
   readonly heldPaths: string[];
 }
@@ -17,7 +17,7 @@ export interface UploadBatch {
   readonly folders: Map<string, BatchFolder>;
   /** The paths of the folders that can be created now, because their parent exists. */
   readonly creatable: string[];
-  /** Whether the name of one of its files was taken, which suggests that others are already stored too. */
+  /** Whether a file in this batch had a name conflict, which suggests that its other files may already exist too. */
   hasTakenName: boolean;
 }
 
@@ -47,7 +47,7 @@ export function takeCreatable(
   return { path, parentId: parent.entryId, name: path.slice(path.lastIndexOf("/") + 1) };
 }
 
-/** Lets a file wait until its folder exists. Returns the state of that folder. */
+/** Holds a file back until its folder exists. Returns the state of that folder. */
 export function holdUntilReady(batch: UploadBatch, path: string, itemId: number): "ready" | "held" | "failed" {
   addFolder(batch, path);
   const folder = batch.folders.get(path);
@@ -83,7 +83,7 @@ export function reviveFolder(batch: UploadBatch, path: string): void {
   scheduleFolder(batch, path);
 }
 
-/** Lets a folder be created as soon as its parent exists. Below a failed parent, it fails too. */
+/** Schedules a folder to be created as soon as its parent exists. If the parent has failed, the folder fails too. */
 function scheduleFolder(batch: UploadBatch, path: string): void {
   const parent = must(batch.folders.get(parentOf(path)), "a folder's parent is known");
   const state = parent.state === "failed" ? "failed" : "waiting";

@@ -20,27 +20,32 @@ export type UploadStatus =
   | "skipped"
   | "cancelled";
 
+/** The key in `UploadItem.inFlight` for a request that concerns the whole file rather than one part. */
+export const wholeFileKey = 0;
 /** A file to upload. Only the queue may change it. */
 export interface UploadItem {
   readonly id: number;
   readonly batchId: number;
   readonly name: string;
-  /** Folder within the batch, such as "a/b"; "" for the batch's own folder. */
+  /** The folder's path within the batch, such as "a/b". It is empty for the batch's target folder. */
   readonly folderPath: string;
   readonly sizeBytes: number;
   /** 32 hex digits: the request id of a small file, or the upload id of a large one. */
   uploadId: string;
-  /** An earlier page started the upload, or the file has changed: the stored parts must be compared with it. */
+  /**
+   * Whether the stored parts must be compared with the file, because the upload began before a reload or the file has
+   * changed.
+   */
   isResumed: boolean;
-  /** How the upload was begun under `uploadId`. The server refuses that id for any other request. */
+  /** The options with which `uploadId` was first sent. The server refuses to reuse the id with different options. */
   sent: { readonly isInParts: boolean; readonly choice: ConflictChoice } | undefined;
-  /** The file has changed once while it was sent. */
+  /** Whether the file has already changed once during the upload. */
   hasChanged: boolean;
   status: UploadStatus;
   choice: ConflictChoice;
   /**
-   * Whether it was compared with the stored file of the same name. `due` means that the server refused the name, so the
-   * comparison comes next.
+   * Whether the file was compared with the existing file of the same name. `due` means that the server refused the
+   * name, so the comparison comes next.
    */
   comparison: "none" | "due" | "made";
   /** Number of failures since the last progress. */
@@ -49,10 +54,10 @@ export interface UploadItem {
   /** Error message for the user. */
   problem: string;
   /** Whether it failed because the quota is used up or the cluster is full. */
-  isOutOfRoom: boolean;
+  isOutOfSpace: boolean;
   /** This is set once the server has started a multipart upload. */
   parts: UploadParts | undefined;
-  /** The bytes sent by each open request, by part number. A request that is not for a part uses the key 0. */
+  /** The bytes sent so far by each open request, by part number. Other requests use the key `wholeFileKey`. */
   readonly inFlight: Map<number, number>;
   /** Bytes confirmed by the server. */
   storedBytes: number;
@@ -63,16 +68,16 @@ export interface UploadParts {
   readonly partSizeBytes: number;
   readonly count: number;
   readonly stored: Set<number>;
-  /** The next part that was never sent; failed parts are in `again`. */
+  /** The next part that has never been sent. Parts that must be resent are in `toResend`. */
   next: number;
-  readonly again: number[];
+  readonly toResend: number[];
 }
 
 export interface NewUpload {
   readonly name: string;
   readonly folderPath: string;
   readonly sizeBytes: number;
-  /** Id of an interrupted upload of the same file. */
+  /** The id of an interrupted upload of the same file. */
   readonly resumedUploadId?: string;
 }
 
@@ -97,14 +102,17 @@ export function makeItem(
     attempt: 0,
     retryAtMs: 0,
     problem: "",
-    isOutOfRoom: false,
+    isOutOfSpace: false,
     parts: undefined,
     inFlight: new Map(),
     storedBytes: 0,
   };
 }
 
-/** What the caller must do next. Each effect must be answered with exactly one input, unless it was stopped. */
+/**
+ * An action that the caller of the queue must perform. The caller reports exactly one result for each, unless it was
+ * stopped.
+ */
 export type UploadEffect =
   | {
       readonly kind: "makeFolder";
@@ -115,7 +123,7 @@ export type UploadEffect =
     }
   | { readonly kind: "putWhole"; readonly item: UploadItem; readonly parentId: number }
   | { readonly kind: "compare"; readonly item: UploadItem; readonly parentId: number }
-  | { readonly kind: "look"; readonly item: UploadItem }
+  | { readonly kind: "findStoredParts"; readonly item: UploadItem }
   | { readonly kind: "start"; readonly item: UploadItem; readonly parentId: number }
   | {
       readonly kind: "putPart";
@@ -125,7 +133,7 @@ export type UploadEffect =
       readonly lengthBytes: number;
     }
   | { readonly kind: "commit"; readonly item: UploadItem }
-  /** Aborts the item's requests; they need no answer. */
+  /** Aborts the item's requests. The caller does not report their results. */
   | { readonly kind: "stop"; readonly item: UploadItem }
   /** Deletes an unfinished upload on the server. */
   | { readonly kind: "abort"; readonly uploadId: string };
@@ -135,23 +143,23 @@ export interface UploadFailure {
    * `lost`: the upload does not exist on the server any more. `changed`: the stored parts differ from the file.
    * `tooLarge`: a proxy refuses requests of this size.
    */
-  readonly kind: "retryable" | "nameTaken" | "lost" | "changed" | "tooLarge" | "outOfRoom" | "fatal";
+  readonly kind: "retryable" | "nameTaken" | "lost" | "changed" | "tooLarge" | "outOfSpace" | "fatal";
   readonly message: string;
 }
 
-/** Bytes confirmed or in transit, limited to the file size. */
+/** Returns the number of bytes that are confirmed or in transit, up to the file size. */
 export function sentBytes(item: UploadItem): number {
   let bytes = item.storedBytes;
   for (const flying of item.inFlight.values()) bytes += flying;
   return Math.min(bytes, item.sizeBytes);
 }
 
-/** Neither the queue nor the user will change the item any more. */
+/** Whether an item has reached a final status. */
 export function isFinished({ status }: UploadItem): boolean {
   return status === "done" || status === "identical" || status === "skipped" || status === "cancelled";
 }
 
-/** The dropped folder that an item is in; empty for a file that was dropped by itself. */
+/** Returns the dropped folder that contains an item, or an empty string if the file was dropped directly. */
 export function topFolderOf({ folderPath }: UploadItem): string {
   const slash = folderPath.indexOf("/");
   return slash < 0 ? folderPath : folderPath.slice(0, slash);

@@ -1,7 +1,15 @@
 import { assert } from "@holdfast/base";
 import type { UploadItem, UploadParts } from "./upload-item.ts";
 
-/** Divides a file into parts. `storedParts` lists those that the server already has. */
+/** nginx's default limit for a request body. */
+const nginxBodyBytes = 1024 * 1024;
+
+/** Returns the request size to try next, after a reverse proxy has refused `refusedBytes` as too large. */
+export function smallerBodyBytes(refusedBytes: number): number {
+  return refusedBytes > nginxBodyBytes ? nginxBodyBytes : Math.floor(refusedBytes / 2);
+}
+
+/** Divides a file into parts. `storedParts` lists the parts that the server already has. */
 export function cutIntoParts(
   item: UploadItem,
   answer: { readonly partSizeBytes: number; readonly storedParts?: readonly number[] },
@@ -10,7 +18,7 @@ export function cutIntoParts(
   assert(partSizeBytes > 0, "the server says how large a part is");
   const count = Math.max(1, Math.ceil(item.sizeBytes / partSizeBytes));
   const stored = new Set((answer.storedParts ?? []).filter((part) => part < count));
-  return { partSizeBytes, count, stored, next: 0, again: [] };
+  return { partSizeBytes, count, stored, next: 0, toResend: [] };
 }
 
 /** Returns the byte range of a part. The last part can be shorter than the others. */
@@ -30,10 +38,10 @@ export function storedLength(item: UploadItem, parts: UploadParts): number {
   return bytes;
 }
 
-/** Returns the next part to send; failed ones come first. Undefined if all are stored or in transit. */
+/** Returns the next part to send, failed parts first. Returns undefined if all parts are stored or in transit. */
 export function takeNextPart(parts: UploadParts): number | undefined {
   while (parts.next < parts.count && parts.stored.has(parts.next)) parts.next += 1;
-  const again = parts.again.shift();
-  if (again !== undefined) return again;
+  const failedPart = parts.toResend.shift();
+  if (failedPart !== undefined) return failedPart;
   return parts.next < parts.count ? parts.next++ : undefined;
 }

@@ -5,7 +5,7 @@ import { hasUnfinished, panelRows, summarize } from "./upload-summary.ts";
 
 const limits = { partSizeBytes: 100, requestsMax: 6, partsPerFileMax: 4, foldersMax: 4 };
 const at = (nowMs: number) => ({ nowMs, jitter: 0.5 });
-const retryable = { kind: "retryable", message: "The line broke." } as const;
+const retryable = { kind: "retryable", message: "The connection was lost." } as const;
 const nameTaken = { kind: "nameTaken", message: "taken" } as const;
 
 let queue: UploadQueue;
@@ -14,7 +14,7 @@ let batch: number;
 
 const add = (name: string, sizeBytes: number, folderPath = ""): UploadItem =>
   queue.add(batch, { name, folderPath, sizeBytes });
-const told = (effects: readonly UploadEffect[]) =>
+const described = (effects: readonly UploadEffect[]) =>
   effects.map((effect) =>
     "item" in effect
       ? `${effect.kind} ${effect.item.name}${effect.kind === "putPart" ? ` ${effect.part}` : ""}`
@@ -22,9 +22,9 @@ const told = (effects: readonly UploadEffect[]) =>
         ? `makeFolder ${effect.path} in ${effect.parentId}`
         : `${effect.kind} ${effect.uploadId}`,
   );
-const drain = (nowMs = 0) => told(queue.drain(nowMs));
+const drain = (nowMs = 0) => described(queue.drain(nowMs));
 
-/** The item's name is taken by a file with other content. */
+/** Makes an item conflict with an existing file that has different content. */
 function findDifferent(item: UploadItem): void {
   queue.failed(item.id, nameTaken, at(0));
   expect(drain()).toEqual([`compare ${item.name}`]);
@@ -38,7 +38,7 @@ beforeEach(() => {
 });
 
 describe("upload queue", () => {
-  test("small files go in one request each, six at a time", () => {
+  test("small files are sent in one request each, six at a time", () => {
     const items = Array.from({ length: 8 }, (_, number) => add(`f${number}`, 50));
     expect(drain()).toEqual([0, 1, 2, 3, 4, 5].map((number) => `putWhole f${number}`));
     queue.completed(items[0]?.id ?? 0);
@@ -46,7 +46,7 @@ describe("upload queue", () => {
     expect(drain()).toEqual([]);
   });
 
-  test("an empty file is a small file", () => {
+  test("an empty file is sent in one request", () => {
     const item = add("empty", 0);
     expect(drain()).toEqual(["putWhole empty"]);
     queue.completed(item.id);
@@ -58,7 +58,7 @@ describe("upload queue", () => {
     expect(drain()).toEqual(["start big"]);
     queue.started(item.id, { partSizeBytes: 100 });
     const effects = queue.drain(0);
-    expect(told(effects)).toEqual(["putPart big 0", "putPart big 1", "putPart big 2", "putPart big 3"]);
+    expect(described(effects)).toEqual(["putPart big 0", "putPart big 1", "putPart big 2", "putPart big 3"]);
     queue.partStored(item.id, 1);
     const [last] = queue.drain(0);
     expect(last).toMatchObject({ kind: "putPart", part: 4, offsetBytes: 400, lengthBytes: 50 });
@@ -72,7 +72,7 @@ describe("upload queue", () => {
     expect(sentBytes(item)).toBe(450);
   });
 
-  test("a file that has changed by its commit is compared again, and fails if it keeps changing", () => {
+  test("a file that changed before its commit is compared again, and fails if it keeps changing", () => {
     const item = add("big", 150);
     drain();
     const changeBeforeCommit = (storedParts: readonly number[]) => {
@@ -83,11 +83,11 @@ describe("upload queue", () => {
       queue.failed(item.id, { kind: "changed", message: "It changes." }, at(0));
     };
     changeBeforeCommit([1]);
-    expect(drain()).toEqual(["look big"]);
+    expect(drain()).toEqual(["findStoredParts big"]);
     changeBeforeCommit([1]);
     expect([drain(), item.status, item.problem]).toEqual([[], "failed", "It changes."]);
     queue.resume(item.id);
-    expect(drain()).toEqual(["look big"]);
+    expect(drain()).toEqual(["findStoredParts big"]);
   });
 
   test("after a proxy refuses a request as too large, this and later files use smaller parts", () => {
@@ -116,7 +116,7 @@ describe("upload queue", () => {
     expect(whole.status).toBe("failed");
   });
 
-  test("a failed part is tried again after at most 1, 2, 4 s, while the others go on and stay stored", () => {
+  test("a failed part is retried with increasing delays, while the other parts continue and stay stored", () => {
     const item = add("big", 300);
     drain();
     queue.started(item.id, { partSizeBytes: 100 });
@@ -136,7 +136,7 @@ describe("upload queue", () => {
     expect(drain(4001)).toEqual(["commit big"]);
   });
 
-  test("after five tries it fails, keeps its parts, and can be continued by the user", () => {
+  test("after five retries an upload fails but keeps its parts, and the user can resume it", () => {
     const item = add("big", 200);
     drain();
     queue.started(item.id, { partSizeBytes: 100 });
@@ -149,13 +149,13 @@ describe("upload queue", () => {
       drain(nowMs);
     }
     expect(item.status).toBe("failed");
-    expect(item.problem).toBe("The line broke.");
+    expect(item.problem).toBe("The connection was lost.");
     expect(item.storedBytes).toBe(100);
     queue.resume(item.id);
     expect(drain(nowMs)).toEqual(["putPart big 1"]);
   });
 
-  test("a fatal failure is not tried again", () => {
+  test("a fatal failure is not retried", () => {
     const item = add("a", 50);
     drain();
     queue.failed(item.id, { kind: "fatal", message: "Not allowed." }, at(0));
@@ -176,15 +176,15 @@ describe("upload queue: interruptions and decisions", () => {
     expect(drain(1000)).toEqual(["stop big", "start big"]);
   });
 
-  test("an upload of an earlier page asks which parts are stored and sends only the rest", () => {
+  test("an upload that began before a reload asks which parts are stored and sends only the rest", () => {
     const item = queue.add(batch, { name: "big", folderPath: "", sizeBytes: 300, resumedUploadId: "old" });
-    expect(drain()).toEqual(["look big"]);
+    expect(drain()).toEqual(["findStoredParts big"]);
     queue.started(item.id, { partSizeBytes: 100, storedParts: [0, 2, 9] });
     expect(sentBytes(item)).toBe(200);
     expect(drain()).toEqual(["putPart big 1"]);
   });
 
-  test("pause stops what is in flight and keeps what is stored; resume sends the rest", () => {
+  test("pausing stops open requests and keeps stored parts, and resuming sends the rest", () => {
     const item = add("big", 300);
     drain();
     queue.started(item.id, { partSizeBytes: 100 });
@@ -211,7 +211,7 @@ describe("upload queue: interruptions and decisions", () => {
     expect([big.status, small.status]).toEqual(["cancelled", "cancelled"]);
   });
 
-  test("an existing name needs a decision, and the others continue", () => {
+  test("a name conflict waits for the user's decision while other uploads continue", () => {
     const [first, second] = [add("a", 10), add("b", 10)];
     drain();
     findDifferent(first);
@@ -235,7 +235,7 @@ describe("upload queue: interruptions and decisions", () => {
     expect(item.uploadId).toBe("id 2");
   });
 
-  test("nobody is asked before the comparison, which is retried, and never about an identical file", () => {
+  test("the user is asked only after the comparison succeeds, and never about an identical file", () => {
     const item = add("a", 10);
     drain();
     queue.failed(item.id, nameTaken, at(0));
@@ -247,7 +247,7 @@ describe("upload queue: interruptions and decisions", () => {
     expect(summarize(queue.items.values())).toMatchObject({ asking: 0, comparing: 0, moving: 0, identical: 1 });
   });
 
-  test("once a name of a batch is taken, its larger files are compared before they are sent", () => {
+  test("after one name conflict, the batch's larger files are compared before they are sent", () => {
     const first = add("first", 10);
     drain();
     findDifferent(first);
@@ -267,18 +267,18 @@ describe("upload queue: interruptions and decisions", () => {
 });
 
 describe("upload queue: folders and many files", () => {
-  test("files wait for their folder, folders for the one above", () => {
+  test("files wait for their folder, and folders wait for their parent", () => {
     add("top.txt", 1);
     add("deep.txt", 1, "a/b");
     expect(drain()).toEqual(["makeFolder a in 1", "putWhole top.txt"]);
-    queue.folderMade(batch, "a", 20);
+    queue.folderCreated(batch, "a", 20);
     expect(drain()).toEqual(["makeFolder a/b in 20"]);
-    queue.folderMade(batch, "a/b", 30);
+    queue.folderCreated(batch, "a/b", 30);
     const [effect] = queue.drain(0);
     expect(effect).toMatchObject({ kind: "putWhole", parentId: 30 });
   });
 
-  test("a folder that cannot be made fails everything below it, and a retry makes it again", () => {
+  test("if a folder cannot be created, all its files fail, and a retry creates the folder", () => {
     const deep = add("deep.txt", 1, "a/b");
     const near = add("near.txt", 1, "a");
     drain();
@@ -287,9 +287,9 @@ describe("upload queue: folders and many files", () => {
     expect(add("later.txt", 1, "a/b").status).toBe("failed");
     queue.resume(deep.id);
     expect(drain()).toEqual(["makeFolder a in 1"]);
-    queue.folderMade(batch, "a", 20);
+    queue.folderCreated(batch, "a", 20);
     expect(drain()).toEqual(["makeFolder a/b in 20"]);
-    queue.folderMade(batch, "a/b", 30);
+    queue.folderCreated(batch, "a/b", 30);
     expect(drain()).toEqual(["putWhole deep.txt"]);
   });
 
@@ -301,11 +301,11 @@ describe("upload queue: folders and many files", () => {
     expect(late.status).toBe("failed");
     queue.resume(late.id);
     expect(drain()).toEqual(["makeFolder a in 1"]);
-    queue.folderMade(batch, "a", 20);
+    queue.folderCreated(batch, "a", 20);
     expect(drain()).toEqual(["makeFolder a/b in 20"]);
   });
 
-  test("the summary and the order of the panel", () => {
+  test("the summary counts items by status, and the panel lists active items first", () => {
     const items = [add("done", 10), add("flying", 10), add("failed", 10), add("gone", 10)];
     drain();
     queue.completed(items[0]?.id ?? 0);
@@ -337,7 +337,7 @@ describe("upload queue: folders and many files", () => {
     const pending = queue.drain(0);
     let sent = 0;
     for (let effect = pending.shift(); effect !== undefined; effect = pending.shift()) {
-      if (effect.kind === "makeFolder") queue.folderMade(effect.batchId, effect.path, 2);
+      if (effect.kind === "makeFolder") queue.folderCreated(effect.batchId, effect.path, 2);
       if (effect.kind === "putWhole") queue.completed(effect.item.id);
       if (effect.kind === "putWhole") sent += 1;
       pending.push(...queue.drain(0));

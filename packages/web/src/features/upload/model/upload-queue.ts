@@ -1,4 +1,5 @@
 import { assert, backOffMs, must } from "@holdfast/base";
+import { t } from "../../../lib/i18n.ts";
 import {
   addFolder,
   folderFailed,
@@ -10,6 +11,7 @@ import {
   type UploadBatch,
 } from "./upload-folders.ts";
 import {
+  wholeFileKey,
   isFinished,
   makeItem,
   type ConflictChoice,
@@ -19,31 +21,30 @@ import {
   type UploadItem,
   type UploadStatus,
 } from "./upload-item.ts";
-import { cutIntoParts, partRange, storedLength, takeNextPart } from "./upload-parts.ts";
+import { cutIntoParts, partRange, smallerBodyBytes, storedLength, takeNextPart } from "./upload-parts.ts";
 
 export interface UploadLimits {
-  /** Larger files are uploaded in parts; the server determines their size. */
+  /** Files above this size are uploaded in parts. The server chooses the size of the parts. */
   readonly partSizeBytes: number;
   readonly requestsMax: number;
   readonly partsPerFileMax: number;
   readonly foldersMax: number;
 }
 
-/** nginx's default limit for a request body, and the smallest part that a gateway accepts. */
-const smallBodyBytes = 1024 * 1024;
+/** The smallest part that a gateway accepts. */
 const bodyBytesMin = 64 * 1024;
 
 /** Uploading a file below this size is faster than looking it up first. */
 const comparedFirstBytesMin = 64 * 1024;
 
-/** Pauses before a retry. */
+/** The range of the delay before a retry. */
 export const retryPauses = { minMs: 1000, maxMs: 16_000 };
-/** Retries before an item fails. */
+/** The number of retries before an item fails. */
 export const retriesMax = 5;
 
 /**
- * Decides which requests to send next and how to react to failures. It does no I/O and has no timers: results come in
- * through methods, and `drain` returns what to do. Items are changed in place for speed.
+ * Decides which requests to send next and how to react to failures. It does no I/O and has no timers: the caller
+ * reports results through its methods, and `drain` returns the next actions. Items are changed in place for speed.
  */
 export class UploadQueue {
   readonly items = new Map<number, UploadItem>();
@@ -55,7 +56,7 @@ export class UploadQueue {
   readonly #active = new Set<number>();
   readonly #retrying = new Set<number>();
   readonly #choices = new Map<number, ConflictChoice>();
-  #bodyBytesMax = Infinity;
+  #bodyBytesMax: number | undefined;
   #requests = 0;
   #foldersInFlight = 0;
   #nextId = 1;
@@ -88,17 +89,19 @@ export class UploadQueue {
     return item;
   }
 
-  /** Files in parts can continue after a reload. */
+  /** Whether a file is large enough to be uploaded in parts, which lets its upload resume after a reload. */
   isInParts(item: UploadItem): boolean {
-    return item.sizeBytes > Math.min(this.#limits.partSizeBytes, this.#bodyBytesMax);
+    return item.sizeBytes > Math.min(this.#limits.partSizeBytes, this.#bodyBytesMax ?? Infinity);
   }
 
-  /** The largest request body that proxies accept; 0 = no limit is known. */
-  get bodyBytesMax(): number {
-    return Number.isFinite(this.#bodyBytesMax) ? this.#bodyBytesMax : 0;
+  /**
+   * The largest request body that the reverse proxy accepts, or undefined if no request has been refused as too large.
+   */
+  get bodyBytesMax(): number | undefined {
+    return this.#bodyBytesMax;
   }
 
-  /** Returns what to do now. Call it after every input and at `nextWakeMs`. */
+  /** Returns the actions that are due. Call it after every reported result, and at `nextWakeMs`. */
   drain(nowMs: number): UploadEffect[] {
     for (const id of this.#retrying) {
       const item = this.#item(id);
@@ -111,13 +114,13 @@ export class UploadQueue {
     return this.#effects.splice(0);
   }
 
-  /** When `drain` must be called next; undefined if only an input can change something. */
+  /** Returns the time of the next retry, at which `drain` must be called, or undefined if no retry is pending. */
   nextWakeMs(): number | undefined {
     const times = [...this.#retrying].map((id) => this.#item(id).retryAtMs);
     return times.length === 0 ? undefined : Math.min(...times);
   }
 
-  folderMade(batchId: number, path: string, entryId: number): void {
+  folderCreated(batchId: number, path: string, entryId: number): void {
     this.#foldersInFlight -= 1;
     for (const id of folderReady(this.#batch(batchId), path, entryId)) this.#ready.push(id);
   }
@@ -133,7 +136,7 @@ export class UploadQueue {
     if (item.inFlight.has(part)) item.inFlight.set(part, bytes);
   }
 
-  /** The server has created the upload. `storedParts`: parts that it already has. */
+  /** Records that the server has created the upload. `storedParts` lists the parts that it already has. */
   started(id: number, answer: { readonly partSizeBytes: number; readonly storedParts?: readonly number[] }): void {
     const item = this.#settle(id);
     item.parts = cutIntoParts(item, answer);
@@ -149,14 +152,14 @@ export class UploadQueue {
     item.storedBytes = storedLength(item, item.parts);
   }
 
-  /** The file is stored. */
+  /** Records that the whole file is stored. */
   completed(id: number): void {
     const item = this.#settle(id);
     item.storedBytes = item.sizeBytes;
     this.#deactivate(item, "done");
   }
 
-  /** The item was compared with the stored file of its name. */
+  /** Records the result of comparing an item with the existing file of the same name. */
   compared(id: number, result: "identical" | "different" | "absent"): void {
     const item = this.#settle(id);
     const isNameFree = result === "absent" && item.comparison !== "due";
@@ -167,16 +170,16 @@ export class UploadQueue {
     this.#deactivate(item, result === "identical" ? "identical" : "asking");
   }
 
-  /** A request has failed. `jitter` is random in [0, 1). */
+  /** Records a failed request. `jitter` is a random number in [0, 1). */
   failed(
     id: number,
     failure: UploadFailure,
     at: { readonly part?: number; readonly nowMs: number; readonly jitter: number },
   ): void {
     const item = this.#settle(id, at.part);
-    if (at.part !== undefined && item.parts?.stored.has(at.part) === false) item.parts.again.push(at.part);
+    if (at.part !== undefined && item.parts?.stored.has(at.part) === false) item.parts.toResend.push(at.part);
     if (failure.kind === "nameTaken") return this.#compareNext(item);
-    if (failure.kind === "outOfRoom") return this.#fail(item, failure.message, true);
+    if (failure.kind === "outOfSpace") return this.#fail(item, failure.message, true);
     if (failure.kind === "tooLarge") return this.#sendSmaller(item, failure.message);
     if (failure.kind === "changed") return this.#compareAgain(item, failure.message);
     if (failure.kind === "lost") this.#restart(item);
@@ -257,13 +260,13 @@ export class UploadQueue {
     const folder = this.#batch(item.batchId).folders.get(item.folderPath);
     const parentId = must(folder, "a queued item's folder is ready").entryId;
     this.#requests += 1;
-    item.inFlight.set(0, 0);
+    item.inFlight.set(wholeFileKey, 0);
     if (isCompared) {
       this.#effects.push({ kind: "compare", item, parentId });
       return true;
     }
     item.sent ??= { isInParts: this.isInParts(item), choice: item.choice };
-    if (item.isResumed) this.#effects.push({ kind: "look", item });
+    if (item.isResumed) this.#effects.push({ kind: "findStoredParts", item });
     else if (!item.sent.isInParts) this.#effects.push({ kind: "putWhole", item, parentId });
     else this.#effects.push({ kind: "start", item, parentId });
     return true;
@@ -297,24 +300,24 @@ export class UploadQueue {
     if (item.inFlight.size > 0 || parts.stored.size < parts.count) return false;
     item.status = "finishing";
     this.#requests += 1;
-    item.inFlight.set(0, 0);
+    item.inFlight.set(wholeFileKey, 0);
     this.#effects.push({ kind: "commit", item });
     return true;
   }
 
   /** Records the end of a request. */
-  #settle(id: number, part = 0): UploadItem {
+  #settle(id: number, part = wholeFileKey): UploadItem {
     const item = this.#item(id);
     if (item.inFlight.delete(part)) this.#requests -= 1;
-    assert(this.#requests >= 0, "no request comes back twice");
+    assert(this.#requests >= 0, "each request is settled only once");
     return item;
   }
 
   /** Restarts the upload with smaller parts, because a proxy refused the request. */
   #sendSmaller(item: UploadItem, message: string): void {
     const sentBytes = Math.min(item.sizeBytes, item.parts?.partSizeBytes ?? this.#limits.partSizeBytes);
-    const nextBytes = sentBytes > smallBodyBytes ? smallBodyBytes : Math.floor(sentBytes / 2);
-    this.#bodyBytesMax = Math.min(this.#bodyBytesMax, nextBytes);
+    const nextBytes = smallerBodyBytes(sentBytes);
+    this.#bodyBytesMax = Math.min(this.#bodyBytesMax ?? nextBytes, nextBytes);
     if (this.#bodyBytesMax < bodyBytesMin) return this.#fail(item, message);
     this.#abortIfStarted(item);
     this.#restart(item);
@@ -350,14 +353,12 @@ export class UploadQueue {
     if (item.inFlight.size === 0) return;
     this.#requests -= item.inFlight.size;
     if (item.parts !== undefined)
-      item.parts.again.push(...[...item.inFlight.keys()].filter((part) => item.parts?.stored.has(part) === false));
+      item.parts.toResend.push(...[...item.inFlight.keys()].filter((part) => item.parts?.stored.has(part) === false));
     item.inFlight.clear();
     this.#effects.push({ kind: "stop", item });
   }
 
-  /**
-   * Takes an item out of the active ones. Its requests are stopped, except that other parts may finish before a retry.
-   */
+  /** Marks an item as inactive and stops its requests. Before a retry, its other parts are allowed to finish. */
   #deactivate(item: UploadItem, status: UploadStatus): void {
     if (status !== "retrying") this.#interrupt(item);
     item.status = status;
@@ -371,8 +372,8 @@ export class UploadQueue {
     this.#enqueue(item, "first");
   }
 
-  #fail(item: UploadItem, message: string, isOutOfRoom = false): void {
-    item.isOutOfRoom = isOutOfRoom;
+  #fail(item: UploadItem, message: string, isOutOfSpace = false): void {
+    item.isOutOfSpace = isOutOfSpace;
     this.#deactivate(item, "failed");
     item.problem = message;
   }
@@ -381,7 +382,7 @@ export class UploadQueue {
     item.status = "waiting";
     this.#retrying.delete(item.id);
     const hold = holdUntilReady(this.#batch(item.batchId), item.folderPath, item.id);
-    if (hold === "failed") this.#fail(item, "Its folder could not be made.");
+    if (hold === "failed") this.#fail(item, t("The file’s folder could not be created."));
     else if (hold === "ready" && place === "first") this.#ready.unshift(item.id);
     else if (hold === "ready") this.#ready.push(item.id);
   }
@@ -391,6 +392,6 @@ export class UploadQueue {
   }
 
   #batch(batchId: number): UploadBatch {
-    return must(this.batches.get(batchId), "a batch is kept");
+    return must(this.batches.get(batchId), "batches are never removed");
   }
 }

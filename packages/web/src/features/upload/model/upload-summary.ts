@@ -1,17 +1,21 @@
-import { formatCount, formatItems } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
+import { formatNames } from "../../sharing/model/names.ts";
 import { isFinished, sentBytes, topFolderOf, type UploadItem, type UploadStatus } from "./upload-item.ts";
 
 export interface UploadSummary {
   readonly total: number;
   readonly done: number;
-  /** Files that were there already, with the same content. */
+  /** The number of files that already existed with the same content. */
   readonly identical: number;
   readonly failed: number;
   readonly asking: number;
   readonly paused: number;
-  /** Items that continue without the user. */
+  /** The number of items that are running or will run without any action by the user. */
   readonly moving: number;
-  /** The moving items that may still need a decision, because their name is taken and they are not compared yet. */
+  /**
+   * The number of moving items that have a name conflict and have not been compared yet. They may still need a
+   * decision.
+   */
   readonly comparing: number;
   /** The size of all files except the identical ones. */
   readonly totalBytes: number;
@@ -21,18 +25,18 @@ export interface UploadSummary {
 /** A line of the upload panel: one file, or a dropped folder with all files below it. */
 export interface PanelRow {
   readonly key: string;
-  /** Empty for a file. */
+  /** The name of the dropped folder. It is empty if the row is a single file. */
   readonly folderName: string;
-  /** The files of the row, beginning with the most active one. */
+  /** The files of the row, with the most active file first. */
   readonly items: readonly [UploadItem, ...UploadItem[]];
 }
 
-/** Files that failed for one reason. */
+/** A group of files that failed for the same reason. */
 export interface UploadProblem {
   /** For example "a.jpg and 3 more". */
   readonly subject: string;
   readonly message: string;
-  readonly isOutOfRoom: boolean;
+  readonly isOutOfSpace: boolean;
 }
 
 /** The position of each status in the panel; lower numbers come first. */
@@ -51,7 +55,7 @@ const order: Readonly<Record<UploadStatus, number>> = {
   cancelled: 5,
 };
 
-/** Counts the items by status, and adds up their sizes. Cancelled and skipped items are left out. */
+/** Counts the items by status, and adds up their sizes. Cancelled and skipped items are not counted. */
 export function summarize(items: Iterable<UploadItem>): UploadSummary {
   const counts = { total: 0, done: 0, identical: 0, failed: 0, asking: 0, paused: 0, moving: 0, comparing: 0 };
   const bytes = { totalBytes: 0, sentBytes: 0 };
@@ -79,8 +83,8 @@ export function summarize(items: Iterable<UploadItem>): UploadSummary {
 }
 
 /**
- * Rows in the order of the panel: active, failed, queued, done. Within a group the oldest comes first, but for done ones
- * the newest. Single files that need a decision are in a separate table.
+ * Returns the panel's rows in this order: active, failed, queued, done. Finished rows are sorted newest first, and all
+ * others oldest first. Single files with a name conflict are omitted, because the conflict table shows them.
  */
 export function panelRows(items: Iterable<UploadItem>): PanelRow[] {
   const rows = new Map<string, PanelRow & { readonly items: [UploadItem, ...UploadItem[]] }>();
@@ -102,36 +106,45 @@ export function panelRows(items: Iterable<UploadItem>): PanelRow[] {
   return groups.flat();
 }
 
-/** Groups failed files by their reason. A lack of space is one reason, though each refusal has its own figures. */
+/**
+ * Groups failed files by reason. All out-of-space errors form one group, although their messages name different sizes.
+ */
 export function problemsOf(items: Iterable<UploadItem>): UploadProblem[] {
   const groups = new Map<string, { readonly first: UploadItem; moreCount: number }>();
   for (const item of items) {
     if (item.status !== "failed") continue;
-    const reason = item.isOutOfRoom ? "" : item.problem;
+    const reason = item.isOutOfSpace ? "" : item.problem;
     const known = groups.get(reason);
     if (known === undefined) groups.set(reason, { first: item, moreCount: 0 });
     else known.moreCount += 1;
   }
-  return [...groups.values()].map(({ first: { name, problem, isOutOfRoom }, moreCount }) => {
-    if (moreCount === 0) return { subject: name, message: problem, isOutOfRoom };
-    if (!isOutOfRoom) return { subject: `${name} and ${formatCount(moreCount)} more`, message: problem, isOutOfRoom };
-    // The figures are those of the first file.
-    const others = `${formatItems(moreCount, "other file")} did not fit either.`;
-    return { subject: name, message: `${problem} ${others}`, isOutOfRoom };
+  return [...groups.values()].map(({ first: { name, problem, isOutOfSpace }, moreCount }) => {
+    if (moreCount === 0) return { subject: name, message: problem, isOutOfSpace };
+    if (!isOutOfSpace) return { subject: formatNames([name], moreCount + 1), message: problem, isOutOfSpace };
+    // The message names the sizes of the first file only.
+    const others = t("{count, plural, one {# other file} other {# other files}} did not fit either.", {
+      count: moreCount,
+    });
+    return { subject: name, message: `${problem} ${others}`, isOutOfSpace };
   });
 }
 
 /** Returns the panel's title. While a dropped folder is being read, `preparing` is the number of files found so far. */
 export function headlineOf(summary: UploadSummary, preparing: number | undefined): string {
   const { done, identical, moving, paused, total } = summary;
-  const needed = summary.failed + summary.asking;
-  const uploaded = `${formatItems(done, "file")} uploaded`;
-  if (preparing !== undefined && moving === 0) return `Preparing ${formatItems(preparing, "file")}…`;
-  if (moving > 0) return `Uploading ${formatCount(done + identical + 1)} of ${formatItems(total, "file")}`;
-  const needs = `need${needed === 1 ? "s" : ""} you`;
-  if (needed > 0) return done === 0 ? `${formatItems(needed, "file")} ${needs}` : `${uploaded} · ${needed} ${needs}`;
-  if (paused > 0) return `Paused · ${formatItems(paused, "file")} left`;
-  return done === 0 ? "Nothing to upload" : uploaded;
+  const attentionCount = summary.failed + summary.asking;
+  const uploaded = t("{count, plural, one {# file} other {# files}} uploaded", { count: done });
+  if (preparing !== undefined && moving === 0)
+    return t("Preparing {count, plural, one {# file} other {# files}}…", { count: preparing });
+  if (moving > 0)
+    return t("Uploading {position, number} of {total, plural, one {# file} other {# files}}", {
+      position: done + identical + 1,
+      total,
+    });
+  const attention = t("{count, plural, one {# file needs} other {# files need}} attention", { count: attentionCount });
+  if (attentionCount > 0) return done === 0 ? attention : `${uploaded} · ${attention}`;
+  if (paused > 0) return t("Paused · {count, plural, one {# file} other {# files}} left", { count: paused });
+  return done === 0 ? t("Nothing to upload") : uploaded;
 }
 
 /** Whether closing the page would interrupt an upload. */

@@ -17,7 +17,7 @@ function stopOf(items: readonly UploadItem[], isCounted = true, earlierCount = 0
   return progress && describeStop(progress);
 }
 
-test("a stopped upload names what is missing, and how far it came", () => {
+test("an interrupted upload names the incomplete items and reports its progress", () => {
   const arrived = [item("Manual/a/1", { status: "done" }), item("Manual/2", { status: "identical" })];
   const manual = [...arrived, item("Manual/3", { status: "failed" }), item("Manual/4", { status: "cancelled" })];
   expect(stopOf([...manual, item("beside it", { status: "done" })])).toBe(
@@ -30,7 +30,7 @@ test("a stopped upload names what is missing, and how far it came", () => {
   expect(stopOf([...arrived, item("film.mp4", { storedBytes: 50_000_000 })])).toBe(
     "The upload of film.mp4 stopped at 50 MB of 200 MB",
   );
-  expect(stopOf([item("film.mp4")])).toBe("The upload of film.mp4 stopped before it was stored");
+  expect(stopOf([item("film.mp4")])).toBe("The upload of film.mp4 stopped before it finished");
   expect(stopOf(arrived)).toBeUndefined();
 });
 
@@ -48,15 +48,15 @@ test("each dropped folder is one row, placed by its most active file", () => {
   ]);
 });
 
-test("identical files need nobody, and are not called uploaded", () => {
+test("identical files need no attention and do not count as uploaded", () => {
   const identical = item("a", { status: "identical" });
   expect(headlineOf(summarize([identical]), undefined)).toBe("Nothing to upload");
   expect(headlineOf(summarize([identical, item("b", { status: "done" })]), undefined)).toBe("1 file uploaded");
 });
 
-test("files that do not fit get one message", () => {
-  const failed = (name: string, problem: string, isOutOfRoom: boolean) =>
-    item(name, { status: "failed", problem, isOutOfRoom });
+test("files that do not fit share one message", () => {
+  const failed = (name: string, problem: string, isOutOfSpace: boolean) =>
+    item(name, { status: "failed", problem, isOutOfSpace });
   expect(
     problemsOf([failed("a", "It needs 16 MB.", true), failed("b", "Gone", false), failed("c", "1 MB", true)]),
   ).toMatchObject([
@@ -65,10 +65,10 @@ test("files that do not fit get one message", () => {
   ]);
 });
 
-test("a difference is one line", () => {
+test("the difference between two files is described in one line", () => {
   const stored = { sizeBytes: 352_000, modifiedAtMs: 50_000 };
   expect([
     describeDifference({ sizeBytes: 265_000, modifiedAtMs: 60_000 }, stored),
     describeDifference({ sizeBytes: 352_000, modifiedAtMs: 10_000 }, stored),
-  ]).toEqual(["Newer, 265 kB against 352 kB", "Older, other content, both 352 kB"]);
+  ]).toEqual(["Newer · 265 kB instead of 352 kB", "Older · Same size (352 kB), different content"]);
 });

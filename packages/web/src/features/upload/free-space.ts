@@ -1,10 +1,15 @@
-import { distinctBytesFormat, ignoreHoldfastError, safeInteger } from "@holdfast/base";
+import { ignoreHoldfastError, safeInteger } from "@holdfast/base";
 import { isLinkPage } from "../../lib/base-path.ts";
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
+import { formatDistinctSizes } from "./model/difference.ts";
 import { isFinished, type UploadItem } from "./model/upload-item.ts";
 
-/** Returns a warning if the files need more space than is left; undefined if they fit, or if that is unknown. */
-export async function checkRoom(items: Iterable<UploadItem>, folderId: number): Promise<string | undefined> {
+/**
+ * Returns a warning if the files need more space than is free. Returns undefined if they fit or if the free space is
+ * unknown.
+ */
+export async function checkFreeSpace(items: Iterable<UploadItem>, folderId: number): Promise<string | undefined> {
   if (isLinkPage) return undefined;
   const usage = await drive.getUsage({}).catch(ignoreHoldfastError);
   if (usage === undefined) return undefined;
@@ -19,7 +24,10 @@ export async function checkRoom(items: Iterable<UploadItem>, folderId: number): 
   // Older versions are deleted automatically to stay within the quota, but not when the cluster is full.
   const isQuotaShort = usage.quotaBytes > 0n && usage.usedBytes + BigInt(neededBytes) > usage.quotaBytes;
   const hasOlder = isQuotaShort && (usage.oldVersions?.bytes ?? 0n) > 0n;
-  const format = distinctBytesFormat([neededBytes, freeBytes]);
-  const older = hasOlder ? "Older versions give way where they may. " : "";
-  return `These files need ${format(neededBytes)}, and ${format(freeBytes)} are left. ${older}What fits is stored.`;
+  const [needed, free] = formatDistinctSizes(neededBytes, freeBytes);
+  const shortage = t("These files need {needed}, but you have only {free} of free space.", { needed, free });
+  const outcome = hasOlder
+    ? t("Older versions will be deleted where possible to free up space. The files that fit will be uploaded.")
+    : t("The files that fit will be uploaded.");
+  return `${shortage} ${outcome}`;
 }

@@ -1,9 +1,10 @@
-import { formatBytes, safeInteger } from "@holdfast/base";
+import { safeInteger } from "@holdfast/base";
 import type { OlderVersions } from "@holdfast/proto/master/v1/usage";
 import { Link } from "@tanstack/react-router";
 import { History, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
-import { formatItems } from "../../lib/format.ts";
+import { formatSize } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { problemOf, useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
@@ -16,86 +17,97 @@ import { emptyTrash } from "../files/operations.ts";
 import styles from "./storage-page.module.css";
 import { reloadUsage, type Usage } from "./usage.ts";
 
-interface ComesBackProps {
+interface FreeUpSpaceProps {
   readonly usage: Usage;
-  /** The older versions for each minimum age, the highest age first. It is undefined until they are known. */
+  /** The totals of older versions for each minimum age, highest age first. It is undefined until they have loaded. */
   readonly olderVersions: readonly OlderVersions[] | undefined;
 }
 
 /** Shows how much space the trash and older versions take, with buttons that free it. */
-export function ComesBack({ usage, olderVersions }: ComesBackProps): ReactNode {
-  // The dialog keeps the figures and times with which it was opened: that is what the user agrees to.
+export function FreeUpSpace({ usage, olderVersions }: FreeUpSpaceProps): ReactNode {
+  // The dialog keeps the figures that it was opened with, so that it deletes only what the user agreed to.
   const [offers, setOffers] = useState<readonly OlderVersions[]>();
   const all = olderVersions?.at(-1);
   const versionsBytes = all === undefined || all.isPartial ? usage.oldVersionsBytes : safeInteger(all.bytes);
   const spareBytes = usage.trashBytes + versionsBytes;
-  const trashText = `${formatBytes(usage.trashBytes)}, ${formatItems(usage.trashCount, "file")}`;
+  const trashText = t("{size}, {count, plural, one {# file} other {# files}}", {
+    size: formatSize(usage.trashBytes),
+    count: usage.trashCount,
+  });
   const askToEmpty = () =>
     openDialog({
       kind: "confirm",
-      title: "Delete everything in the trash permanently?",
-      text: `${trashText}. This cannot be undone.`,
-      verb: "Delete permanently",
+      title: t("Delete everything in the trash permanently?"),
+      text: `${trashText}. ${t("This cannot be undone.")}`,
+      verb: t("Delete permanently"),
       onConfirm: () => void emptyTrash().then(reloadUsage, showFailure),
     });
   const isExact = all?.isPartial === false || usage.oldVersionsBytes === 0;
   return (
-    <section className={styles["back"]} aria-label="What deleting would give back">
-      <h2>
-        {spareBytes === 0
-          ? "Nothing to clear up"
-          : `${isExact ? "" : "Up to "}${formatBytes(spareBytes)} can come back`}
-      </h2>
-      <p>None of your current files are touched.</p>
+    <section className={styles["back"]} aria-label={t("Free up space")}>
+      <h2>{headingOf(spareBytes, isExact)}</h2>
+      <p>{t("Your current files are not affected.")}</p>
       <ul>
         <li>
           <History size={20} strokeWidth={1.5} aria-hidden />
           <span>
-            Older versions
+            {t("Older versions")}
             <small>{versionsText(usage.oldVersionsBytes, all)}</small>
           </span>
           {all !== undefined && all.versionCount > 0 && (
-            <Button onClick={() => setOffers(olderVersions)}>Thin out</Button>
+            <Button aria-label={t("Delete older versions")} onClick={() => setOffers(olderVersions)}>
+              {t("Delete…")}
+            </Button>
           )}
         </li>
         <li>
           <Trash2 size={20} strokeWidth={1.5} aria-hidden />
           <span>
-            <Link to="/trash">Trash</Link>
-            <small>{usage.trashCount === 0 ? "No files" : trashText}</small>
+            <Link to="/trash">{t("Trash")}</Link>
+            <small>{usage.trashCount === 0 ? t("No files") : trashText}</small>
           </span>
           {usage.trashCount > 0 && (
-            <Button aria-label="Empty the trash" onClick={askToEmpty}>
-              Empty
+            <Button aria-label={t("Empty the trash")} onClick={askToEmpty}>
+              {t("Empty…")}
             </Button>
           )}
         </li>
       </ul>
       {usage.oldVersionsBytes > versionsBytes && (
         <p>
-          Pinned versions stay. So do the older versions and deleted objects of a versioned S3 bucket: delete them by
-          version id with an S3 client, or delete the bucket’s folder. To see which bucket holds them, list the largest
-          folders.
+          {t(
+            "Pinned versions are kept, and so are the older versions and deleted objects in versioned S3 buckets. To free the space in such a bucket, delete its versions by version ID with an S3 client, or delete the bucket’s folder. The list of largest folders shows which buckets use the space.",
+          )}
         </p>
       )}
-      {offers !== undefined && <ThinOutDialog offers={offers} onClose={() => setOffers(undefined)} />}
+      {offers !== undefined && <DeleteVersionsDialog offers={offers} onClose={() => setOffers(undefined)} />}
     </section>
   );
 }
 
+function headingOf(spareBytes: number, isExact: boolean): string {
+  if (spareBytes === 0) return t("Nothing to clean up");
+  const size = formatSize(spareBytes);
+  return isExact ? t("You can free up {size}", { size }) : t("You can free up as much as {size}", { size });
+}
 function versionsText(totalBytes: number, unpinned: OlderVersions | undefined): string {
-  if (unpinned === undefined) return formatBytes(totalBytes);
+  if (unpinned === undefined) return formatSize(totalBytes);
   if (unpinned.versionCount === 0 && !unpinned.isPartial)
-    return totalBytes === 0 ? "None to delete" : `${formatBytes(totalBytes)}, all pinned or in versioned buckets`;
+    return totalBytes === 0
+      ? t("No versions to delete")
+      : t("{size}, all pinned or in versioned buckets", { size: formatSize(totalBytes) });
   return offerText(unpinned);
 }
 
 function offerText({ versionCount, bytes, isPartial }: OlderVersions): string {
-  if (versionCount === 0 && !isPartial) return "None";
-  return `${isPartial ? "At least " : ""}${formatBytes(safeInteger(bytes))}, ${formatItems(versionCount, "version")}`;
+  if (versionCount === 0 && !isPartial) return t("No versions to delete");
+  const values = { size: formatSize(bytes), count: versionCount };
+  return isPartial
+    ? t("At least {size}, {count, plural, one {# version} other {# versions}}", values)
+    : t("{size}, {count, plural, one {# version} other {# versions}}", values);
 }
 
-interface ThinOutDialogProps {
+interface DeleteVersionsDialogProps {
   readonly offers: readonly OlderVersions[];
   readonly onClose: () => void;
 }
@@ -104,7 +116,7 @@ interface ThinOutDialogProps {
  * Asks for a minimum age, and deletes those older versions in batches. Closing the dialog stops after the current
  * batch.
  */
-function ThinOutDialog({ offers, onClose }: ThinOutDialogProps): ReactNode {
+function DeleteVersionsDialog({ offers, onClose }: DeleteVersionsDialogProps): ReactNode {
   const [chosen, choose] = useState(offers.find(({ versionCount }) => versionCount > 0));
   const [deletedCount, setDeletedCount] = useState(0);
   const isOpen = useRef(true);
@@ -121,27 +133,29 @@ function ThinOutDialog({ offers, onClose }: ThinOutDialogProps): ReactNode {
         count += purgedCount;
         setDeletedCount(count);
       }
-      showToast(`Deleted ${formatItems(count, "older version")}`);
+      showToast(t("Deleted {count, plural, one {# older version} other {# older versions}}", { count }));
     },
     onSuccess: onClose,
     onSettled: reloadUsage,
   });
   return (
     <Modal
-      title="Thin out older versions"
-      text="Pinned versions and the current version of each file stay. Older versions of files in the trash go too. This cannot be undone."
+      title={t("Delete older versions")}
+      text={t(
+        "Pinned versions and the current version of each file are kept. Older versions of files in the trash are also deleted. This cannot be undone.",
+      )}
       onClose={onClose}
       footer={
         <>
-          <Button onClick={onClose}>{isPending ? "Stop" : "Cancel"}</Button>
+          <Button onClick={onClose}>{isPending ? t("Stop") : t("Cancel")}</Button>
           <Button look="danger" disabled={isPending} onClick={() => chosen && mutate(chosen)}>
-            Delete permanently
+            {t("Delete permanently")}
           </Button>
         </>
       }
     >
       <fieldset className={styles["ages"]} disabled={isPending}>
-        <legend className="visually-hidden">Which versions to delete</legend>
+        <legend className="visually-hidden">{t("Which versions to delete")}</legend>
         {offers.map((offer) => (
           <label key={offer.ageDays}>
             <input
@@ -152,14 +166,18 @@ function ThinOutDialog({ offers, onClose }: ThinOutDialogProps): ReactNode {
               onChange={() => choose(offer)}
             />
             <span>
-              {offer.ageDays === 0 ? "All older versions" : `Replaced more than ${offer.ageDays} days ago`}
+              {offer.ageDays === 0
+                ? t("All older versions")
+                : t("Replaced more than {count, plural, one {# day} other {# days}} ago", { count: offer.ageDays })}
               <small>{offerText(offer)}</small>
             </span>
           </label>
         ))}
       </fieldset>
       <p role="status" className={styles["quiet"]}>
-        {problemOf(error) || (isPending && `Deleted ${formatItems(deletedCount, "version")} so far…`)}
+        {problemOf(error) ||
+          (isPending &&
+            t("Deleted {count, plural, one {# version} other {# versions}} so far…", { count: deletedCount }))}
       </p>
     </Modal>
   );

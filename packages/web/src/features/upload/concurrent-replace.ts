@@ -1,23 +1,25 @@
-import { ignoreHoldfastError, listWords } from "@holdfast/base";
+import { ignoreHoldfastError } from "@holdfast/base";
 import type { FileVersion } from "../../lib/addresses.ts";
+import { formatList } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 
 /**
- * Call this after the user has replaced a file. It warns them if somebody else had replaced it since the version that
- * they saw.
+ * Warns the user if someone else replaced a file after the version that the user saw. Call it after the user's
+ * replacement is stored.
  */
-export async function tellIfOvertaken(name: string, seen: FileVersion): Promise<void> {
+export async function warnIfAlsoReplaced(name: string, seen: FileVersion): Promise<void> {
   // A failure only skips the warning. Nothing is lost, because both versions are kept.
   const { versions = [] } = (await drive.listVersions({ entryId: BigInt(seen.id) }).catch(ignoreHoldfastError)) ?? {};
   const { email } = useChrome.getState();
   const authors = versions.filter(({ versionId }) => versionId > seen.versionId).map(({ authorEmail }) => authorEmail);
-  // Versions are listed newest first. Authors who came after the user are left out, because they get their own warning.
+  // Versions are listed newest first. Authors who saved after the user are skipped, because they get their own warning.
   const others = new Set(authors.slice(authors.indexOf(email) + 1).filter((author) => author !== email));
   if (others.size === 0) return;
-  showToast(`${listWords([...others])} also replaced “${name}” meanwhile`, {
-    detail: "Yours came later. Theirs is kept among the file’s versions.",
+  showToast(t("“{name}” was also replaced by {people} in the meantime", { name, people: formatList([...others]) }), {
+    detail: t("Your file was saved after theirs. You can find their file in the version history."),
     isError: true,
   });
 }
