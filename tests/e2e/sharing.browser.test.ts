@@ -61,7 +61,7 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
       .getByRole("link")
       .dragTo(page.getByRole("treeitem", { name: "My files" }));
     const question = page.getByRole("dialog", { name: "Move “plan.txt” to My files?" });
-    await question.getByText(`The original goes to ${seedAccount.email}’s trash`).waitFor();
+    await question.getByText(`The originals go to ${seedAccount.email}’s trash`).waitFor();
     await question.getByText(`This move removes access for ${seedAccount.email}.`).waitFor();
     await question.getByRole("button", { name: "Move" }).click();
     await rowOf(page, "plan.txt").waitFor({ state: "detached" });
