@@ -5,8 +5,8 @@ import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
-/** The tests run in order on one cluster in memory; the last one destroys its files. */
-describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overview", () => {
+/** The tests run in order on one in-memory cluster. The last test destroys its files. */
+describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the overview", () => {
   let browser: Browser;
   let shown: ClusterPage;
   let visitor: Visitor;
@@ -49,23 +49,23 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
     await page.getByRole("heading", { name: "The cluster has no node “node-9”" }).waitFor();
     await open("All machines and nodes");
     await open("node-2");
-    await page.getByText("node-2 can fail now: every file stays readable").waitFor();
-    await action("Remove").getByText("Not now: node-2 still holds replicas").waitFor();
+    await page.getByText("If node-2 failed, all files would stay readable").waitFor();
+    await action("Remove").getByText("Not possible now: node-2 still holds replicas").waitFor();
     await action("Maintenance")
-      .getByText(/^\d+ chunks? lacks? a replica meanwhile$/)
+      .getByText(/^\d+ chunks? would have too few replicas$/)
       .waitFor();
     await action("Drain")
-      .getByText(/^Moves to other nodes: [\d.]+ [kM]B/)
+      .getByText(/^Moves its data to other nodes: [\d.]+ [kM]B/)
       .waitFor();
     await shown.administer({ case: "setHousekeeping", value: { isRepairPaused: true } });
     await action("Maintenance").getByRole("button").press("Enter");
-    await page.getByLabel(/^Why/).press("Escape");
+    await page.getByLabel(/^Reason/).press("Escape");
     await untilFocused(action("Maintenance").getByRole("button", { expanded: false }));
     await page.keyboard.press("Enter");
     const start = page.getByRole("button", { name: "Start maintenance" });
     await expect.poll(() => start.isEnabled()).toBe(true);
     expect(await axeFindings(page)).toEqual([]);
-    await page.getByLabel(/^Why/).fill("a new fan");
+    await page.getByLabel(/^Reason/).fill("a new fan");
     await page.keyboard.press("Enter");
     await page.getByText("“a new fan”").waitFor();
     await action("End maintenance").waitFor();
@@ -93,23 +93,23 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
     await page.getByText("The mail server was removed").waitFor();
   });
 
-  test("settings are checked before they can be saved, and are then in force", async () => {
+  test("settings are validated before they can be saved, and take effect afterwards", async () => {
     await open("Settings");
-    const replicas = page.getByLabel("Replicas of every chunk");
+    const replicas = page.getByLabel("Replicas per chunk");
     await replicas.selectOption("9");
     await page.getByRole("alert").getByText("9 replicas need 9 active nodes").waitFor();
     await expect.poll(() => page.getByRole("button", { name: "Keep 9 replicas" }).isDisabled()).toBe(true);
     await replicas.selectOption("4");
     await press("Keep 4 replicas");
-    await page.getByText("Every chunk is to have 4 replicas").waitFor();
+    await page.getByText("Every chunk will have 4 replicas").waitFor();
     await shown.administer({ case: "setReplication", value: { replication: 3 } });
-    const rate = page.getByLabel("Repair, MB/s a node");
+    const rate = page.getByLabel("Repair speed");
     await rate.fill("fast");
-    await page.getByText("A number above 0, or nothing.").waitFor();
+    await page.getByText("Enter a number above 0, or leave this blank.").waitFor();
     await rate.fill("0.01");
     await page.getByRole("alert").getByText("A rate is between").waitFor();
     await rate.fill("80");
-    await page.getByText("A node fetches 100 GB in 21 min for repair").waitFor();
+    await page.getByText("A node copies 100 GB in 21 min for repair").waitFor();
     await press("Save");
     await page.getByRole("button", { name: "Save" }).waitFor({ state: "detached" });
     await untilFocused(page.locator("main section").filter({ has: rate }));
@@ -122,13 +122,13 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
       .toMatchObject({ trashDays: 7, tuning: { repairBytesPerSecond: 80_000_000n } });
   });
 
-  test("a line for a new machine is shown once, listed, and can be revoked", async () => {
+  test("a join command is shown once, and its token is listed and can be revoked", async () => {
     await open("Add a machine");
     await press(/^attic/);
-    await page.getByLabel("Works for").selectOption("10 minutes");
-    await press("Make the line");
+    await page.getByLabel("Valid for").selectOption("10 minutes");
+    await press("Generate join command");
     await page.getByText(/^npx holdfast join hfj_[\w-]{40,75} --zone attic$/).waitFor();
-    await untilFocused(section("Type this line on it"));
+    await untilFocused(section("Run the join command on the new machine"));
     await page.getByRole("heading", { name: "Waiting for the machine" }).waitFor();
     await page.getByText("unused, valid for 10 min").waitFor();
     await press(/^Revoke/);
@@ -136,7 +136,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
     expect((await shown.fleet()).joinTokens).toEqual([]);
   });
 
-  test("what-if changes nothing; a scrub and a pause do what they say", async () => {
+  test("simulating a failure changes nothing; balancing can be paused and a scrub can be started", async () => {
     await open("Data");
     const before = shown.cluster.commands.filter((name) => name === "fleet").length;
     await page
@@ -146,10 +146,10 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
     await page.getByRole("checkbox", { name: "node-1" }).check();
     await page.getByText("every chunk keeps a replica").waitFor();
     for (const node of await page.getByRole("checkbox").all()) await node.check();
-    await page.getByRole("list", { name: "Some of these files" }).getByRole("listitem").first().waitFor();
-    await page.getByLabel("What dies").selectOption("Everything in zone attic");
+    await page.getByRole("list", { name: "Examples of unreadable files" }).getByRole("listitem").first().waitFor();
+    await page.getByLabel("Failure to simulate").selectOption("All nodes in zone attic");
     await page.getByText("Without zone attic").waitFor();
-    await page.getByLabel("Chunk id").fill("99999");
+    await page.getByLabel("Chunk ID").fill("99999");
     await press("Look up");
     await page.getByRole("alert").getByText("99999").waitFor();
     expect(shown.cluster.commands.filter((name) => name === "fleet")).toHaveLength(before);
@@ -158,14 +158,14 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
     await page.getByTestId("balancing").getByText("Paused.").waitFor();
     await confirm("Resume balancing");
     await press("Scrub now…");
-    await press("Start the scrub");
+    await press("Start scrub");
     const scrubs = async () => (await shown.nodes()).map(({ scrub }) => scrub?.requestedPerMille);
     await expect.poll(scrubs, { timeout: 30_000 }).toEqual([1000, 1000, 1000, 1000]);
-    await page.getByTestId("scrub").getByText("100 % verified").waitFor();
+    await page.getByTestId("scrub").getByText("100 % of the data verified").waitFor();
   });
 
   for (const theme of inject("isSoak") ? (["light", "dark"] as const) : (["dark"] as const))
-    test(`axe finds nothing in ${theme}, and nothing is beyond 360 px`, async () => {
+    test(`the pages pass the accessibility checks in the ${theme} theme, and fit into 360 px`, async () => {
       const phone = await shown.enter({ theme, width: 360, height: 740, isTouch: true, path: "/admin/nodes/node-1" });
       const { page: small } = phone;
       const fits = async (heading: string) => {
@@ -179,13 +179,13 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
       await small.getByRole("button", { name: "Failure drill" }).tap();
       await fits("Actions");
       await goWithin(small, "/admin/masters");
-      await small.getByText("had just started, and found no leader").waitFor();
+      await small.getByText("had just started and found no leader").waitFor();
       await fits("Masters");
       for (const [path, heading] of inject("isSoak")
         ? [
-            ["data", "Fsck"],
+            ["data", "Integrity check (fsck)"],
             ["settings", "Version"],
-            ["add", "Space"],
+            ["add", "Free space"],
           ]
         : []) {
         await small.goto(`/admin/${path}`);
@@ -195,38 +195,40 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
       await phone.context.close();
     });
 
-  test("files that lack replicas are named; fsck finds those that can't be read, and gives them up", async () => {
-    await press("Run fsck");
-    await page.getByText("No file lacks a chunk. No chunk is left over.").waitFor();
+  test("files with too few replicas are listed, and fsck finds and deletes unreadable files", async () => {
+    await press("Run check");
+    await page.getByText("No files have missing chunks. There are no unused chunks.").waitFor();
     await confirm("Resume repair");
     for (const name of ["node-1", "node-2", "node-3", "node-4"]) machineOf(name).pause();
     const song = section("Files with too few replicas").getByRole("row", { name: "/song idea.flac" });
     await song.getByText("none: can’t be read").waitFor();
     await song.getByRole("button").click();
-    await expect.poll(() => section("Look up a chunk").getByText("dead", { exact: true }).count()).toBeGreaterThan(2);
-    await press("Run fsck");
+    await expect
+      .poll(() => section("Look up a chunk").getByText("offline", { exact: true }).count())
+      .toBeGreaterThan(2);
+    await press("Run check");
     await section("Files that can’t be read")
       .getByRole("row", { name: "/song idea.flac" })
       .getByText("unavailable")
       .waitFor();
-    await expect.poll(() => page.getByRole("button", { name: /^Give up/ }).count()).toBe(0);
-    await page.getByLabel("Take the nodes that are away for lost").check();
-    await expect.poll(() => page.getByRole("button", { name: /^Give up/ }).isDisabled()).toBe(true);
+    await expect.poll(() => page.getByRole("button", { name: /^Delete .* permanently$/ }).count()).toBe(0);
+    await page.getByLabel("Treat offline nodes as permanently lost").check();
+    await expect.poll(() => page.getByRole("button", { name: /^Delete .* permanently$/ }).isDisabled()).toBe(true);
     expect(await axeFindings(page)).toEqual([]);
     expect(await shown.names("/")).toContain("song idea.flac");
-    const typed = page.getByLabel("Type “give up” to go on");
-    await typed.fill("give up");
-    // While the cluster does not answer, the form is withheld. It comes back as it was.
+    const typed = page.getByLabel("Type “delete” to confirm");
+    await typed.fill("delete");
+    // The form is hidden while the cluster is not responding, and keeps its input.
     await page.route(/GetOverview$/, (route) => route.abort());
     await typed.waitFor({ state: "hidden" });
     await page.unroute(/GetOverview$/);
-    await press(/^Give up/);
-    await page.getByText("No file lacks a chunk.").waitFor();
+    await press(/^Delete .* permanently$/);
+    await page.getByText("No files have missing chunks.").waitFor();
     expect(await shown.names("/")).not.toContain("song idea.flac");
     expect(await shown.names("/")).toContain("notes.md");
 
     await page.goto("/admin/nodes/node-1");
-    await page.getByText("What it holds is not known.").waitFor();
-    await page.getByRole("img", { name: "Disk use is not known" }).waitFor();
+    await page.getByText("Disk usage is not available.").waitFor();
+    await page.getByRole("img", { name: "Disk usage is not known" }).waitFor();
   });
 });

@@ -9,7 +9,7 @@ import { answerOverview, madeUpOverview } from "./src/made-up-overview.ts";
 
 const newNode = { name: "", joinSecret: "" };
 
-describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () => {
+describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
   let browser: Browser;
   let port: number;
   let shown: ClusterPage;
@@ -22,7 +22,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
   });
   afterAll(() => browser.close());
 
-  // Every test has a cluster of its own, because where replicas lie depends on all that was done before.
+  // Each test gets its own cluster, because the placement of replicas depends on all earlier operations.
   beforeEach(async () => {
     shown = await startClusterPage({ browser, port });
     for (const name of ["node-3", "node-4"]) await label(name);
@@ -39,7 +39,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
     shown.administer({ case: "labelNode", value: { nodeId: await shown.nodeId(name), zone: "attic", rack: "" } });
   const startNode = () => shown.cluster.gateway.localNodes.start(shown.cluster.caller, newNode, shown.cluster.scope());
 
-  describe("as an administrator at a desk", () => {
+  describe("as an administrator on a desktop", () => {
     beforeEach(async () => {
       visitor = await shown.enter({ path: "/admin" });
       page = visitor.page;
@@ -48,21 +48,23 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
     });
     afterEach(() => expect(visitor.problems).toEqual([]));
 
-    test("a drain shows what would happen before its button works, then its progress, and can be cancelled", async () => {
+    test("a drain shows its prediction before it can be started, reports its progress, and can be cancelled", async () => {
       await shown.fillDisks();
-      let letGo = (): void => undefined;
-      const held = new Promise<void>((resolve) => (letGo = resolve));
+      let release = (): void => undefined;
+      const held = new Promise<void>((resolve) => (release = resolve));
       await page.route(/Predict$/, async (route) => {
         await held;
         await route.continue();
       });
       await choose("node-2", "Drain…");
       const button = dialog().getByRole("button", { name: "Drain node-2" });
-      await dialog().getByText("Computing…").waitFor();
+      await dialog().getByText("Calculating…").waitFor();
       await expect.poll(() => button.isDisabled()).toBe(true);
-      letGo();
+      release();
       await dialog().getByText("every chunk keeps a replica").waitFor();
-      await dialog().getByLabel(/^Why/).fill("old disks");
+      await dialog()
+        .getByLabel(/^Reason/)
+        .fill("old disks");
       expect((await shown.fleet()).tasks).toEqual([]);
       await button.click();
       await dialog().waitFor({ state: "detached" });
@@ -81,9 +83,9 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
       expect((await shown.fleet()).tasks).toEqual([]);
     });
 
-    // `npm test` shows a refusal in admin-pages.browser.test.ts, and removes a node in fleet-commands.sim.test.ts.
+    // `npm test` covers a refusal in admin-pages.browser.test.ts, and removes a node in fleet-commands.sim.test.ts.
     if (inject("isSoak"))
-      test("a refusal shows its reason and disables the button; a drained node is removed by its name", async () => {
+      test("a refusal shows its reason and disables the button; a drained node is removed after typing its name", async () => {
         await choose("node-4", "Remove…");
         await dialog()
           .getByRole("alert")
@@ -94,10 +96,10 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
         await dialog().waitFor({ state: "detached" });
         await row(await startNode()).waitFor();
         await shown.administer({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
-        await task("node-4").getByText("Drained: it holds nothing that is needed.").waitFor();
+        await task("node-4").getByText("Drained. You can now remove this node.").waitFor();
         await choose("node-4", "Remove…");
         const remove = dialog().getByRole("button", { name: "Remove permanently" });
-        const word = dialog().getByLabel("Type node-4 to go on");
+        const word = dialog().getByLabel("Type node-4 to confirm");
         await word.fill("node-3");
         await expect.poll(() => remove.isDisabled()).toBe(true);
         await word.fill("node-4");
@@ -105,27 +107,27 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
         await row("node-4").waitFor({ state: "detached" });
       });
 
-    // `npm test` has maintenance in admin-pages.browser.test.ts, and these commands in admin-fleet.io.test.ts.
+    // `npm test` covers maintenance in admin-pages.browser.test.ts, and these commands in admin-fleet.io.test.ts.
     if (inject("isSoak"))
-      test("maintenance, a declared failure and labels are sent as entered", async () => {
+      test("maintenance, marking as failed, and zone changes are sent as entered", async () => {
         await pauseRepair(true);
         await choose("node-1", "Maintenance…");
-        await dialog().getByLabel("For").selectOption("4 hours");
+        await dialog().getByLabel("Duration").selectOption("4 hours");
         await dialog().getByRole("button", { name: "Start maintenance" }).click();
-        await task("node-1").getByText("May be away until").waitFor();
+        await task("node-1").getByText("In maintenance until").waitFor();
         const [maintenance] = (await shown.fleet()).tasks;
         expect(Number(maintenance?.endsAtMs) - Number(maintenance?.startedAtMs)).toBe(14_400_000);
         await row("node-1").getByText("maintenance", { exact: true }).waitFor();
         await choose("node-1", "End maintenance…");
         await dialog().getByRole("button", { name: "End maintenance" }).click();
         await task("node-1").waitFor({ state: "detached" });
-        await choose("node-3", "Declare dead…");
-        await dialog().getByRole("button", { name: "Declare dead" }).click();
-        await row("node-3").getByText("failed").waitFor();
-        await page.getByRole("heading", { level: 1, name: /files? lacks? a replica/ }).waitFor();
+        await choose("node-3", "Mark as failed…");
+        await dialog().getByRole("button", { name: "Mark as failed" }).click();
+        await row("node-3").getByText("marked as failed").waitFor();
+        await page.getByRole("heading", { level: 1, name: /files? (has|have) too few replicas/ }).waitFor();
         await page.getByRole("region", { name: "Repair" }).getByText("An administrator paused repair.").waitFor();
-        await choose("node-3", "Take back…");
-        await dialog().getByRole("button", { name: "Take back" }).click();
+        await choose("node-3", "Return to service…");
+        await dialog().getByRole("button", { name: "Return to service" }).click();
         await task("node-3").waitFor({ state: "detached" });
         await choose("node-3", "Zone and rack…");
         await dialog().getByLabel("Zone").fill("roof");
@@ -134,29 +136,29 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
         await page.getByRole("heading", { name: /^roof/ }).waitFor();
       });
 
-    test("a drill shows its remaining time, kills its node, and can be stopped at once", async () => {
+    test("a drill shows its remaining time, takes its node offline, and can be stopped immediately", async () => {
       await choose("node-3", "Failure drill…");
       await dialog().getByLabel("Slow disk").check();
-      await dialog().getByLabel("Added to every operation").fill("50");
-      await dialog().getByLabel("Cut off").check();
-      await dialog().getByLabel("For").selectOption("5 minutes");
-      await dialog().getByRole("button", { name: "Start the drill" }).click();
+      await dialog().getByLabel("Delay per operation").fill("50");
+      await dialog().getByLabel("Network partition").check();
+      await dialog().getByLabel("Duration").selectOption("5 minutes");
+      await dialog().getByRole("button", { name: "Start drill" }).click();
       await page
         .getByTestId("countdown")
         .getByText(/^4:[345]\d$/)
         .waitFor();
       await row("node-3").getByText("drill").waitFor();
       await row("node-3")
-        .getByText(/^dead since/)
+        .getByText(/^offline since/)
         .waitFor();
       await page.getByRole("button", { name: "Stop now" }).click();
       await page.getByTestId("countdown").waitFor({ state: "detached" });
       await row("node-3")
-        .getByText(/^live, /)
+        .getByText(/^online, /)
         .waitFor();
     });
 
-    test("repair that has stopped after a mass loss goes on when it is told to", async () => {
+    test("an administrator can resume a repair that stopped because many nodes went offline", async () => {
       for (const { machine } of shown.cluster.cluster.nodes.slice(1, 3)) machine.pause();
       await page.getByRole("button", { name: "Repair anyway…" }).click();
       await dialog().getByRole("button", { name: "Repair anyway" }).click();
@@ -166,7 +168,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
     test("a local node is started, stopped after a prediction, and started again", async () => {
       await page.getByRole("button", { name: "Add a node" }).click();
       await dialog().getByRole("button", { name: "Start a node here" }).click();
-      const told = dialog().getByText(/^node-\d+ has joined and is live\.$/);
+      const told = dialog().getByText(/^node-\d+ has joined and is online\.$/);
       await told.waitFor();
       const name = /node-\d+/.exec((await told.textContent()) ?? "")?.[0] ?? "";
       await dialog().getByRole("button", { name: "Close" }).click();
@@ -180,16 +182,16 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
       await page.getByText(`${name} was started`).waitFor();
     });
 
-    test("without an answer the page says so and offers no action, until one comes", async () => {
+    test("while the cluster is not responding, the page says so and offers no actions", async () => {
       await page.route(/GetOverview$/, (route) => route.abort());
-      await page.getByRole("heading", { name: "The cluster does not answer." }).waitFor();
-      await expect.poll(() => page.getByRole("button", { name: /^Actions on|Add a node|What if/ }).count()).toBe(0);
+      await page.getByRole("heading", { name: "The cluster is not responding." }).waitFor();
+      await expect.poll(() => page.getByRole("button", { name: /^Actions on|Add a node|Simulate/ }).count()).toBe(0);
       await expect.poll(() => page.locator("[data-tone=ok]").count()).toBe(0);
       await page.unroute(/GetOverview$/);
       await page.getByRole("button", { name: "Actions on node-1" }).waitFor();
     });
 
-    test("six machines fit into 1,400 px; of a thousand the worst are shown, and any one is found", async () => {
+    test("six machines fit into 1,400 px; with a thousand machines, those with problems are shown and any can be found", async () => {
       let overview = madeUpOverview(6);
       await answerOverview(page, async () => overview);
       await page.locator("[data-machine=host-6]").waitFor();
@@ -199,8 +201,8 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
       await expect.poll(bottom).toBeLessThanOrEqual(1400);
 
       overview = madeUpOverview(1000, 100);
-      await page.getByRole("heading", { name: "host-901, host-902, host-903 and 97 more are dead." }).waitFor();
-      await row("node-901").getByText("dead").waitFor();
+      await page.getByRole("heading", { name: "host-901, host-902, host-903 and 97 more are offline." }).waitFor();
+      await row("node-901").getByText("offline").waitFor();
       await expect.poll(() => page.locator("[data-node]").count()).toBe(8);
       await expect.poll(() => page.locator("body *").count()).toBeLessThan(2000);
       expect(await axeFindings(page)).toEqual([]);
@@ -217,7 +219,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
 
     // `npm test` drains with the mouse above, and uses such a dialog by keyboard in replace-node.browser.test.ts.
     if (inject("isSoak"))
-      test("by keyboard alone: open the menu, drain, confirm; the focus comes back", async () => {
+      test("a node can be drained with the keyboard alone, and the focus returns to its menu button", async () => {
         await shown.fillDisks();
         await page.getByRole("button", { name: "Actions on node-2" }).focus();
         await page.keyboard.press("Enter");
@@ -239,14 +241,14 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
         await expect
           .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
           .toBe("Actions on node-2");
-        await choose("node-2", "Cancel the drain…");
+        await choose("node-2", "Cancel drain…");
         await untilFocused(dialog());
         await page.keyboard.press("Escape");
         await dialog().waitFor({ state: "detached" });
       });
   });
 
-  test("other users than administrators see none of it", async () => {
+  test("users who are not administrators cannot see the Admin pages", async () => {
     const guest = await shown.enter({ account: guestAccount });
     await expect.poll(() => guest.page.getByRole("link", { name: "Admin" }).count()).toBe(0);
     await guest.page.goto("/admin");
@@ -256,7 +258,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
 
   // `npm test` runs axe on this page in page.browser.test.ts, and on a dialog and a task in replace-node.browser.test.ts.
   for (const theme of inject("isSoak") ? (["light", "dark"] as const) : []) {
-    test(`axe finds nothing in ${theme}, dialogs and tasks included`, async () => {
+    test(`the page, its dialogs and its tasks pass the accessibility checks in the ${theme} theme`, async () => {
       await shown.fillDisks();
       const nodeId = await shown.nodeId("node-2");
       await shown.administer({ case: "drainNode", value: { nodeId, reason: "axe" } });
@@ -267,9 +269,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
       for (const action of ["Failure drill…", "Remove…", "Zone and rack…"]) {
         await other.page.getByRole("button", { name: "Actions on node-3" }).click();
         await other.page.getByRole("menuitem", { name: action }).click();
-        await other.page
-          .getByText(action === "Zone and rack…" ? "spread over zones" : "Repair can restore all")
-          .waitFor();
+        await other.page.getByText(action === "Zone and rack…" ? "across zones" : "Full repair possible").waitFor();
         expect([action, await axeFindings(other.page, "[role=dialog]")]).toEqual([action, []]);
         await other.page.keyboard.press("Escape");
         await other.page.getByRole("dialog").waitFor({ state: "detached" });
@@ -277,7 +277,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
     });
   }
 
-  // `npm test` looks at this page on a phone in page.browser.test.ts, and at a dialog in replace-node.browser.test.ts.
+  // `npm test` checks this page on a phone in page.browser.test.ts, and at a dialog in replace-node.browser.test.ts.
   if (inject("isSoak"))
     test("at 360 px the page, its menus and its dialogs fit", async () => {
       const phone = await shown.enter({ width: 360, height: 740, isTouch: true, path: "/admin" });
@@ -296,9 +296,9 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
       await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
       await phone.page.getByRole("button", { name: "Actions on node-3" }).tap();
       await phone.page.getByRole("menuitem", { name: "Failure drill…" }).tap();
-      await phone.page.getByText("Repair can restore all").waitFor();
+      await phone.page.getByText("Full repair possible").waitFor();
       await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
-      const box = await phone.page.getByRole("button", { name: "Start the drill" }).boundingBox();
+      const box = await phone.page.getByRole("button", { name: "Start drill" }).boundingBox();
       expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(740);
       expect(phone.problems).toEqual([]);
       await phone.context.close();

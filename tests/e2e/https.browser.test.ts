@@ -57,7 +57,7 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     return path.join(home, name);
   };
 
-  test("its own authority: passkeys say why they fail after a warning, and the page /trust ends the warnings", async () => {
+  test("with a private authority, passkeys explain why they fail until the certificate from /trust is installed", async () => {
     const cluster = await start("--https", "private", "--public-url", firstUrl);
     expect(cluster.output()).toContain(`${firstUrl}/trust`);
     const page = await openPage();
@@ -79,10 +79,10 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     await signIn(await openPage(), testUser, firstUrl);
   });
 
-  // `npm test` has such certificates in open-tls.io.test.ts, the name for passkeys in tls-settings.test.ts, and the command
+  // `npm test` covers certificate files in open-tls.io.test.ts, the name for passkeys in tls-settings.test.ts, and the command
   // line over HTTPS in reverse-proxy.browser.test.ts.
   if (inject("isSoak"))
-    test("a certificate in files: the command line checks it, and a passkey outlives a move to another name", async () => {
+    test("with certificate files, the CLI verifies the certificate, and a passkey still works under a new host name", async () => {
       const hosts = [...names, "127.0.0.1"];
       const authority = createSiteAuthority(hosts, Date.now());
       const trusted = new X509Certificate(authority).toString();
@@ -99,7 +99,7 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
       const login = ["login", "--server", `https://127.0.0.1:${port}`, "--email", testUser.email, "--password-stdin"];
       const input = testUser.password;
       expect(await cli.run(login, { input })).toMatchObject({ code: 5, stderr: expect.stringContaining("/trust") });
-      // OpenSSL's name for the file with the system's authorities.
+      // OpenSSL reads the trusted certificate authorities from the file that this variable names.
       const environment = { SSL_CERT_FILE: await write("system.pem", trusted) };
       await cli.ok(login, { input, environment });
       await cli.ok(["put", "-", "/note.txt"], { input: "over HTTPS", environment });

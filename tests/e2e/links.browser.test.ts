@@ -119,9 +119,9 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     await page.keyboard.press("Escape");
     await page.keyboard.press("Escape");
     await goWithin(page, "/admin/links");
-    await button(page, "End the link to Design").click();
-    await button(page, "End the link").click();
-    await page.getByText("Nobody has made a link.").waitFor();
+    await button(page, "Revoke the link to Design").click();
+    await button(page, "Revoke link").click();
+    await page.getByText("There are no public links.").waitFor();
     await rowOf(visitor.page, "2026").tap();
     await visitor.page.getByRole("heading", { name: "This link does not work" }).waitFor();
   });

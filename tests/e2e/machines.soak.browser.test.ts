@@ -16,7 +16,7 @@ import { dropFiles, goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf
 /** Three masters and four nodes, as after plain `npm start`, but in one process. */
 const firstMachine = ["--masters", "3", "--chunkservers", "4", "--backup-interval-seconds", "5"];
 
-/** Each gateway has a name of its own for the browser. */
+/** Starts a machine. Each gateway gets its own host name, so that the browser keeps their cookies apart. */
 async function start(
   name: string,
   flags: readonly string[],
@@ -34,7 +34,7 @@ async function start(
 }
 
 test.skipIf(mustSkipBrowser("machines"))(
-  "two machines are added on the page, and old files outlive the first one",
+  "two machines are added on the Admin pages, and existing files survive the loss of the first machine",
   async () => {
     const cellar = await start("cellar", firstMachine);
     const bytes = randomBytes(9_000_000);
@@ -48,18 +48,18 @@ test.skipIf(mustSkipBrowser("machines"))(
     const says = (sentence: string) => page.getByTestId("tolerance").getByText(sentence).waitFor();
     const add = async (name: string, ...flags: readonly string[]) => {
       await page.getByRole("button", { name: "Add a machine" }).click();
-      // The masters of this test listen on loopback, as those of a plain `npm start` do.
+      // The masters of this test listen on localhost only, as they do after a plain `npm start`.
       await page.getByRole("heading", { name: "Other machines can’t reach this one yet" }).waitFor();
-      await page.getByLabel("The address at which the others reach this machine").fill("192.168.1.10");
+      await page.getByLabel("Address that other machines use to reach this one").fill("192.168.1.10");
       await page.getByText("npm start -- --advertise-host 192.168.1.10").waitFor();
-      await page.getByRole("button", { name: "Only try it out on this machine" }).click();
+      await page.getByRole("button", { name: "Continue with this machine only" }).click();
       await page.getByLabel("Zone", { exact: true }).fill(name);
-      await page.getByRole("button", { name: "Make the line" }).click();
+      await page.getByRole("button", { name: "Generate join command" }).click();
       const [token, ...place] = (await page.getByTestId("join-line").innerText())
         .replace("npx holdfast join ", "")
         .split(" ");
       const machine = await start(name, [...place, ...flags], token);
-      await page.getByRole("heading", { name: `${name} is in` }).waitFor();
+      await page.getByRole("heading", { name: `${name} has joined` }).waitFor();
       expect(await axeFindings(page)).toEqual([]);
       await page.getByRole("link", { name: "Overview" }).click();
       return machine;
@@ -68,30 +68,30 @@ test.skipIf(mustSkipBrowser("machines"))(
     await signIn(page, testUser);
     await goWithin(page, "/admin");
     await says("Everything depends on one machine, cellar.");
-    await page.getByText("Keep the key of the backups").waitFor();
+    await page.getByText("Save your backup key").waitFor();
     await rm(path.join(cellar.dataPath, "backup.key"));
-    await page.getByText("Keep the key of the backups").waitFor({ state: "detached" });
+    await page.getByText("Save your backup key").waitFor({ state: "detached" });
     const attic = await add("attic", "--backup-interval-seconds", "5");
     await add("slip", "--master", "no");
-    await says("cellar must not fail now.");
+    await says("cellar is a single point of failure.");
     await page
       .locator("[data-upkeep=Backup]")
       .getByText(/ s ago, on [23] machines/)
       .waitFor();
     expect(await axeFindings(page)).toEqual([]);
-    await page.getByRole("button", { name: "See what changes" }).click();
-    await page.getByRole("button", { name: "Make it a master" }).click();
-    await says("Any one machine can fail now.");
+    await page.getByRole("button", { name: "Add master role…" }).click();
+    await page.getByRole("button", { name: "Add master role", exact: true }).click();
+    await says("The cluster can survive the loss of any one machine.");
     await page
       .locator("[data-upkeep=Masters]")
-      .getByText(/agree in .+ ms, worst \d/)
+      .getByText(/commit median .+ ms, max \d/)
       .waitFor();
     await page.getByRole("link", { name: "Masters", exact: true }).first().click();
     for (const name of ["slip", "cellar"]) {
       await page.getByRole("row", { name }).getByRole("button").first().click();
-      await page.getByRole("dialog").getByRole("button", { name: "Hand over to" }).click();
+      await page.getByRole("dialog").getByRole("button", { name: "Transfer leadership" }).click();
       await page.getByRole("row", { name }).getByText("leader").waitFor();
-      await page.getByText(/^master-\d+ handed over\.$/).waitFor();
+      await page.getByText(/^master-\d+ transferred leadership\.$/).waitFor();
     }
 
     await page.getByRole("link", { name: "Holdfast" }).first().click();
@@ -104,11 +104,11 @@ test.skipIf(mustSkipBrowser("machines"))(
     expect(bytes.equals(Buffer.from(await download.arrayBuffer()))).toBe(true);
     await page.getByRole("link", { name: "Admin" }).click();
     await page.locator("[data-problem=machine_away]").waitFor();
-    await says("No machine may fail now.");
+    await says("Every online machine is a single point of failure.");
     await page.getByRole("link", { name: "cellar" }).first().click();
-    await page.locator("[data-action=Remove]").getByText("Not now: ").click();
-    await page.getByLabel("Do it without draining first").check();
-    await page.getByLabel("Type cellar to go on").fill("cellar");
+    await page.locator("[data-action=Remove]").getByText("Not possible now: ").click();
+    await page.getByLabel("Remove without draining first").check();
+    await page.getByLabel("Type cellar to confirm").fill("cellar");
     await page.getByRole("button", { name: "Remove permanently" }).click();
     await page.getByRole("heading", { name: "The cluster has no machine “cellar”" }).waitFor();
     await page.goto(attic.url);

@@ -134,7 +134,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
         .waitFor();
       const { machine } = shown.cluster.cluster.nodes[2] ?? {};
       machine?.pause();
-      await node.getByText(/^dead since/).waitFor();
+      await node.getByText(/^offline since/).waitFor();
       await page.getByRole("heading", { level: 1, name: /^node-3 is dead\./ }).waitFor();
       await page.locator("[data-problem=machine_away]:first-child").waitFor();
       machine?.resume();

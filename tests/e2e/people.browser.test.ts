@@ -19,7 +19,7 @@ import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 const eva = { email: "eva@example.org", password: "kelp and barnacles" };
 const phone = { width: 390, height: 844, isTouch: true };
 
-/** The tests run in order: somebody is invited, works, and leaves. */
+/** The tests run in order: a user is invited, uses the account, and is deleted. */
 describe.skipIf(mustSkipBrowser("people"))("people", () => {
   let cluster: Awaited<ReturnType<typeof startPageCluster>>;
   let browser: Browser;
@@ -52,7 +52,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
   const linkOf = async (page: Page): Promise<string> =>
     (await page.getByTestId("account-link").textContent())?.trim() ?? "";
 
-  test("an administrator invites somebody by keyboard, who chooses a password on a phone", async () => {
+  test("an administrator invites a user with the keyboard, and the user chooses a password on a phone", async () => {
     const { page } = admin;
     await page.getByRole("button", { name: "Invite" }).focus();
     await page.keyboard.press("Enter");
@@ -85,7 +85,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await second.leave();
   });
 
-  test("the quota is seen where files are, and refuses what is too much", async () => {
+  test("the user sees their quota, and uploads that exceed it are refused", async () => {
     const { page } = invited;
     await goWithin(page, "/storage");
     await page.getByText("of 2.0 MB used", { exact: true }).waitFor();
@@ -111,16 +111,16 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await personOf(admin.page, eva.email).getByText("1.5 MB").waitFor();
   });
 
-  test("whoever is disabled is signed out, and comes back with a new password", async () => {
+  test("a disabled user is signed out, and can reset their password after being enabled again", async () => {
     await choose(eva.email, "Disable");
-    await admin.page.getByText("They share none of their files.").waitFor();
+    await admin.page.getByText("This user hasn’t shared any files.").waitFor();
     await admin.page.getByRole("button", { name: "Disable", exact: true }).click();
     await personOf(admin.page, eva.email).getByText("disabled").waitFor();
     await invited.page.reload();
     await invited.page.getByRole("button", { name: "Sign in" }).waitFor();
     await choose(eva.email, "Enable");
     await personOf(admin.page, eva.email).getByText("disabled").waitFor({ state: "detached" });
-    await choose(eva.email, "Link for a new password");
+    await choose(eva.email, "Create password reset link");
     await invited.page.goto(await linkOf(admin.page));
     await admin.page.keyboard.press("Escape");
     await invited.page.getByLabel("New password").fill("another passphrase");
@@ -128,11 +128,11 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await rowOf(invited.page, "a.bin").waitFor();
   });
 
-  test("a forgotten password is replaced by a link from the outbox", async () => {
+  test("a forgotten password can be reset with a link from the outbox", async () => {
     const { page, context } = await openVisitor(browser, { url: cluster.origin, ...phone });
     await page.goto("/signin");
     await page.getByRole("link", { name: "Forgot your password?" }).click();
-    // The sign-in page has such a field too, and stays until the next one is loaded.
+    // The sign-in page also has an e-mail field, and stays visible until the next page has loaded.
     await page.getByRole("heading", { name: "Reset your password" }).waitFor();
     await page.getByLabel("E-mail").fill(eva.email);
     expect(await axeFindings(page)).toEqual([]);
@@ -146,7 +146,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     };
     await expect.poll(linkInOutbox).toBeDefined();
     await page.goto((await linkInOutbox()) ?? "");
-    // The link is used up by the password, whatever becomes of signing in.
+    // Saving the password uses up the link, even if the sign-in that follows fails.
     await page.route(/\/SignIn$/, (route) => route.abort(), { times: 1 });
     await page.getByLabel("New password").fill("a third passphrase");
     await page.getByRole("button", { name: "Save and sign in" }).click();
@@ -156,12 +156,12 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await context.close();
   });
 
-  test("codes are asked for from now on, if an administrator says so", async () => {
+  test("an administrator can require sign-in codes for a user", async () => {
     const { page } = admin;
-    await choose(eva.email, "Codes for signing in…");
+    await choose(eva.email, "Two-factor authentication…");
     await page.getByLabel("By e-mail to eva@example.org").check();
     await page.getByLabel("By SMS").check();
-    await page.getByLabel("Telephone number").fill("+49 151 1234 5678");
+    await page.getByLabel("Phone number").fill("+49 151 1234 5678");
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
     await page.keyboard.press("Enter");
     await page.getByRole("dialog").waitFor({ state: "detached" });
@@ -175,12 +175,12 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await other.leave();
   });
 
-  test("the files of somebody who leaves are in a folder of another's", async () => {
+  test("the files of a deleted account are moved into a folder of another user", async () => {
     const { page } = admin;
-    await choose(eva.email, "Remove…");
+    await choose(eva.email, "Delete…");
     await page.getByRole("dialog").getByText("Files of Eva Lind").waitFor();
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
-    await page.getByRole("dialog").getByRole("button", { name: "Remove" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Delete account" }).click();
     await personOf(page, eva.email).waitFor({ state: "detached" });
     await page.getByRole("link", { name: "Holdfast" }).first().click();
     await rowOf(page, "Files of Eva Lind").dblclick();

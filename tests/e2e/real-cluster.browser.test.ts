@@ -21,7 +21,7 @@ const account = { email: "grace@example.org", password: "a long passphrase" } as
 const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
 /** The tests run in order on a cluster of real processes, starting with the set-up link. */
-describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster", () => {
+describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluster", () => {
   let cluster: LocalCluster;
   let browser: Browser;
   let visitor: Visitor;
@@ -48,7 +48,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     return readFile(file);
   }
 
-  test("the set-up link makes the first account and signs it in; it works once", async () => {
+  test("the set-up link creates the first account, signs it in, and works only once", async () => {
     const link = /link works once\): (\S+)/.exec(cluster.output())?.[1] ?? "";
     const { page } = visitor;
     await page.goto(link);
@@ -73,7 +73,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     await second.context.close();
   });
 
-  test("files and folders that are dropped arrive byte for byte, whatever their names", async () => {
+  test("dropped files and folders are uploaded intact, including those with unusual names", async () => {
     const { page } = visitor;
     const files = new Map([
       ["photo 1.jpg", randomBytes(300_000)],
@@ -90,7 +90,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     for (const [name, bytes] of files) expect([name, sha256(await downloaded(name))]).toEqual([name, sha256(bytes)]);
   });
 
-  describe("the admin page", () => {
+  describe("the Admin overview", () => {
     let witnesses: Witnesses;
     let pageProblems: readonly string[];
     const headline = (text: string | RegExp) =>
@@ -112,16 +112,16 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
     });
     afterAll(() => witnesses.page.close());
 
-    test("every figure is that of the disks", async () => {
+    test("every figure matches what is on the disks", async () => {
       await headline("All 5 files have 3 replicas.");
-      await witnesses.page.getByRole("img", { name: "Well", exact: true }).waitFor();
+      await witnesses.page.getByRole("img", { name: "Healthy", exact: true }).waitFor();
       expect((await expectTrueFigures(witnesses)).chunks.whole).toBeGreaterThan(0);
       expect([...visitor.problems, ...pageProblems]).toEqual([]);
     });
 
-    // `npm test` shows dead nodes and paused repair in admin.browser.test.ts, and real repairs in its chaos runs.
+    // `npm test` covers offline nodes and paused repair in admin.browser.test.ts, and real repairs in its chaos runs.
     if (inject("isSoak"))
-      test("follows a killed node and a killed leader to health, and the figures stay true", async () => {
+      test("shows correct figures while the cluster recovers from a killed node and a killed leader", async () => {
         const { page, edge } = witnesses;
         const { nodes } = await expectTrueFigures(witnesses);
         const name = must(
@@ -135,9 +135,11 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
         await cluster.kill(name);
         // Otherwise the supervisor would start it again.
         await edge.admin.stopLocalNode({ name });
-        await headline(`${name} is suspect.`);
-        await headline(new RegExp(`^${name} is dead\\. All 5 files can be read\\. [1-5] files? lacks? a replica\\.$`));
-        const since = await row.getByText(/^dead since \d\d:\d\d$/).innerText();
+        await headline(`${name} is not responding.`);
+        await headline(
+          new RegExp(`^${name} is offline\\. All 5 files can be read\\. [1-5] files? (has|have) too few replicas\\.$`),
+        );
+        const since = await row.getByText(/^offline since \d\d:\d\d$/).innerText();
         const short = await expectTrueFigures(witnesses, name);
         expect(short.chunks.short).toBeGreaterThan(0);
 
@@ -148,33 +150,33 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
         await page.reload();
         expect(await expectTrueFigures(witnesses, name)).toEqual(short);
         await row.getByText(since).waitFor();
-        await row.getByRole("img", { name: "Disk use is not known" }).waitFor();
+        await row.getByRole("img", { name: "Disk usage is not known" }).waitFor();
 
         await page.getByRole("region", { name: "Repair" }).getByRole("button", { name: "Resume repair…" }).click();
         await page.getByRole("dialog").getByRole("button", { name: "Resume repair" }).click();
-        await headline(`${name} is dead. All 5 files have 3 replicas.`);
+        await headline(`${name} is offline. All 5 files have 3 replicas.`);
         const repaired = await expectTrueFigures(witnesses, name);
         expect(repaired.chunks).toEqual({ whole: short.chunks.whole + short.chunks.short, short: 0, missing: 0 });
-        // The passing of time is the subject here.
+        // Wait, to check that the figures do not drift over time.
         await delay(5 * 60_000);
         expect(await expectTrueFigures(witnesses, name)).toEqual(repaired);
         await row.getByText(since).waitFor();
 
         await page.getByRole("button", { name: `Start ${name}` }).click();
         await headline(/^All 5 files have 3 replicas\.$/);
-        await page.getByRole("img", { name: "Well", exact: true }).waitFor();
+        await page.getByRole("img", { name: "Healthy", exact: true }).waitFor();
       }, 900_000);
 
-    // `npm test` has a master that is away in headline.test.ts.
+    // `npm test` covers an offline master in headline.test.ts.
     if (inject("isSoak"))
       test("names a master that cannot be reached", async () => {
         const { page } = witnesses;
         const name = (await leader()).name === "master-3" ? "master-2" : "master-3";
-        const warning = page.getByText(`${name} cannot be reached. If one more stops,`);
+        const warning = page.getByText(`${name} cannot be reached. If another master fails,`);
         const pid = must(await cluster.pid(name), "the master runs");
         process.kill(pid, "SIGSTOP");
         try {
-          await headline(`${name} is away.`);
+          await headline(`${name} is offline.`);
           await warning.waitFor();
         } finally {
           process.kill(pid, "SIGCONT");
@@ -203,21 +205,21 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
       expect(sha256(await downloaded("late.bin"))).toBe(sha256(bytes));
     });
 
-  test("the timeline tells of masters, and knows nothing of the time before the start", async () => {
+  test("the timeline lists events about masters, and has no data from before the cluster started", async () => {
     const { page } = visitor;
     await page.goto("/admin/timeline?q=master");
     const events = page.getByRole("region", { name: /^Events/ });
-    // `npm test` has the event of a crash in npm-start.process.test.ts, and of elections in fleet-answers.sim.test.ts.
-    const told = inject("isSoak")
-      ? [/master-\d crashed and was started again/, /master-\d fell silent/]
+    // `npm test` covers the event of a crash in npm-start.process.test.ts, and of elections in fleet-answers.sim.test.ts.
+    const expected = inject("isSoak")
+      ? [/master-\d crashed and was restarted/, /master-\d stopped responding/]
       : [/master-\d/];
-    for (const words of told) await events.getByText(words).first().waitFor();
+    for (const words of expected) await events.getByText(words).first().waitFor();
     await page.getByText(/ (had 3 replicas|could be read)/).waitFor();
-    await page.getByRole("slider", { name: "Moment" }).press("Home");
-    await page.getByText("Nothing was recorded at this moment.").waitFor();
+    await page.getByRole("slider", { name: "Time", exact: true }).press("Home");
+    await page.getByText("Nothing was recorded at this time.").waitFor();
     await page.waitForURL(/at=\d+/);
     await page.getByLabel("Filter events").fill("video.mp4");
-    await events.getByText("No event matches.").waitFor();
+    await events.getByText("No matching events.").waitFor();
     expect(await axeFindings(page)).toEqual([]);
   });
 });

@@ -10,7 +10,7 @@ import { launchBrowser, mustSkipBrowser, openVisitor, signInByCookie, type Visit
 const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
 /** The tests run in order on a cluster of real processes. */
-describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real cluster", () => {
+describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real cluster", () => {
   let cluster: LocalCluster;
   let browser: Browser;
   let visitor: Visitor;
@@ -46,29 +46,29 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
   async function choose(node: string, action: string): Promise<void> {
     await page.getByRole("button", { name: `Actions on ${node}` }).click();
     await page.getByRole("menuitem", { name: action }).click();
-    await dialog().getByText("Repair can restore all").waitFor();
+    await dialog().getByText("Full repair possible").waitFor();
   }
 
-  test("a local node is started and becomes live", async () => {
+  test("a local node is started and comes online", async () => {
     await page.getByRole("button", { name: "Add a node" }).click();
     await dialog().getByRole("button", { name: "Start a node here" }).click();
-    await dialog().getByText("node-5 has joined and is live.").waitFor();
+    await dialog().getByText("node-5 has joined and is online.").waitFor();
     await dialog().getByRole("button", { name: "Close" }).click();
     await page
       .locator("[data-node='node-5']")
-      .getByText(/^live, /)
+      .getByText(/^online, /)
       .waitFor();
     expect(await cluster.isRunning("node-5")).toBe(true);
   });
 
-  test("an old node is drained with its progress shown, and removed; the file is whole", async () => {
+  test("an old node is drained with its progress shown, and removed; the file is intact", async () => {
     await choose("node-2", "Drain…");
     await dialog().getByRole("button", { name: "Drain node-2" }).click();
     const task = page.locator("[data-task='node-2']");
-    await task.getByText("Drained: it holds nothing that is needed.").waitFor({ timeout: 180_000 });
+    await task.getByText("Drained. You can now remove this node.").waitFor({ timeout: 180_000 });
     await task.getByRole("button", { name: "Remove node-2…" }).click();
-    await dialog().getByText("Repair can restore all").waitFor();
-    await dialog().getByLabel("Type node-2 to go on").fill("node-2");
+    await dialog().getByText("Full repair possible").waitFor();
+    await dialog().getByLabel("Type node-2 to confirm").fill("node-2");
     await dialog().getByRole("button", { name: "Remove permanently" }).click();
     await page.locator("[data-node='node-2']").waitFor({ state: "detached" });
     await holdfast.ok(["admin", "health", "--wait", "--timeout", "120s", "--strict"]);
@@ -86,7 +86,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     await choose("node-1", "Replace…");
     await dialog().getByLabel("On this machine").check();
     await dialog().getByRole("button", { name: "Start replacement here" }).click();
-    await dialog().getByText("node-1 has joined and is live, in the folder node-6 on this machine.").waitFor();
+    await dialog().getByText("node-1 has joined and is online. It uses the folder node-6 on this machine.").waitFor();
     await dialog().getByRole("button", { name: "Close" }).click();
     await page.locator("[data-node='node-1']").waitFor();
     await page.locator("[data-node='node-1.old']").waitFor({ state: "detached", timeout: 180_000 });
@@ -100,11 +100,11 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     expect((await nodesNow()).map(({ name }) => name).sort()).toEqual(["node-1", "node-3", "node-4", "node-5"]);
   });
 
-  test("a join command is made for another machine; the command line sees it and revokes it", async () => {
+  test("a join command is generated, and the CLI lists and revokes its token", async () => {
     await page.getByRole("link", { name: "Add a machine" }).click();
-    await page.getByRole("button", { name: "Only try it out on this machine" }).click();
-    await page.getByLabel("Only store replicas").check();
-    await page.getByRole("button", { name: "Make the line" }).click();
+    await page.getByRole("button", { name: "Continue with this machine only" }).click();
+    await page.getByLabel("Storage only").check();
+    await page.getByRole("button", { name: "Generate join command" }).click();
     await page.getByText("unused, valid for").waitFor();
     const listed = (await holdfast.ok(["admin", "node", "join-token", "ls", "--json"])).json<{
       joinTokens: { joinTokenId: number; label: string }[];
@@ -115,15 +115,15 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     await page.getByRole("link", { name: "Overview" }).click();
   });
 
-  test("a drill has an effect, is marked as injected, and ends at once when stopped", async () => {
+  test("a drill takes a node offline, is labelled in the timeline, and ends immediately when stopped", async () => {
     await choose("node-3", "Failure drill…");
-    await dialog().getByRole("button", { name: "Start the drill" }).click();
+    await dialog().getByRole("button", { name: "Start drill" }).click();
     await page.getByTestId("countdown").waitFor();
     const row = page.locator("[data-node='node-3']");
-    await row.getByText(/suspect|dead/).waitFor();
+    await row.getByText(/not responding|offline/).waitFor();
     await page.getByRole("button", { name: "Stop now" }).click();
     await page.getByTestId("countdown").waitFor({ state: "detached" });
-    await row.getByText(/^live, /).waitFor();
+    await row.getByText(/^online, /).waitFor();
     await page.getByRole("link", { name: "Timeline" }).first().click();
     const events = page.getByRole("region", { name: /^Events/ }).getByRole("listitem");
     await events.filter({ hasText: "node-3" }).getByText("drill", { exact: true }).first().waitFor();

@@ -6,7 +6,7 @@ import { launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./sr
 import { chooseAction } from "./src/choose-action.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
-describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the admin page", () => {
+describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the Admin pages", () => {
   let browser: Browser;
   let port: number;
   let shown: ClusterPage;
@@ -19,7 +19,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
   });
   afterAll(() => browser.close());
 
-  // Every test has a cluster of its own, because where replicas lie depends on all that was done before.
+  // Each test gets its own cluster, because the placement of replicas depends on all earlier operations.
   beforeEach(async () => {
     shown = await startClusterPage({ browser, port });
     visitor = await shown.enter({ path: "/admin" });
@@ -41,9 +41,9 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
 
   test("replacing a node shows the prediction, then the command for the new machine", async () => {
     await choose("node-3", "Replace…");
-    await dialog().getByText("A new node takes its name").waitFor();
+    await dialog().getByText("A new node takes over this node’s name").waitFor();
     await dialog().getByText("every chunk keeps a replica").waitFor();
-    await dialog().getByRole("button", { name: "Make a join command" }).click();
+    await dialog().getByRole("button", { name: "Generate join command" }).click();
     await dialog().getByTestId("join-command").waitFor();
     expect((await shown.fleet()).joinTokens.at(-1)).toMatchObject({ replacesNodeId: await shown.nodeId("node-3") });
     await dialog().getByRole("button", { name: "Close" }).click();
@@ -52,30 +52,30 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     await page.getByRole("button", { name: "Revoke replaces node-3" }).waitFor({ state: "detached" });
   });
 
-  test("a node is replaced by a local one with the keyboard only; the new node has its name and can be stopped", async () => {
+  test("a node can be replaced by a local node with the keyboard alone; the new node takes its name and can be stopped", async () => {
     await shown.fillDisks();
     const replacesNodeId = await shown.nodeId("node-4");
     await choose("node-4", "Replace…");
-    await dialog().getByLabel("Works for").waitFor();
+    await dialog().getByLabel("Valid for").waitFor();
     await untilFocused(dialog());
     await dialog().getByLabel("On another machine").focus();
     await page.keyboard.press("ArrowDown");
     await dialog().getByText("every chunk keeps a replica").waitFor();
-    await expect.poll(() => dialog().getByLabel("Works for").count()).toBe(0);
+    await expect.poll(() => dialog().getByLabel("Valid for").count()).toBe(0);
     const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
     for (let presses = 0; presses < 10 && (await focused()) !== "Start replacement here"; presses++)
       await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
-    await dialog().getByText("node-4 has joined and is live, in the folder node-5 on this machine.").waitFor();
-    await dialog().getByText("node-4.old gives its replicas away").waitFor();
+    await dialog().getByText("node-4 has joined and is online. It uses the folder node-5 on this machine.").waitFor();
+    await dialog().getByText("node-4.old is moving its replicas").waitFor();
     expect((await shown.fleet()).joinTokens.at(-1)).toMatchObject({ replacesNodeId });
     await page.keyboard.press("Escape");
     const retired = page.locator("[data-task='node-4.old']");
-    await retired.getByText(/^0 % · \d+ of \d+ replicas left/).waitFor();
+    await retired.getByText(/^0 % drained · \d+ of \d+ replicas left/).waitFor();
     await expect.poll(() => retired.getByRole("button").count()).toBe(0);
     await choose("node-4", "Stop…");
     await dialog().getByRole("button", { name: "Stop node-4" }).click();
-    await page.getByText("is stopped on this machine, in the folder node-5").waitFor();
+    await page.getByText("is stopped on this machine (folder node-5)").waitFor();
     await page.getByRole("button", { name: "Start node-4" }).click();
     await page.getByText("node-4 was started").waitFor();
     shown.freeDisks();
@@ -85,9 +85,9 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     expect([await stateOf("node-4"), await stateOf("node-5")]).toEqual(["stopped", "running"]);
   });
 
-  // `npm test` has this refusal in admin-fleet.io.test.ts, and one on the page in admin-pages.browser.test.ts.
+  // `npm test` covers this refusal in admin-fleet.io.test.ts, and the display of refusals in admin-pages.browser.test.ts.
   if (inject("isSoak"))
-    test("a refused local replacement shows the reason; it is only offered if nodes can be started", async () => {
+    test("a refused local replacement shows the reason, and the option is hidden if nodes cannot be started", async () => {
       await shown.fillDisks();
       const nodeId = await shown.nodeId("node-1");
       await choose("node-1", "Replace…");
@@ -103,7 +103,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
       await expect.poll(() => dialog().getByRole("button", { name: "Start replacement here" }).isDisabled()).toBe(true);
       Object.assign(gateway.localNodes, { list: async () => undefined });
       await dialog().getByLabel("On this machine").waitFor({ state: "detached" });
-      await dialog().getByRole("button", { name: "Make a join command" }).waitFor();
+      await dialog().getByRole("button", { name: "Generate join command" }).waitFor();
     });
 
   const variants = [
@@ -111,7 +111,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     ["light", "node-3"],
   ] as const;
   for (const [theme, node] of inject("isSoak") ? variants : variants.slice(0, 1)) {
-    test(`axe finds nothing in ${theme}, and nothing is beyond 360 px, before and after the start`, async () => {
+    test(`the dialog passes the accessibility checks in the ${theme} theme, and fits into 360 px`, async () => {
       await shown.fillDisks();
       await visitor.leave();
       const phone = await shown.enter({ theme, width: 360, height: 740, isTouch: true, path: "/admin" });
@@ -130,13 +130,13 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
       };
       await chooseAction(small, node, "Replace…");
       await small.getByLabel("On this machine").tap();
-      await small.getByText("Repair can restore all").waitFor();
+      await small.getByText("Full repair possible").waitFor();
       await fits();
       const start = small.getByRole("button", { name: "Start replacement here" });
       const box = await start.boundingBox();
       expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(740);
       await start.tap();
-      await small.getByText(`${node} has joined and is live, in the folder ${successor}`).waitFor();
+      await small.getByText(`${node} has joined and is online. It uses the folder ${successor}`).waitFor();
       await fits();
       await small.getByRole("button", { name: "Close" }).tap();
       await small.locator(`[data-task='${node}.old']`).waitFor();

@@ -29,14 +29,14 @@ const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).dig
 const sessionCookie = async (page: Page) => (await page.context().cookies()).find(({ name }) => name.endsWith("sid"));
 const isMissing = new Map(proxyKinds.map((kind) => [kind, mustSkipProxy(kind)]));
 
-/** Uses the Drive through each proxy over plain HTTP, where browsers disable several features. */
+/** Uses the web app through each proxy over plain HTTP, where browsers disable several features. */
 describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", () => {
   let cluster: LocalCluster;
   let browser: Browser;
   let folder: string;
   let commandLine: CommandLine;
   let edge: EdgeClient;
-  /** More than the MiB that nginx takes by default. */
+  /** Larger than nginx's default request limit of 1 MiB. */
   const bytes = randomBytes(inject("isSoak") ? 3_000_000 : 1_200_000);
 
   beforeAll(async () => {
@@ -60,9 +60,9 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
 
   const makeFolder = (name: string) => edge.drive.createFolder({ requestId: randomBytes(16).toString("hex"), name });
 
-  /** Signs in, uploads the bytes, waits for a change by somebody else, and downloads the file. */
+  /** Signs in, uploads the bytes, waits for a change from another client, and downloads the file. */
   async function useDrive(url: string, name: string): Promise<Page> {
-    // High enough that all rows are rendered.
+    // The window is tall enough that all rows are rendered.
     const visitor = await openVisitor(browser, { url, height: 1200 });
     const { page } = visitor;
     await signIn(page, testUser, url);
@@ -79,7 +79,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     return page;
   }
 
-  /** Puts a subfolder into a folder, and visits a link to that folder without the owner's session. */
+  /** Creates a subfolder in a folder, and opens a public link to that folder without the owner's session. */
   async function visitLink(page: Page, name: string): Promise<void> {
     const { entry } = await edge.drive.getEntry({ path: `/${name}` });
     await edge.drive.createFolder({ parentId: entry?.entryId ?? 0n, name: "inner" });
@@ -104,13 +104,13 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     try {
       await work();
     } finally {
-      // Caddy waits for open connections before it ends, and the page holds one.
+      // Caddy waits for open connections before it exits, and the web app keeps one open.
       await Promise.all(browser.contexts().map((context) => context.close()));
       await proxy.stop();
     }
   }
 
-  // `npm test` has the tests below: the page over plain HTTP, and nginx with its minimal and its documented configuration.
+  // `npm test` runs only the tests after this loop, which cover plain HTTP and both nginx configurations.
   for (const kind of inject("isSoak") ? proxyKinds : []) {
     test.skipIf(isMissing.get(kind))(`${kind}, with a minimal configuration over plain HTTP`, async () => {
       const proxy = await startProxy(kind, leastConfigurations[kind], cluster.port);
@@ -130,7 +130,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     });
   }
 
-  test("without a proxy, at a name of the local network: tabs share one change feed, and another tab takes it over", async () => {
+  test("at a local host name without a proxy, tabs share one change feed, which moves when its tab closes", async () => {
     const url = `http://${host}:${cluster.port}`;
     const first = await openVisitor(browser, { url });
     const streams: Page[] = [];
@@ -168,35 +168,38 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     });
   });
 
-  test.skipIf(isMissing.get("nginx"))("under a path, whether the proxy removes it or not", async () => {
-    const documented = await documentedConfiguration("nginx");
-    const left = documented.replace("location / {", "location /drive/ {");
-    const taken = left.replace("proxy_pass http://127.0.0.1:8080;", "proxy_pass http://127.0.0.1:8080/;");
-    const { dataPath, port } = cluster;
-    await cluster.stop();
-    const flags = [...smallestCluster, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
-    cluster = await startLocalCluster({ dataPath, port, flags });
-    expect(cluster.output()).toContain(`Holdfast is ready: https://${host}/drive\n`);
-    // Outside a soak, trusted-proxies.test.ts shows that the gateway takes both for the same.
-    for (const [name, site] of Object.entries(inject("isSoak") ? { left, taken } : { left })) {
-      const proxy = await startProxy("nginx", site, port);
-      await through(proxy, async () => {
-        const page = await useDrive(`https://${host}:${proxy.port}/drive/`, `path-${name}`);
-        expect(await sessionCookie(page)).toMatchObject({ name: "__Secure-sid", path: "/drive/", secure: true });
-        await visitLink(page, `live path-${name}`);
-        await rowOf(page, `live path-${name}`).dblclick();
-        await page.waitForURL(/\/drive\/f\/\d+$/);
-        await page.reload();
-        await page.getByRole("grid").waitFor();
-        const { errors, manifest } = await (await page.context().newCDPSession(page)).send("Page.getAppManifest");
-        const top = `https://${host}:${proxy.port}/drive/`;
-        expect({ errors, ...manifest }).toMatchObject({ errors: [], startUrl: top, scope: top });
-        await page.context().close();
-        const trust = { NODE_EXTRA_CA_CERTS: proxy.certificateFile };
-        await logIn(`https://127.0.0.1:${proxy.port}/drive/`, trust);
-        const listed = await commandLine.run(["cat", `/path-${name}`], { environment: trust });
-        expect(sha256(listed.stdout)).toBe(sha256(bytes));
-      });
-    }
-  });
+  test.skipIf(isMissing.get("nginx"))(
+    "works under a path prefix, whether or not the proxy strips the prefix",
+    async () => {
+      const documented = await documentedConfiguration("nginx");
+      const kept = documented.replace("location / {", "location /drive/ {");
+      const stripped = kept.replace("proxy_pass http://127.0.0.1:8080;", "proxy_pass http://127.0.0.1:8080/;");
+      const { dataPath, port } = cluster;
+      await cluster.stop();
+      const flags = [...smallestCluster, "--public-url", `https://${host}/drive/`, "--trusted-proxies", "127.0.0.1"];
+      cluster = await startLocalCluster({ dataPath, port, flags });
+      expect(cluster.output()).toContain(`Holdfast is ready: https://${host}/drive\n`);
+      // Outside a soak, trusted-proxies.test.ts shows that the gateway treats both configurations alike.
+      for (const [name, site] of Object.entries(inject("isSoak") ? { kept, stripped } : { kept })) {
+        const proxy = await startProxy("nginx", site, port);
+        await through(proxy, async () => {
+          const page = await useDrive(`https://${host}:${proxy.port}/drive/`, `path-${name}`);
+          expect(await sessionCookie(page)).toMatchObject({ name: "__Secure-sid", path: "/drive/", secure: true });
+          await visitLink(page, `live path-${name}`);
+          await rowOf(page, `live path-${name}`).dblclick();
+          await page.waitForURL(/\/drive\/f\/\d+$/);
+          await page.reload();
+          await page.getByRole("grid").waitFor();
+          const { errors, manifest } = await (await page.context().newCDPSession(page)).send("Page.getAppManifest");
+          const top = `https://${host}:${proxy.port}/drive/`;
+          expect({ errors, ...manifest }).toMatchObject({ errors: [], startUrl: top, scope: top });
+          await page.context().close();
+          const trust = { NODE_EXTRA_CA_CERTS: proxy.certificateFile };
+          await logIn(`https://127.0.0.1:${proxy.port}/drive/`, trust);
+          const listed = await commandLine.run(["cat", `/path-${name}`], { environment: trust });
+          expect(sha256(listed.stdout)).toBe(sha256(bytes));
+        });
+      }
+    },
+  );
 });

@@ -86,7 +86,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await admin.page.goto("/admin/people");
     const message = admin.page.getByRole("region", { name: "Outbox" }).getByRole("listitem").first();
     await message.getByText("joost@example.org").waitFor();
-    await admin.page.getByRole("button", { name: "Show what they say" }).click();
+    await admin.page.getByRole("button", { name: "Show messages" }).click();
     await message.getByText(/\d{3} \d{3}/).waitFor();
     expect(await axeFindings(admin.page)).toEqual([]);
     await page.getByLabel("Code").fill(/\d{3} \d{3}/.exec(await message.innerText())?.[0] ?? "");

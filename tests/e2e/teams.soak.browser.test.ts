@@ -75,8 +75,8 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await admin.getByRole("checkbox", { name: "Board" }).uncheck();
     await submit("Save");
     await choose(guest.email, "Disable");
-    await admin.getByText(`They share 1 item with ${seedAccount.email}`).waitFor();
-    await admin.getByRole("radio", { name: "End them all" }).check();
+    await admin.getByText(`This user shares 1 item with ${seedAccount.email}`).waitFor();
+    await admin.getByRole("radio", { name: "Revoke all shares and links" }).check();
     await submit("Disable");
     expect(await shown.names("/Shared with me")).toEqual(["Studio"]);
   });

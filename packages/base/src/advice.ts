@@ -1,26 +1,40 @@
 import { listWords } from "./list-words.ts";
 
-/** A warning for administrators that is shown both at startup and in the cluster's health report. */
+/** A warning for administrators. The same warning can appear in a terminal and on the Admin pages. */
 export interface Advice {
   /** A headline without a full stop. */
   readonly title: string;
-  /** The consequences of the problem, in complete sentences. */
+  /** The cause or the consequences of the problem, in complete sentences. */
   readonly cause: string;
-  /** The remedy, in complete sentences. */
+  /** The remedy, in complete sentences. If there is a command, the last sentence introduces it. */
   readonly action: string;
+  /** A shell command that the reader can copy. */
+  readonly command?: string;
+  /** The documentation page about the problem, such as "administration/upgrade". */
+  readonly helpPage?: string;
+}
+
+/** Formats advice for a terminal. The remedy, the command and the help page each get an indented line. */
+export function adviceText({ title, cause, action, command, helpPage }: Advice): string {
+  const lines = [`${title}. ${cause}`, action];
+  if (command) lines.push(`  ${command}`);
+  if (helpPage) lines.push(`See /help/${helpPage} in the web app.`);
+  return lines.join("\n  ");
 }
 
 /** Warns that all masters and nodes use one disk. `replicaCount` is the number of replicas of each chunk. */
 export function describeOneDisk(replicaCount: number): Advice {
   const protection =
     replicaCount === 1
-      ? "With one replica, a damaged file is found but can't be repaired."
-      : `Files take ${replicaCount} times their size there. That protects them from a damaged replica.`;
+      ? "With only one replica, Holdfast can detect a damaged file but cannot repair it."
+      : `Files use ${replicaCount} times their size so that a damaged replica can be repaired.`;
   return {
-    title: "One disk holds every replica and every backup",
-    cause: `${protection} If the disk is lost, everything is.`,
+    title: "All replicas and backups are on one disk",
+    cause: `If this disk fails, you will lose all files. ${protection}`,
     action:
-      'To keep files for real, add two machines (docs/administration/add-machines.md). Until then, each user should copy their files elsewhere. `npx holdfast get -r / ./copy` copies only your own files; to copy team folders and other shares too, run `npx holdfast get -r "/Shared with me" ./shared`.',
+      "Add two machines to protect your files. Until then, each user should download a copy of their files. This command downloads only your own files and the folders that are shared with you, including your team folders:",
+    command: 'npx holdfast get -r / ./copy && npx holdfast get -r "/Shared with me" ./shared',
+    helpPage: "administration/add-machines",
   };
 }
 
@@ -30,33 +44,40 @@ const namedFilesMax = 5;
 export function describeOpenKeyFiles(files: readonly string[]): Advice {
   const more = files.length > namedFilesMax ? [`${files.length - namedFilesMax} more`] : [];
   return {
-    title: "Other users can read keys of the cluster",
-    cause: `The modes of ${listWords([...files.slice(0, namedFilesMax), ...more])} allow it. SECURITY.md says what each key opens.`,
+    title: "Other local users can read the cluster's keys",
+    cause: `The permissions of ${listWords([...files.slice(0, namedFilesMax), ...more])} are too open.`,
     action:
-      "Run chmod 600 on each. If that changes nothing, as on exFAT and NTFS, mount the disk with umask=077 or use another file system.",
+      "On a file system without permissions, such as exFAT or NTFS, mount the disk with `umask=077`. Otherwise, restrict the permissions:",
+    command: `chmod 600 ${files.map(quoteForShell).join(" ")}`,
   };
 }
 
+function quoteForShell(path: string): string {
+  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
+}
+
 const suspensionCauses = {
-  recordsMissing: "The restore had no recovery records of access changes that are as new as the backup",
+  recordsMissing: "The restore found no record of the access changes that were made after the backup",
   recordsDamaged: "Some of the recovery records that the restore used are damaged",
-  recordsNewer: "A machine's recovery records contain changes that the recovered cluster lacks",
-  unverified: "Other machines may know of changes that the recovered cluster lacks",
+  recordsNewer: "A machine has recorded changes that are missing from the recovered cluster",
+  unverified: "Other machines may have recorded changes that are missing from the recovered cluster",
   rolledBack: "The data directory was rolled back to an earlier state",
 } as const;
 
-/** Why revocations may have been lost. With "unverified", other machines can still show that none were. */
+/** Why revocations may have been lost. With "unverified", other machines can still prove that none were lost. */
 export type SuspensionReason = keyof typeof suspensionCauses;
 
 /** Warns that credentials were suspended after a restore, a recovery or a rollback. */
 export function describeSuspension(reason: SuspensionReason): Advice {
   const automatic =
     reason === "unverified"
-      ? "Start the other machines. The suspension ends automatically when most machines that had a master have shown that nothing is missing. Otherwise: "
+      ? "Start the other machines. The suspension ends automatically once a majority of the machines that ran a master confirm that nothing is missing. You can also end it manually. "
       : "";
   return {
     title: "Accounts, shares, links, app passwords and S3 keys were suspended, and everyone was signed out",
-    cause: `${suspensionCauses[reason]}, so revoked access could have returned. Only administrators can sign in. Recent changes to administrators, groups and passwords may be undone.`,
-    action: `${automatic}Check on the People page who is an administrator, then confirm the other accounts on your Security page or with \`holdfast suspended confirm\`. Each user then confirms their own shares, links and keys in the same way (docs/administration/recover-from-a-failure.md).`,
+    cause: `${suspensionCauses[reason]}, so access that was revoked could have been restored. Only administrators can sign in. Recent changes to administrators, groups and passwords may have been lost.`,
+    action: `${automatic}Check on the People page that the right people are administrators, then confirm the other accounts. Afterwards, each user must confirm their own shares, links and keys. You can confirm on the Security page. To list what is suspended, run:`,
+    command: "holdfast suspended ls",
+    helpPage: "administration/recover-from-a-failure",
   };
 }

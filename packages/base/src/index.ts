@@ -37,6 +37,7 @@ export type { ChecksummedLength } from "./crc32.ts";
 export { isContactChannel, isPhoneNumber } from "./contact.ts";
 export type { ContactChannel } from "./contact.ts";
 export {
+  adviceText,
   describeOneDisk,
   describeOpenKeyFiles,
   describeSuspension,

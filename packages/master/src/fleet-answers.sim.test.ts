@@ -192,16 +192,16 @@ test("elections and a repair are events, also if another leader ends the repair"
   };
   const shortCount = fleet.node(1).inventory.size;
   fleet.node(1).kill();
-  for (let count = 0; count < 600 && !(await told()).join().includes("Repair began"); count++)
+  for (let count = 0; count < 600 && !(await told()).join().includes("Repair started"); count++)
     await cluster.world.runFor(100);
   const { id } = await cluster.leader();
   cluster.crash(id, "powerCut");
   await cluster.world.runFor(30_000);
   expect(await told()).toEqual([
-    expect.stringContaining(`master-${id} was elected leader (after its start; term`),
-    expect.stringContaining("node-1 stopped answering (no heartbeat for"),
-    `Repair began (${shortCount} chunks short of a replica)`,
-    expect.stringContaining(`was elected leader (master-${id} fell silent; term`),
+    expect.stringContaining(`master-${id} was elected leader (it had just started and found no leader; term`),
+    expect.stringContaining("node-1 went offline (no heartbeat for"),
+    `Repair started (${shortCount} chunks with too few replicas)`,
+    expect.stringContaining(`was elected leader (master-${id} stopped responding; term`),
     expect.stringContaining("Repair ended: every chunk has 3 replicas (after"),
   ]);
 });

@@ -186,7 +186,7 @@ describe("intents", () => {
     await fleet.cluster.world.runFor(22_000);
     expect(await statusOf(fleet, first)).toMatchObject({ intent: Intent.ACTIVE });
     expect((await summaries(fleet)).map((event) => event.summary)).toContain(
-      `Node ${first.name} is active again (maintenance is over)`,
+      `Node ${first.name} is active again (maintenance has ended)`,
     );
   });
 });
@@ -283,7 +283,7 @@ describe("drills", () => {
     await fleet.cluster.world.runFor(12_000);
     const down = (await summaries(fleet)).find((event) => event.type === "NodeDown");
     expect(down).toMatchObject({ drillId: 1n });
-    expect(down).toMatchObject({ summary: "node-2 stopped answering", kind: "failure", severity: "critical" });
+    expect(down).toMatchObject({ summary: "node-2 went offline", kind: "failure", severity: "critical" });
     await fleet.administer({ case: "stopDrill", value: create(StopDrillSchema, { drillId: 1n }) });
     expect((await poll(node.uuid)).drillIds).toEqual([]);
     await expect(poll("f".repeat(32))).rejects.toMatchObject({ kind: "notFound" });

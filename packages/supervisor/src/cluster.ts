@@ -2,12 +2,12 @@ import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import {
+  adviceText,
   describeOneDisk,
   describeOpenKeyFiles,
   HoldfastError,
   ignoringCodes,
   secondMs,
-  type Advice,
 } from "@holdfast/base";
 import { closeToOthers } from "@holdfast/runtime/node";
 import { claimDataDirectory, type DataDirectory, hasIdentity } from "./data-directory.ts";
@@ -71,13 +71,13 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   const isFirstStart = (await readMachineState(data.path)) === undefined && data.settings.restore === "";
   const machine = await startMachine(data.settings, data, options, cleanup);
   const openKeyFiles = await findOpenKeyFiles(data.path);
-  if (openKeyFiles.length > 0) options.report(`Warning: ${sentencesOf(describeOpenKeyFiles(openKeyFiles))}`);
+  if (openKeyFiles.length > 0) options.report(`Warning: ${adviceText(describeOpenKeyFiles(openKeyFiles))}`);
   const urls = gatewayUrls(data.settings);
   await waitUntilReady(machine, { origin: urls.own, runPath: data.runPath, ...options });
   const trust = data.settings.https === "private" ? await probeGateway(`${urls.own}/holdfast.crt`) : undefined;
   const { moreData, replication, chunkservers } = data.settings;
   if (isFirstStart && moreData.length === 0)
-    options.report(sentencesOf(describeOneDisk(Math.min(replication, chunkservers))));
+    options.report(adviceText(describeOneDisk(Math.min(replication, chunkservers))));
   if (machine.roles.gateway !== undefined && data.settings.s3Port !== asked.values.s3Port)
     options.report(
       `S3 is turned off because port ${asked.values.s3Port} is already in use. Choose another port with --s3-port.`,
@@ -180,10 +180,6 @@ async function waitUntilReady(
     if (await Promise.race([reporter.removed.promise.then(() => true), delay(100, false)]))
       throw new HoldfastError("wrongCluster", removedMessage);
   }
-}
-
-function sentencesOf({ title, cause, action }: Advice): string {
-  return `${title}. ${cause} ${action}`;
 }
 
 async function readText(file: string): Promise<string | undefined> {

@@ -2,6 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import {
+  adviceText,
   describeSuspension,
   errorMessageOf,
   HoldfastError,
@@ -175,7 +176,7 @@ function describeAccess({ suspension, accessThroughMs }: Restored): string {
       ? "Changes to accounts, shares, links and keys after the backup are unknown."
       : `Changes to accounts, shares, links and keys were reapplied up to ${new Date(accessThroughMs).toISOString()}, the last change that this machine recorded.`;
   const advice = suspension && describeSuspension(suspension);
-  const suspended = advice === undefined ? "" : ` ${advice.title}. ${advice.cause} ${advice.action}`;
+  const suspended = advice === undefined ? "" : ` ${adviceText(advice)}`;
   return `${repeated} Unused join tokens were revoked.${suspended}`;
 }
 

@@ -148,7 +148,7 @@ it.skipIf(!isRoot)(
     const options = { dataPath: path.join(folder, "data"), flags: ["--small"] };
     let cluster = await startLocalCluster(options);
     cleanups.push(() => cluster.stop());
-    expect(cluster.output()).toContain("One disk holds every replica and every backup");
+    expect(cluster.output()).toContain("All replicas and backups are on one disk");
     let client = await signIn(cluster.origin);
     const bytes = randomBytes(100_000);
     for (let group = 0; group < 25; group++)
@@ -158,8 +158,8 @@ it.skipIf(!isRoot)(
     await fill(folder);
 
     cluster = await startLocalCluster(options);
-    expect(cluster.output()).toMatch(/Other users can read keys .*authority\.pem/);
-    expect(cluster.output()).not.toContain("One disk holds");
+    expect(cluster.output()).toMatch(/Other local users can read the cluster's keys.*authority\.pem/);
+    expect(cluster.output()).not.toContain("All replicas and backups are on one disk");
     client = await signIn(cluster.origin);
     expect((await client.put("refused", bytes)).status).toBe(507);
     const { entries } = await client.drive.listFolder({ folderId: client.rootId, limit: 200 });

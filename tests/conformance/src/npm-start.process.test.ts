@@ -167,7 +167,7 @@ describe.skipIf(!hasProc)("npm start", () => {
     expect(await Promise.all(read)).toEqual(files);
     await expect
       .poll(async () => (await client.admin.listEvents({ limit: 50 })).events.map(({ summary }) => summary))
-      .toContainEqual(expect.stringMatching(/^Holdfast .*crashed and was started again/));
+      .toContainEqual(expect.stringMatching(/^Holdfast .*crashed and was restarted/));
     process.kill(await start.pid("supervisor"), "SIGTERM");
     await start.allEnd();
     expect(start.output).toContain("Stopped. All data is safe on disk.");

@@ -45,9 +45,12 @@ export function madeUpOverview(machineCount: number, deadCount = 0): GetOverview
       masterRole: ["leader", "master", "master"][id - 1] ?? "",
       hasGateway: id < 3,
     })),
-    tolerance: { sentence: "Any one machine can fail now.", detail: "Files would stay readable and writable." },
+    tolerance: {
+      sentence: "The cluster can survive the loss of any one machine.",
+      detail: "Files would stay readable and writable.",
+    },
     problems: [
-      ...all.filter(({ isDead }) => isDead).map(({ name }) => problem("machine_away", name, `${name} is dead`)),
+      ...all.filter(({ isDead }) => isDead).map(({ name }) => problem("machine_away", name, `${name} is offline`)),
       ...all.slice(0, 3).map(({ name }) => problem("backup_old", name, `The last backup on ${name} is 3 days old`)),
     ],
     capacity: {

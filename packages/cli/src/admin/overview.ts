@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { formatBytes, HoldfastError, listFewWords, must } from "@holdfast/base";
+import { adviceText, formatBytes, HoldfastError, listFewWords, must } from "@holdfast/base";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { formatTable, formatTime } from "../output.ts";
@@ -94,9 +94,9 @@ export function toleranceText({ tolerance }: GetOverviewResponse): string {
   return [sentence, detail, nextStep && `Next step: ${nextStep}`].filter((part) => part !== "").join(" ");
 }
 
-/** Formats each problem as two lines: its cause, and the recommended action. */
+/** Formats each problem with its severity, its cause and its remedy. */
 export function problemLines({ problems }: GetOverviewResponse): readonly string[] {
-  return problems.map(({ severity, title, cause, action }) => `${severity}: ${title}. ${cause}\n  ${action}`);
+  return problems.map((problem) => `${problem.severity}: ${adviceText(problem)}`);
 }
 
 /** Translates the protocol's words for the state of a machine or of its master into those of the Admin pages. */

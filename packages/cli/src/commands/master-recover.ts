@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
-import { describeSuspension, HoldfastError, type SuspensionReason } from "@holdfast/base";
+import { adviceText, describeSuspension, HoldfastError, type SuspensionReason } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTime } from "../output.ts";
@@ -66,7 +66,7 @@ export const masterRecover = defineCommand({
       `master-${known.id} was recovered and can now run without the other masters. Start the cluster as usual${others}.`,
     );
     const advice = recovered.suspension && describeSuspension(recovered.suspension);
-    if (advice !== undefined) output.line(`${advice.title}. ${advice.cause} ${advice.action}`);
+    if (advice !== undefined) output.line(adviceText(advice));
   },
 });
 

@@ -33,7 +33,10 @@ export function createClusterMetrics(masters: Masters, encryptor: Encryptor): Cl
     },
     async render(token, scope) {
       if (!timingSafeEqual(tokenSha256(token ?? ""), tokenSha256(await tokenOf(scope))))
-        throw new HoldfastError("unauthenticated", "These metrics need the token of `holdfast admin metrics-token`.");
+        throw new HoldfastError(
+          "unauthenticated",
+          "These metrics require a token. Run `holdfast admin metrics-token` to get it.",
+        );
       const request = create(GetOverviewRequestSchema, { withStatus: true });
       const overview = await masters.overview.getOverview(request, scope);
       const status = must(overview.status, "the status was requested");
@@ -56,38 +59,47 @@ function textOf(
     value: number | bigint | boolean = 0,
     labels: Record<string, string> = {},
   ): void => metrics.gauge({ name: `holdfast_${name}`, help, labels }).set(Number(value));
-  gauge("cluster_can_lose_any_machine", "1 if any one machine can fail now.", tolerance?.canLoseAny);
-  gauge("cluster_files", "Files.", files?.total);
-  gauge("cluster_file_bytes", "Size of all files, counted once.", files?.bytes);
+  gauge(
+    "cluster_can_lose_any_machine",
+    "1 if the cluster can survive the loss of any one machine.",
+    tolerance?.canLoseAny,
+  );
+  gauge("cluster_files", "Number of files, including the trash.", files?.total);
+  gauge("cluster_file_bytes", "Total size of all files, without replication.", files?.bytes);
   for (const state of ["healthy", "under", "over", "missing"] as const)
-    gauge("cluster_chunks", "Chunks by their replicas.", chunks?.[state], { state });
+    gauge("cluster_chunks", "Number of chunks in each replication state.", chunks?.[state], { state });
   for (const { kind, severity, subject } of problems)
-    gauge("cluster_problem", "1 for each thing that needs somebody.", 1, { kind, severity, subject });
+    gauge("cluster_problem", "1 for each problem that needs attention.", 1, { kind, severity, subject });
   if (capacity !== undefined)
     for (const part of capacityParts)
-      gauge("cluster_disk_bytes", "What fills the disks of the nodes that report.", capacity[`${part}Bytes`], { part });
-  if (capacity?.roomBytes !== undefined) gauge("cluster_room_bytes", "How many more files fit.", capacity.roomBytes);
+      gauge("cluster_disk_bytes", "Disk space of the online nodes, by use.", capacity[`${part}Bytes`], { part });
+  if (capacity?.roomBytes !== undefined)
+    gauge("cluster_room_bytes", "Free space for files, allowing for replication.", capacity.roomBytes);
   gauge("cluster_repair_left_bytes", "Size of the replicas that are missing.", repair?.leftBytes);
   for (const { name: node, liveness, isSilent, ...usage } of nodes) {
     if (liveness !== Liveness.UNSPECIFIED)
-      gauge("node_up", "0 while a node is dead.", liveness !== Liveness.DEAD, { node });
+      gauge("node_up", "0 while a node is offline.", liveness !== Liveness.DEAD, { node });
     if (isSilent) continue;
     gauge("node_chunks", "Replicas on a node.", usage.chunkCount, { node });
     gauge("node_used_bytes", "Size of the replicas on a node.", usage.usedBytes, { node });
-    gauge("node_read_bytes_per_second", "What a node reads.", usage.readBytesPerSecond, { node });
-    gauge("node_written_bytes_per_second", "What a node writes.", usage.writeBytesPerSecond, { node });
+    gauge("node_read_bytes_per_second", "Read throughput of a node.", usage.readBytesPerSecond, { node });
+    gauge("node_written_bytes_per_second", "Write throughput of a node.", usage.writeBytesPerSecond, { node });
   }
   for (const { name: machine, liveness, condition } of machines) {
-    if (liveness !== "unknown") gauge("machine_up", "0 while a machine is away.", liveness !== "away", { machine });
+    if (liveness !== "unknown") gauge("machine_up", "0 while a machine is offline.", liveness !== "away", { machine });
     if (condition === undefined) continue;
     const { version, diskUsedBytes, diskFreeBytes, backupAtMs } = condition;
     gauge("machine_info", "The version that a machine runs.", 1, { machine, version });
     if (liveness === "live") {
-      gauge("machine_disk_used_bytes", "Used on the disk of its data folder.", diskUsedBytes, { machine });
-      gauge("machine_disk_free_bytes", "Free on the disk of its data folder.", diskFreeBytes, { machine });
+      gauge("machine_disk_used_bytes", "Used space on the disk of a machine's data folder.", diskUsedBytes, {
+        machine,
+      });
+      gauge("machine_disk_free_bytes", "Free space on the disk of a machine's data folder.", diskFreeBytes, {
+        machine,
+      });
     }
     if (backupAtMs > 0n)
-      gauge("machine_backup_timestamp_seconds", "Time of its newest backup.", backupAtMs / 1000n, { machine });
+      gauge("machine_backup_timestamp_seconds", "Time of a machine's newest backup.", backupAtMs / 1000n, { machine });
   }
   return metrics.render();
 }

@@ -63,7 +63,7 @@ export interface FleetDeps {
 }
 
 const defaultLifetimeMs = hourMs;
-/** A join token has room for this many addresses. */
+/** The maximum number of addresses that fit into a join token. */
 const masterAddressesMax = 9;
 const joinSecretBytes = 16;
 
@@ -72,7 +72,10 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
   const change: Fleet["change"] = async (caller, command, scope) => {
     requireAdmin(caller);
     if (command.command.case === undefined)
-      throw new HoldfastError("invalidArgument", "The command is empty or of a newer kind. Nothing was changed.");
+      throw new HoldfastError(
+        "invalidArgument",
+        "The command is empty, or this version of Holdfast does not support it. Nothing was changed.",
+      );
     const done = await masters.execute({ case: "fleet", value: command }, onBehalfOf(caller, scope));
     return { index: done.index, outcome: done.outcome?.fleet ?? create(FleetOutcomeSchema) };
   };

@@ -11,7 +11,7 @@ import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { requireAdmin } from "./require-admin.ts";
 
-/** A chunkserver on the machine of `npm start`. */
+/** A chunkserver that `npm start` runs on this machine. */
 export interface LocalNode {
   readonly name: string;
   /** "running", "stopped" or "restarting". */
@@ -27,7 +27,7 @@ export interface LocalNodeStart {
   readonly joinSecret: string;
 }
 
-/** Lets administrators start and stop chunkservers on the machine of `npm start`. Other users get `denied`. */
+/** Lets administrators start and stop the chunkservers that `npm start` runs. Other users get `denied`. */
 export interface LocalNodes {
   /** Lists the nodes. Returns undefined if the cluster was not started by `npm start`. Errors: denied, unavailable. */
   list(caller: Caller, scope: RequestScope): Promise<readonly LocalNode[] | undefined>;
@@ -81,10 +81,10 @@ export function createLocalNodes(deps: LocalNodesDeps | undefined): LocalNodes {
   };
 }
 
-/** The error if there is no supervisor. */
+/** Returns the error for a cluster that was started without a supervisor. */
 export function noLocalNodes(): HoldfastError {
   return new HoldfastError(
     "precondition",
-    "This cluster was not started by npm start, so nodes cannot be started or stopped from here. Nothing was changed; add a node with a join token instead.",
+    "Nodes can't be started or stopped from here, because this cluster was not started with npm start. Nothing was changed. To add a node, generate a join command instead.",
   );
 }

@@ -21,7 +21,7 @@ export interface OutboxFile {
 
 /** Keeps messages that cannot be sent, so that administrators can read them. They are stored encrypted in the log. */
 export interface Outbox extends MessageTransport {
-  /** Lists the messages, newest first. It omits those that have expired, or whose link was used or replaced. */
+  /** Lists the messages, newest first. A message is omitted once it has expired or its link was used or replaced. */
   list(signal: AbortSignal): Promise<readonly KeptMessage[]>;
   /** Writes the outbox's file again, in the background. */
   refreshFile(): void;
@@ -50,7 +50,7 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
     const readable: KeptMessage[] = [];
     for (const { sealed, keptAtMs, expiresAtMs } of messages) {
       const clear = await encryptor.decryptStored(purpose, sealed, signal).catch(ignoringPrecondition("NoUsableKey"));
-      // A message whose key is gone must not hide the newer ones.
+      // Skip a message if its encryption key no longer exists, so that the other messages can still be listed.
       if (clear !== undefined) readable.push({ ...fromBinary(KeptMessageSchema, clear), atMs: keptAtMs, expiresAtMs });
     }
     const areUsable = await Promise.all(readable.map(({ text }) => isUsable(masters, text, signal)));
@@ -93,7 +93,7 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
   };
 }
 
-/** False if the text has a link that no longer works. */
+/** Returns false if the text contains a link that no longer works. */
 async function isUsable(masters: Masters, text: string, signal: AbortSignal): Promise<boolean> {
   const token = linkTokenIn(text);
   if (token === undefined) return true;

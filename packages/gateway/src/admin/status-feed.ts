@@ -8,7 +8,7 @@ import type { Masters } from "../fs/ports.ts";
 
 const intervalMs = 1000;
 const timeoutMs = 3000;
-/** Watchers get the error only after this many failures in a row, so that they outlast an election. */
+/** Watchers get the error only after this many failures in a row, so that an election does not disconnect them. */
 const failuresMax = 5;
 const watchersMax = 200;
 
@@ -48,7 +48,7 @@ export class StatusFeed {
    */
   async *watch(signal: AbortSignal): AsyncGenerator<GetClusterStatusResponse> {
     if (this.#watchers.size >= watchersMax)
-      throw new HoldfastError("tooBusy", "Too many people watch the status at this gateway. Try again later.");
+      throw new HoldfastError("tooBusy", "This gateway has reached its limit of open status streams. Try again later.");
     const mailbox = new Mailbox<GetClusterStatusResponse>(1, (_held, newest) => [newest]);
     const leave = (): void => mailbox.close();
     signal.addEventListener("abort", leave, { once: true });

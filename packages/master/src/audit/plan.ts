@@ -4,18 +4,19 @@ import type { StateHashAt } from "../application/state-hashes.ts";
 /** Result of a comparison with the other masters. */
 export type Verdict =
   /**
-   * No master differs. `index`: the newest index at which a majority agreed, including this master; 0 when too few
-   * answered.
+   * No master differs. `index` is the newest log index at which a majority, including this master, had the same state.
+   * It is 0 if too few masters answered.
    */
   | { readonly kind: "equal"; readonly index: number }
-  /** A majority of all masters agrees on another state, so this master's is wrong. */
+  /** A majority of all masters agrees on a different state, so this master's state is wrong. */
   | { readonly kind: "diverged"; readonly index: number }
   /** Another master has a different state, and no majority shows which one is right. */
   | { readonly kind: "disputed"; readonly index: number };
 
 /**
- * Compares this master's state hashes with those of the others at equal indexes. States that differ once never become
- * equal again, so the newest indexes are sufficient. `mastersCount`: all voters, including this one.
+ * Compares this master's state hashes with the other masters' hashes at the same log indexes. States that differ once
+ * never become equal again, so it is enough to compare recent indexes. `mastersCount` is the number of voters,
+ * including this master.
  */
 export function judge(
   own: readonly StateHashAt[],
@@ -40,7 +41,7 @@ export function judge(
 export interface SnapshotSituation {
   /** The log index of the snapshot file. Without a file it is 0, the index of the empty state. */
   readonly fileIndex: number;
-  /** Entries up to here are no longer in the log. */
+  /** The log no longer contains the entries up to this index. */
   readonly logStartIndex: number;
   readonly appliedIndex: number;
   readonly rowCount: number;
@@ -51,7 +52,10 @@ export interface SnapshotSituation {
 /** Larger tables are written less often, so that snapshots cost about this many rows for each log entry. */
 const snapshotRowsPerEntry = 16;
 
-/** Whether to write the snapshot file, because the log no longer reaches back to it or has grown long since. */
+/**
+ * Returns whether to write a new snapshot file. A snapshot is due when the log no longer reaches back to the existing
+ * file, or when many entries have been applied since that file was written.
+ */
 export function isSnapshotDue(situation: SnapshotSituation): boolean {
   const { fileIndex, logStartIndex, appliedIndex, rowCount, settings } = situation;
   if (appliedIndex < logStartIndex) return false;

@@ -22,7 +22,7 @@ const disputeLoggedMs = minuteMs;
 export interface StateAuditorOptions {
   readonly hashes: StateHashes;
   readonly raft: Pick<RaftNode, "status" | "addressOf" | "transferLeadership" | "setAside">;
-  /** Notes durably why this master's state is replaced. */
+  /** Records on disk why this master's state is being replaced. */
   readonly noteRepair: (reason: string) => Promise<void>;
   /** Called with the highest index that another master has applied. */
   readonly onMasterIndex?: (index: number) => void;
@@ -55,7 +55,7 @@ export class StateAuditor {
     });
   }
 
-  /** Whether the last comparison found a difference that no majority decides. */
+  /** Whether the last comparison found a difference without a majority for either state. */
   get isDisputed(): boolean {
     return this.#isDisputed;
   }
@@ -75,8 +75,8 @@ export class StateAuditor {
   }
 
   /**
-   * Compares once, and returns when the next comparison is due. It repeats until a majority agrees on the current
-   * tables.
+   * Compares the tables once, and returns when the next comparison is due. Comparisons continue until a majority agrees
+   * on the current tables.
    */
   async #compare(): Promise<number> {
     const { raft, hashes } = this.#options;
@@ -92,10 +92,12 @@ export class StateAuditor {
     const otherDigests = others.map((answer) => fromWire(answer?.digests));
     this.#options.onMasterIndex?.(Math.max(0, ...otherDigests.map((list) => list.at(-1)?.index ?? 0)));
     const digests = hashes.listDigests();
-    const ofChanges = judge(hashes.list(), otherHashes, voters.length);
-    const ofRows = judge(digests, otherDigests, voters.length);
-    await this.#act(ofChanges.kind === "diverged" || ofRows.kind === "equal" ? ofChanges : ofRows);
-    const isAgreed = ofChanges.kind === "equal" && ofRows.kind === "equal" && ofRows.index === digests.at(-1)?.index;
+    const hashVerdict = judge(hashes.list(), otherHashes, voters.length);
+    const digestVerdict = judge(digests, otherDigests, voters.length);
+    // Act on the more serious verdict: hashes cover the applied changes, and digests cover the stored rows.
+    await this.#act(hashVerdict.kind === "diverged" || digestVerdict.kind === "equal" ? hashVerdict : digestVerdict);
+    const isAgreed =
+      hashVerdict.kind === "equal" && digestVerdict.kind === "equal" && digestVerdict.index === digests.at(-1)?.index;
     return isAgreed ? untilWoken : 0;
   }
 
@@ -123,11 +125,12 @@ export class StateAuditor {
       if (nowMs - this.#disputeLoggedAtMs < disputeLoggedMs) return;
       this.#disputeLoggedAtMs = nowMs;
       const message =
-        "Another master's tables differ from these, and no majority says which are right. Nothing was changed; when all masters run and a majority agrees, the others set theirs aside.";
+        "This master's tables differ from another master's, and no majority agrees on either state. Nothing was changed. Start all masters; once a majority agrees, the masters that differ will replace their tables.";
       logger.error("master.state_disputed", { index, message });
       return;
     }
-    const message = "A majority of masters came to other tables from the same log: this one's are set aside.";
+    const message =
+      "A majority of masters computed different tables from the same log. This master's tables are being set aside.";
     logger.error("master.state_diverged", { index, message });
     const reason = `the tables differ from the other masters' at index ${index}`;
     try {

@@ -26,8 +26,9 @@ export interface TableUpkeepOptions {
 }
 
 /**
- * Background work of every master: scrubs the tables and the snapshot file, and renews that file as the log grows, so
- * that the two together can always rebuild the tables. Damaged rows are reported by the store that is read.
+ * Background work on every master. It verifies the checksums of the tables and the snapshot file, and rewrites the
+ * snapshot as the log grows, so that the snapshot and the log can always rebuild the tables. The store itself reports
+ * any damaged row that is read.
  */
 export class TableUpkeep {
   readonly #options: TableUpkeepOptions;
@@ -47,7 +48,7 @@ export class TableUpkeep {
     this.#scrubbedAtMs = options.clock.monotonicMs();
     this.#scrubs = options.metrics.counter({
       name: "holdfast_master_table_scrubs_total",
-      help: "Times that all rows of the tables were read and found sound",
+      help: "Number of times that all rows of the tables were read and found intact",
     });
     options.stateMachine.keepLogAfter(options.tables.snapshotFile.index);
     options.stateMachine.onReplaced(() => (this.#isSnapshotUseless = true));
@@ -58,7 +59,7 @@ export class TableUpkeep {
     this.#work.start(this.#options.raftSettings.compactionCheckMs);
   }
 
-  /** Cancels the work in progress and waits for its end. */
+  /** Cancels the work in progress and waits until it has stopped. */
   stop(): Promise<void> {
     this.#isStopped = true;
     return this.#work.stop();
@@ -118,11 +119,13 @@ export class TableUpkeep {
     if (retryInMs > 0) return retryInMs;
     if (!isDue) return untilWoken;
     try {
-      if (isDiskLow()) throw new HoldfastError("noSpace", "there is no room for a snapshot of the tables");
+      if (isDiskLow())
+        throw new HoldfastError("noSpace", "there is not enough free space for a snapshot of the tables");
       await this.#writeSnapshot();
       return untilWoken;
     } catch (error) {
-      // The log is released, because it would otherwise fill the disk. The other masters and the backups remain.
+      // Let Raft shorten the log, which would otherwise fill the disk. The other masters and the backups still have the
+      // data.
       stateMachine.keepLogAfter(undefined);
       this.#snapshotFailedAtMs = clock.monotonicMs();
       throw error;
@@ -140,6 +143,6 @@ export class TableUpkeep {
 
   async #pause(): Promise<void> {
     await this.#options.timers.sleep(pauseMs);
-    if (this.#isStopped) throw new HoldfastError("cancelled", "the master stops");
+    if (this.#isStopped) throw new HoldfastError("cancelled", "the master is stopping");
   }
 }

@@ -11,7 +11,7 @@ import { drillOf, firstRowFrom, typeName } from "./event-log.ts";
 
 /** Number of events that each ring keeps. */
 export const timelineEventsMax = 10_000;
-/** Sign-ins have a ring of their own, so that they don't push failures out. */
+/** Sign-ins are kept in a separate ring buffer, so that they do not push out failures. */
 const rings = { cluster: 0, accounts: 1 } as const;
 /** For this time after a repetitive event, its repetitions are only counted. */
 const repeatWindowMs = minuteMs;
@@ -69,7 +69,7 @@ export const timelineCursorTable = defineTable({
   value: record<{ readonly next: number }>({ next: uint }),
 });
 
-/** Keeps the events that declare `timeline`. Unlike in the event log, events about files can't push them out. */
+/** Records the events that declare `timeline`. Unlike in the event log, events about files cannot push them out. */
 export const timelineProjection: Projection = (view, { index, batch, tables: after }) => {
   for (const [position, event] of batch.events.entries()) {
     const { timeline, describe } = rulesOfEvent(event);

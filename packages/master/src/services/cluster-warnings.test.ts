@@ -23,12 +23,14 @@ test("a cluster on several disks whose masters all answer has no warnings", () =
 
 test("names the masters that don't answer, and whether another one may fail", () => {
   const [three = ""] = warningsOf(mastersOn("a", "", "b"), []);
-  expect(three).toContain("master-2 cannot be reached. If one more stops,");
+  expect(three).toContain("master-2 cannot be reached. If another master fails,");
   expect(warningsOf(mastersOn("a", "", "b", "c", "d"), [])).toEqual(["master-2 cannot be reached."]);
 });
 
 test("warns about one disk with all masters, even if the replicas are on several disks", () => {
-  expect(warningsOf(mastersOn("a", "a", "a"), nodesOn(1, 2))).toEqual([expect.stringContaining("loses every file")]);
+  expect(warningsOf(mastersOn("a", "a", "a"), nodesOn(1, 2))).toEqual([
+    expect.stringContaining("all files become unavailable"),
+  ]);
   expect(warningsOf(mastersOn("a", "b", "c"), nodesOn(1, 1))).toEqual(["All replicas are on one disk."]);
   expect(warningsOf(mastersOn("a", "b", "c"), nodesOn(0, 0))).toEqual([]);
 });

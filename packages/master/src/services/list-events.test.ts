@@ -49,20 +49,20 @@ test("events are filtered by machine, node, kind, words and time, and name the p
   happen(eventsOfCrashes(world.tables, 1, [crash, { ...crash, crashId: 8, name: "master-1", isRestarted: false }]));
 
   expect(summaries({ machine: "attic" })).toEqual([
-    "master-1 crashed and was not started again",
-    "node-2 crashed and was started again",
-    "Node node-1 began to drain its 12 replicas",
+    "master-1 crashed and was not restarted",
+    "node-2 crashed and was restarted",
+    "Node node-1 started draining its 12 replicas",
   ]);
-  expect(summaries({ node: "node-2" })).toEqual(["node-2 crashed and was started again"]);
+  expect(summaries({ node: "node-2" })).toEqual(["node-2 crashed and was restarted"]);
   expect(list({ kinds: ["change"] })).toMatchObject([{ detail: "by mia@example.org", severity: "info" }]);
-  expect(summaries({ text: "HEARTBEAT node-3" })).toEqual(["node-3 stopped answering"]);
-  expect(summaries({ untilMs })).toEqual(["node-3 stopped answering"]);
+  expect(summaries({ text: "HEARTBEAT node-3" })).toEqual(["node-3 went offline"]);
+  expect(summaries({ untilMs })).toEqual(["node-3 went offline"]);
   expect(list({})).toEqual(list({ isClusterOnly: true }));
   // A page ends after a whole batch.
   expect(summaries({ isClusterOnly: true, limit: 1 })).toHaveLength(2);
   expect(summaries({ isClusterOnly: true, beforeIndex: 3n, afterIndex: 1n })).toHaveLength(1);
   expect(() => list({ machine: "cellar" })).toThrow("There is no machine cellar.");
-  expect(() => list({ kinds: ["gossip"] })).toThrow("The kinds of events are");
+  expect(() => list({ kinds: ["gossip"] })).toThrow("The valid kinds are");
 });
 
 test("neither files, sign-ins nor a flood of damaged replicas push a failure out", () => {
@@ -74,8 +74,8 @@ test("neither files, sign-ins nor a flood of damaged replicas push a failure out
       { kind: "replicaLost", nodeId: 2, chunkIds: [count], reason: "corrupt", drillId: 0 },
     ]);
   expect(list({ kinds: ["failure"] })).toMatchObject([
-    { summary: "The replica of chunk 0 on node-2 is damaged", detail: "and 10000 more like it" },
-    { summary: "node-1 stopped answering", detail: "no heartbeat" },
+    { summary: "The replica of chunk 0 on node-2 is damaged", detail: "and 10000 similar events" },
+    { summary: "node-1 went offline", detail: "no heartbeat" },
   ]);
   expect(list({ kinds: ["account"], beforeIndex: 4n })).toMatchObject([{ index: 3n }]);
 });

@@ -59,16 +59,25 @@ function* listAll(tables: TableReader, page: Page): Slices<readonly Partial<Time
 }
 
 function withRepeats({ repeatCount = 0, detail = "", ...event }: Partial<TimelineEvent>): Partial<TimelineEvent> {
-  return { ...event, detail: joinDetails(detail, repeatCount === 0 ? "" : `and ${repeatCount} more like it`) };
+  return {
+    ...event,
+    detail: joinDetails(
+      detail,
+      repeatCount === 0 ? "" : `and ${repeatCount} similar ${repeatCount === 1 ? "event" : "events"}`,
+    ),
+  };
 }
 
 type Filter = (event: TimelineEvent) => boolean;
 
 function filtersOf(tables: TableReader, { kinds, machine, node, text, untilMs }: ListEventsRequest): readonly Filter[] {
   if ([machine, node, text].some((each) => each.length > textLengthMax || each.includes("\0")))
-    throw new HoldfastError("invalidArgument", `A filter of events is a line of at most ${textLengthMax} characters.`);
+    throw new HoldfastError("invalidArgument", `An event filter must be text of at most ${textLengthMax} characters.`);
   if (!kinds.every((kind) => timelineKinds.some((known) => known === kind)))
-    throw new HoldfastError("invalidArgument", `The kinds of events are ${listWords(timelineKinds)}.`);
+    throw new HoldfastError(
+      "invalidArgument",
+      `Unknown kind of event. The valid kinds are ${listWords(timelineKinds)}.`,
+    );
   const words = text.toLowerCase().match(/\S+/g) ?? [];
   const filters: Filter[] = [];
   if (kinds.length > 0) filters.push(({ kind }) => kinds.includes(kind));

@@ -18,7 +18,9 @@ import { groupByMachine, type OverviewInput } from "./overview/machines.ts";
 import { findProblems } from "./overview/problems.ts";
 import { describeTolerance, findMustStay } from "./overview/tolerance.ts";
 
-/** The sums over all accounts only divide the used space, so they may be this old. */
+/**
+ * The totals of all accounts are cached for this long, because they only break down the used space and the file count.
+ */
 const storedCacheMs = 5000;
 
 interface OverviewOptions {
@@ -31,7 +33,7 @@ interface OverviewOptions {
   readonly clusterClock: Clock;
 }
 
-/** What the overview and the history are computed from. Errors: those of `ClusterStatus`. */
+/** Reads the state from which the overview and the history are computed. Errors: those of `ClusterStatus`. */
 export async function readOverviewInput(
   options: OverviewOptions,
   signal: AbortSignal,

@@ -2,7 +2,7 @@ import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { OutboxFile } from "../outbox.ts";
 
-/** Writes `<runDirectory>/outbox.json`, readable only by its owner, and deletes it when nothing is waiting. */
+/** Writes `<runDirectory>/outbox.json`, readable only by its owner. The file is deleted when the outbox is empty. */
 export function createOutboxFile(runDirectory: string): OutboxFile {
   const path = join(runDirectory, "outbox.json");
   return {

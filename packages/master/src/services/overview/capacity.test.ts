@@ -22,15 +22,15 @@ function node(nodeId: number, fields: object = {}, disk: object = {}) {
 
 const dead = { liveness: Liveness.DEAD, isSilent: true };
 
-function capacityOf(nodes: ReturnType<typeof node>[], status: object = {}) {
+function capacityOf(nodes: ReturnType<typeof node>[], status: object = {}, stored: object = {}) {
   return describeCapacity({
     status: create(GetClusterStatusResponseSchema, { replication: 3, writeCopiesMin: 2, nodes, ...status }),
     sets: [{ nodeIds: [1, 2, 3], heldCount: 1, heldBytes: 100 }],
-    stored: { fileBytes: 60, trashBytes: 30, uploadBytes: 10 },
+    stored: { fileBytes: 60, trashBytes: 30, uploadBytes: 10, trashedFileCount: 0, ...stored },
   });
 }
 
-it("splits the disks into files, further replicas, trash, uploads, other data and free space", () => {
+it("splits the disks into files, additional replicas, trash, uploads, other data and free space", () => {
   expect(capacityOf([node(1), node(2), node(3, {}, { waitingBytes: 5n })])).toMatchObject({
     diskCount: 3,
     sizeBytes: 3000n,
@@ -45,7 +45,12 @@ it("splits the disks into files, further replicas, trash, uploads, other data an
   });
 });
 
-it("counts a shared disk once, also when one of its nodes is dead and a new leader has never heard it", () => {
+it("counts chunks that a current file shares with a trashed copy as files", () => {
+  const stored = { fileBytes: 100, trashBytes: 100, uploadBytes: 0 };
+  expect(capacityOf([node(1), node(2), node(3)], {}, stored)).toMatchObject({ fileBytes: 100n, trashBytes: 0n });
+});
+
+it("counts a shared disk once, even if one of its nodes is offline and has never reported to the leader", () => {
   const onShared = (id: number, fields = {}) => node(id, { ip: "10.0.0.1", ...fields }, { fileSystemId: "one" });
   const whole = { diskCount: 1, sizeBytes: 1000n, freeBytes: 600n, silentBytes: 0n };
   expect(capacityOf([onShared(1), onShared(2), onShared(3)])).toMatchObject(whole);
@@ -74,7 +79,7 @@ it("adds no free space for a dead machine", () => {
   });
 });
 
-it("knows no room while a new leader waits for a node", () => {
+it("reports no free space while a new leader waits for a node", () => {
   const waitedFor = node(3, { liveness: Liveness.UNSPECIFIED, isSilent: true });
   expect(capacityOf([node(1), node(2), waitedFor]).roomBytes).toBeUndefined();
 });
@@ -90,7 +95,7 @@ it("finds the zone that fills first, with what repair will put there", () => {
   expect(capacityOf(zoned(dead), { chunks: { under: 1n } }).zoneRoomBytes).toBe(200n);
 });
 
-it("reads a few rows for each account, also after a recovery has made the ids huge", () => {
+it("reads a few rows for each account, even after a recovery has made the ids huge", () => {
   const world = new DomainWorld();
   const { userId, rootId } = world.user();
   world.file(userId, rootId, "a", new Uint8Array(7));

@@ -7,18 +7,19 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { roomForFiles, roomForUploads } from "../../domain/cluster/nodes/room.ts";
 import { freeBytesAmong } from "../../domain/cluster/nodes/shared-disks.ts";
 import { unfinishedTable } from "../../domain/files/tree/upload-tables.ts";
-import { folderSumsTable } from "../../domain/files/tree/usage.ts";
+import { folderSumsTable, trashSumsTable } from "../../domain/files/tree/usage.ts";
 import { idsIn } from "../../domain/kernel/groups.ts";
 import { usageTable } from "../../domain/kernel/state.ts";
 import { teamsSet, usersSet, usersTable } from "../../domain/kernel/users.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** What all accounts store, each byte counted once. */
+/** The total size of the data in all accounts, without replication. */
 export interface StoredBytes {
   /** Current versions outside the trash. */
   readonly fileBytes: number;
   /** The trash and older versions. */
   readonly trashBytes: number;
+  readonly trashedFileCount: number;
   readonly uploadBytes: number;
 }
 
@@ -28,27 +29,30 @@ export interface CapacityInput {
   readonly stored: StoredBytes;
 }
 
-/** Adds up what all accounts and team folders store. It reads three rows for each of them. */
+/** Adds up the data of all accounts and team folders. It reads four rows for each of them. */
 export function readStoredBytes(tables: TableReader): StoredBytes {
   let fileBytes = 0;
+  let trashedFileCount = 0;
   let uploadBytes = 0;
   for (const userId of [...idsIn(tables, usersSet), ...idsIn(tables, teamsSet)]) {
     const user = tables.get(usersTable, [userId]);
     if (user === undefined) continue;
     fileBytes += tables.get(folderSumsTable, [user.rootEntryId])?.bytes ?? 0;
+    trashedFileCount += tables.get(trashSumsTable, [userId])?.fileCount ?? 0;
     const { bytes = 0, linkBytes = 0 } = tables.get(unfinishedTable, [userId]) ?? {};
     uploadBytes += bytes + linkBytes;
   }
-  return { fileBytes, uploadBytes, trashBytes: Math.max(0, (tables.get(usageTable, [0])?.bytes ?? 0) - fileBytes) };
+  const trashBytes = Math.max(0, (tables.get(usageTable, [0])?.bytes ?? 0) - fileBytes);
+  return { fileBytes, uploadBytes, trashBytes, trashedFileCount };
 }
 
-/** What fills the disks of the nodes that report, and how many more files fit. See `Capacity` in machines.proto. */
+/** Describes how the disks of the online nodes are used, and how much more fits. See `Capacity` in machines.proto. */
 export function describeCapacity(input: CapacityInput): Capacity {
   const { nodes } = input.status;
   const disks = measureDisks(nodes);
   const { sizeBytes, usedBytes, waitingBytes, otherBytes, freeBytes } = sumDisks(disks);
   const { files, replicas, trash, uploads } = splitUsed(input, usedBytes);
-  // The free space is unknown while a node that is not dead has yet to report.
+  // The free space is unknown until every node has either reported or gone offline.
   const isReportPending = nodes.some(({ isSilent, liveness }) => isSilent && liveness !== Liveness.DEAD);
   return create(CapacitySchema, {
     diskCount: disks.length,
@@ -61,37 +65,39 @@ export function describeCapacity(input: CapacityInput): Capacity {
     otherBytes: BigInt(otherBytes),
     freeBytes: BigInt(freeBytes),
     silentBytes: BigInt(silentBytesOf(nodes)),
-    ...(isReportPending ? {} : roomOf(input)),
+    trashedFileCount: BigInt(input.stored.trashedFileCount),
+    ...(isReportPending ? {} : estimateFreeSpace(input)),
   });
 }
 
 /**
- * Divides the bytes of replicas by what needs them. Files and older versions can share chunks, so the bytes that
- * uploads do not account for are divided between these two in proportion to their sizes.
+ * Divides the bytes of replicas into uploads, current files and the trash. A current file can share chunks with a
+ * trashed copy or an older version. Those chunks count for the current file, because emptying the trash would not free
+ * them.
  */
 function splitUsed({ status, sets, stored }: CapacityInput, usedBytes: number) {
   const reporting = new Set(status.nodes.filter(({ isSilent }) => !isSilent).map(({ nodeId }) => nodeId));
-  let onceBytes = 0;
-  let allBytes = 0;
+  let uniqueBytes = 0;
+  let replicatedBytes = 0;
   for (const { nodeIds, heldBytes } of sets) {
     let count = 0;
     for (const nodeId of nodeIds) if (reporting.has(nodeId)) count += 1;
-    onceBytes += count === 0 ? 0 : heldBytes;
-    allBytes += count * heldBytes;
+    uniqueBytes += count === 0 ? 0 : heldBytes;
+    replicatedBytes += count * heldBytes;
   }
-  const replicasEach = onceBytes === 0 ? 1 : allBytes / onceBytes;
-  const neededBytes = Math.max(0, Math.min(usedBytes, allBytes) - Number(status.deadPackBytes ?? 0));
-  const uploads = Math.min(neededBytes, Math.round(stored.uploadBytes * replicasEach));
-  const trashShare = stored.trashBytes / Math.max(1, stored.trashBytes + stored.fileBytes);
-  const trash = Math.round((neededBytes - uploads) * trashShare);
-  const files = Math.round((neededBytes - uploads - trash) / replicasEach);
+  const meanReplicas = uniqueBytes === 0 ? 1 : replicatedBytes / uniqueBytes;
+  const neededBytes = Math.max(0, Math.min(usedBytes, replicatedBytes) - Number(status.deadPackBytes ?? 0));
+  const uploads = Math.min(neededBytes, Math.round(stored.uploadBytes * meanReplicas));
+  const beyondFilesBytes = Math.max(0, neededBytes - uploads - stored.fileBytes * meanReplicas);
+  const trash = Math.round(Math.min(beyondFilesBytes, stored.trashBytes * meanReplicas));
+  const files = Math.round((neededBytes - uploads - trash) / meanReplicas);
   return { files, replicas: neededBytes - uploads - trash - files, trash, uploads };
 }
 
 /**
- * Estimates the capacity of the nodes that do not report. The log does not say which nodes share a disk, so a host
- * counts once. It does not count if one of its nodes reports, or if other nodes report its last known disks, as with
- * containers.
+ * Estimates the capacity of the nodes that do not report. The log does not say which nodes share a disk, so each host
+ * counts once. A host is skipped if one of its nodes reports, or if other nodes report its last known disks, which
+ * happens with containers.
  */
 function silentBytesOf(nodes: readonly Node[]): number {
   const reported = new Set(
@@ -105,14 +111,16 @@ function silentBytesOf(nodes: readonly Node[]): number {
 }
 
 /** Returns how many bytes of files still fit after repair, in total and with every replica in a different zone. */
-function roomOf(input: CapacityInput): Partial<Pick<Capacity, "roomBytes" | "zoneRoomBytes" | "firstFullZone">> {
+function estimateFreeSpace(
+  input: CapacityInput,
+): Partial<Pick<Capacity, "roomBytes" | "zoneRoomBytes" | "firstFullZone">> {
   const { status } = input;
   const { replication, writeCopiesMin, repair } = status;
   const usable = status.nodes.filter(
     ({ isSilent, intent, diskState }) => !isSilent && intent === Intent.ACTIVE && diskState !== "failed",
   );
   const writable = usable.filter(({ diskState }) => diskState !== "full");
-  const freeByNode = new Map(freeBytesAmong(writable).map((freeBytes, place) => [writable[place], freeBytes]));
+  const freeByNode = new Map(freeBytesAmong(writable).map((freeBytes, position) => [writable[position], freeBytes]));
   const freeOf = (node: Node) => freeByNode.get(node) ?? 0;
   const repairBytes = Math.ceil(Number(repair?.leftBytes ?? 0) / Math.max(1, replication));
   const roomBytes = Math.max(0, roomForUploads(usable.map(freeOf), { replication, writeCopiesMin }) - repairBytes);
@@ -132,7 +140,10 @@ function roomOf(input: CapacityInput): Partial<Pick<Capacity, "roomBytes" | "zon
   };
 }
 
-/** The bytes that repair will put into a zone: a missing replica goes to one of the zones that have none. */
+/**
+ * Returns a function that estimates how many bytes repair will copy into a zone. Repair puts a missing replica into one
+ * of the zones that have no replica of that chunk.
+ */
 function planRepairByZone({ status, sets }: CapacityInput, zones: ReadonlySet<string>): (zone: string) => number {
   const zoneOf = new Map(status.nodes.filter(({ isSilent }) => !isSilent).map(({ nodeId, zone }) => [nodeId, zone]));
   let everyZoneBytes = 0;

@@ -5,14 +5,18 @@ import { planFeatureLevel, type LevelReports } from "../../controllers/feature-l
 import { newestFeatureLevel as newestLevel, readLevel } from "../../domain/kernel/feature-level.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** Describes the cluster's feature level, and the masters and gateways that must be upgraded before it can rise. */
+/** Describes the cluster's feature level, and names the masters and gateways that must be upgraded before it rises. */
 export function describeFeatureLevel(tables: TableReader, reports: LevelReports): FeatureLevel {
   const level = readLevel(tables);
   if (level >= newestLevel)
-    return create(FeatureLevelSchema, { level, newestLevel, sentence: `Feature level ${level}: all features are on.` });
+    return create(FeatureLevelSchema, {
+      level,
+      newestLevel,
+      sentence: `All features of this version are enabled (feature level ${level}).`,
+    });
   const waitingFor = [...planFeatureLevel(tables, reports).waitingFor];
   const state =
-    waitingFor.length === 0 ? "are being switched on" : `wait for ${listWords(waitingFor)} to run the new version`;
-  const sentence = `Feature level ${level} of ${newestLevel}: new features ${state}.`;
+    waitingFor.length === 0 ? "are being enabled" : `will be enabled once you have upgraded ${listWords(waitingFor)}`;
+  const sentence = `New features ${state} (feature level ${level} of ${newestLevel}).`;
   return create(FeatureLevelSchema, { level, newestLevel, waitingFor, sentence });
 }

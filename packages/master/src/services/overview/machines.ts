@@ -18,7 +18,12 @@ export interface OverviewInput {
   readonly nowMs: number;
 }
 
-/** Groups masters and nodes by machine. Those without a supervisor are grouped by their address. */
+/** Returns false for a host whose processes were started individually. Such a host has the machine id 0. */
+export function isSupervised({ machineId }: Machine): boolean {
+  return machineId !== 0;
+}
+
+/** Groups masters and nodes by machine. Processes without a supervisor are grouped by their address. */
 export function groupByMachine(
   status: GetClusterStatusResponse,
   rows: readonly MachineRow[],
@@ -40,6 +45,7 @@ export function groupByMachine(
     const reported = typeof owner === "string" ? undefined : observer.livenessOf(owner.machineId);
     const liveness = livenessOf(reported, nodes, masters);
     const processes = {
+      isSupervisorSilent: reported === "away" && liveness !== "away",
       liveness,
       deadSinceMs: liveness === "away" ? deadSinceMsOf(nodes) : 0n,
       zone: nodes[0]?.zone ?? "",
@@ -66,22 +72,26 @@ export function groupByMachine(
   });
 }
 
-/** Judges a machine by its supervisor's reports, or else by its processes, whose death is known across an election. */
+/**
+ * Combines the supervisor's reports with the state of the machine's processes. A supervisor's report can be late on an
+ * overloaded host, so a machine is never offline while one of its nodes or masters is online. Without any report, the
+ * processes decide, because an offline node is still known to be offline after an election.
+ */
 function livenessOf(
   supervisor: MachineLiveness | undefined,
   nodes: readonly Node[],
   masters: readonly Master[],
 ): MachineLiveness {
-  if (supervisor !== undefined && supervisor !== "unknown") return supervisor;
-  const isAnswering =
-    nodes.some(({ liveness }) => liveness === Liveness.LIVE || liveness === Liveness.SUSPECT) ||
-    masters.some(({ role }) => role !== "unreachable");
-  if (isAnswering) return supervisor ?? "live";
+  const hasReachableMaster = masters.some(({ role }) => role !== "unreachable");
+  const hasNode = (wanted: Liveness): boolean => nodes.some(({ liveness }) => liveness === wanted);
+  if (supervisor === "live") return "live";
+  if (supervisor === "away") return hasReachableMaster || hasNode(Liveness.LIVE) ? "live" : "away";
+  if (hasReachableMaster || hasNode(Liveness.LIVE) || hasNode(Liveness.SUSPECT)) return supervisor ?? "live";
   const areNodesDead = nodes.every(({ liveness }) => liveness === Liveness.DEAD);
   return areNodesDead && (nodes.length > 0 || supervisor === undefined) ? "away" : "unknown";
 }
 
-/** Returns when the last of the nodes died. As in the message, the result is 0 unless all of them are dead. */
+/** Returns when the last of the nodes went offline. As in the message, the result is 0 unless all are offline. */
 function deadSinceMsOf(nodes: readonly Node[]): bigint {
   if (nodes.some(({ deadSinceMs }) => deadSinceMs === 0n)) return 0n;
   return nodes.reduce((latest, { deadSinceMs }) => (deadSinceMs > latest ? deadSinceMs : latest), 0n);

@@ -11,7 +11,7 @@ import { describeTolerance, findMustStay } from "./tolerance.ts";
 const dayMs = 86_400_000n;
 const nowMs = 100n * dayMs;
 
-/** Three sound machines, of which the first two have a gateway; the fields replace those of attic. */
+/** Returns three healthy machines, of which the first two have a gateway. The argument overrides fields of "attic". */
 function viewWith(attic: { machine?: object; condition?: object; master?: object; node?: object; view?: object }) {
   const names = ["cellar", "attic", "slip"];
   const ids = [1, 2, 3];
@@ -30,7 +30,7 @@ function viewWith(attic: { machine?: object; condition?: object; master?: object
     })),
     nodes: ids.map((id) => ({ nodeId: id, liveness: Liveness.LIVE, intent: Intent.ACTIVE, ...of(id).node })),
   });
-  const sound = {
+  const healthy = {
     version: "1",
     diskUsedBytes: 85n,
     diskFreeBytes: 15n,
@@ -47,7 +47,7 @@ function viewWith(attic: { machine?: object; condition?: object; master?: object
       wantsMaster: true,
       hasGateway: id < 3,
       gatewayUrl: id < 3 ? `http://10.0.0.${id}` : "",
-      condition: { ...sound, isGatewayRunning: id < 3, ...of(id).condition },
+      condition: { ...healthy, isGatewayRunning: id < 3, ...of(id).condition },
       ...of(id).machine,
     }),
   );
@@ -61,33 +61,54 @@ function viewWith(attic: { machine?: object; condition?: object; master?: object
   };
 }
 
+function rowsOf({ machines }: Pick<ReturnType<typeof viewWith>, "machines">) {
+  const stored = { masters: [], secretSha256: new Uint8Array(), isRemoved: false, replicationGoal: 0 };
+  return machines.map((machine) => ({ ...machine, ...stored }));
+}
+
 it.each([
-  ["Any one machine can fail now. Files would stay readable and writable.", "", {}],
-  ["Any one machine can fail now. Files would stay readable and writable.", "", { machine: { zone: "roof" } }],
+  ["The cluster can survive the loss of any one machine. Files would stay readable and writable.", "", {}],
   [
-    "cellar must not fail now. It holds the only gateway. Any one other machine can fail.",
-    "Make attic a gateway.",
+    "The cluster can survive the loss of any one machine. Files would stay readable and writable.",
+    "",
+    { machine: { zone: "roof" } },
+  ],
+  [
+    "cellar is a single point of failure. If cellar failed, no gateway would be left. The cluster can survive the loss of any other machine.",
+    "Add the gateway role to attic.",
     { machine: { hasGateway: false, gatewayUrl: "" } },
   ],
   [
-    "cellar must not fail now. It holds the only gateway.",
+    "cellar is a single point of failure. If cellar failed, no gateway would be left.",
     "--host",
     { machine: { gatewayUrl: "http://127.0.0.1:8080" } },
   ],
-  ["attic must not fail now. It holds the only replicas", "Wait", { view: { sets: [{ nodeIds: [2], heldCount: 1 }] } }],
   [
-    "cellar must not fail now. The masters would have no majority.",
-    "Make attic a master.",
+    "attic is a single point of failure. If attic failed, some files would become unreadable",
+    "Wait",
+    { view: { sets: [{ nodeIds: [2], heldCount: 1 }] } },
+  ],
+  [
+    "cellar is a single point of failure. If cellar failed, the masters would lose their majority.",
+    "Add the master role to attic.",
     { machine: { wantsMaster: false }, view: { voterIds: [1] } },
   ],
-  ["cellar and slip must not fail now. The masters would", "Wait", { master: { standing: "joining" } }],
-  ["cellar and slip must not fail now. Too few nodes", "problem", { node: { diskState: "full" } }],
   [
-    "No machine may fail now.",
-    "Start attic again.",
+    "cellar and slip are single points of failure. If one of them failed, the masters would",
+    "Wait",
+    { master: { standing: "joining" } },
+  ],
+  [
+    "cellar and slip are single points of failure. If one of them failed, too few nodes",
+    "problem",
+    { node: { diskState: "full" } },
+  ],
+  [
+    "Every online machine is a single point of failure.",
+    "Restart attic.",
     { machine: { liveness: "away" }, master: { role: "unreachable" } },
   ],
-])("says what can fail: %s %s", (sentence, nextStep, attic) => {
+])("describes the fault tolerance: %s %s", (sentence, nextStep, attic) => {
   const view = viewWith(attic);
   const told = describeTolerance(view, findMustStay(view));
   expect(`${told.sentence} ${told.detail}`).toContain(sentence);
@@ -96,10 +117,10 @@ it.each([
 });
 
 it.each([
-  ["attic is dead", { machine: { liveness: "away", masterIds: [], hasGateway: false } }],
-  ["attic is dead", { machine: { liveness: "away" }, master: { role: "unreachable" } }],
-  ["master-2 is away", { master: { role: "unreachable" } }],
-  ["master-2 is behind", { master: { appliedIndex: 1n } }],
+  ["attic is offline", { machine: { liveness: "away", masterIds: [], hasGateway: false } }],
+  ["attic is offline", { machine: { liveness: "away" }, master: { role: "unreachable" } }],
+  ["master-2 is offline", { master: { role: "unreachable" } }],
+  ["master-2 is catching up", { master: { appliedIndex: 1n } }],
   ["attic: its clock is 2 minutes behind", { node: { clockAheadMs: -120_000n } }],
   ["The disk of attic is 86 % full", { condition: { diskUsedBytes: 86n, diskFreeBytes: 14n } }],
   [
@@ -107,12 +128,12 @@ it.each([
     { node: { name: "n", disks: [{ path: "/more", sizeBytes: 100n, capacityBytes: 10n, freeBytes: 10n }] } },
   ],
   ["The machines run different versions", { condition: { version: "2" } }],
-  ["The certificate of attic ends in 12 days", { condition: { certificateEndsAtMs: nowMs + 12n * dayMs } }],
+  ["The certificate of attic expires in 12 days", { condition: { certificateEndsAtMs: nowMs + 12n * dayMs } }],
   ["The last backup on attic is 3 days old", { condition: { backupAtMs: nowMs - 3n * dayMs } }],
   ["node-1 on attic keeps failing", { condition: { failing: [{ name: "node-1", reason: "It ended 5 times." }] } }],
-  ["Other users can read keys of the cluster", { condition: { openKeyFiles: ["/data/authority.pem"] } }],
-  ["The gateway of cellar lacks SMS", { condition: { gatewayFeatures: ["SMS"] } }],
-])("warns of this and nothing else: %s", (title, attic) => {
+  ["Other local users can read the cluster's keys", { condition: { openKeyFiles: ["/data/authority.pem"] } }],
+  ["The gateway on cellar is not set up for SMS", { condition: { gatewayFeatures: ["SMS"] } }],
+])("reports exactly one warning: %s", (title, attic) => {
   expect(findProblems(viewWith(attic))).toMatchObject([{ title, severity: "warning" }]);
 });
 
@@ -121,16 +142,16 @@ it.each([
   ["a dead node", { liveness: Liveness.DEAD }, { action: "showNode", nodeId: 2, isUrgent: true }],
   ["a drill", { liveness: Liveness.DEAD, drillIds: [1n] }, { action: "", isUrgent: false }],
   ["too few nodes", { intent: Intent.FAILED }, { action: "addMachine", isUrgent: true }],
-])("on one machine, the next step answers what is wrong: %s", (_name, node, step) => {
+])("on one machine, the next step addresses the current problem: %s", (_name, node, step) => {
   const machines = [create(MachineSchema, { machineId: 1, name: "cellar", liveness: "live", nodeIds: [1, 2, 3] })];
   const view = viewWith({ node, view: { machines } });
   expect(describeTolerance(view, findMustStay(view))).toMatchObject(step);
 });
 
-it("says that a whole zone can fail only if each one can", () => {
+it("says that a whole zone can fail only if that is true for every zone", () => {
   const view = viewWith({});
   for (const machine of view.machines) machine.zone = machine.name;
-  expect(describeTolerance(view, findMustStay(view)).detail).toContain("also without a whole zone");
+  expect(describeTolerance(view, findMustStay(view)).detail).toContain("even if a whole zone failed");
 });
 
 it("does not advise replacing a node that a drill has stopped", () => {
@@ -138,43 +159,53 @@ it("does not advise replacing a node that a drill has stopped", () => {
     findProblems(viewWith({ node: { liveness: Liveness.DEAD, drillIds } })).find(({ kind }) => kind === "node_away")
       ?.action;
   expect(actionWith([])).toContain("replace it");
-  expect(actionWith([1n])).toBe("A drill runs on it, and ends by itself.");
+  expect(actionWith([1n])).toBe("A failure drill is running on this node and will end automatically.");
 });
 
-it("names a dead machine before what follows from it, also when a new leader has not heard its supervisor", () => {
+it("lists an offline machine before its consequences, even if a new leader has no report from its supervisor", () => {
   const { status, ...view } = viewWith({ node: { liveness: Liveness.DEAD, deadSinceMs: 7n } });
   const short = create(GetClusterStatusResponseSchema, {
     ...status,
     masters: [],
     chunks: create(ChunkHealthSchema, { under: 5n }),
   });
-  const rows = view.machines.map((machine) => ({
-    ...machine,
-    masters: [],
-    secretSha256: new Uint8Array(),
-    isRemoved: false,
-    replicationGoal: 0,
-  }));
-  const machines = groupByMachine(short, rows, { livenessOf: () => "unknown", conditionOf: () => undefined });
+  const machines = groupByMachine(short, rowsOf(view), { livenessOf: () => "unknown", conditionOf: () => undefined });
   expect(machines.map(({ liveness }) => liveness)).toEqual(["unknown", "away", "unknown"]);
   expect(findProblems({ ...view, status: short, machines })).toMatchObject([
-    { title: "attic is dead", severity: "warning", sinceMs: 7n },
+    { title: "attic is offline", severity: "warning", sinceMs: 7n },
     { kind: "copies_short" },
-    { kind: "reports_pending", severity: "notice", title: "The new leader has no report of cellar and slip yet" },
+    { kind: "reports_pending", severity: "notice", title: "Waiting for cellar and slip to report to the new leader" },
   ]);
+});
+
+it("does not call a machine offline while its node is online, even if its supervisor's report is late", () => {
+  const view = viewWith({ node: { liveness: Liveness.DEAD } });
+  const status = { ...view.status, masters: [] };
+  const machines = groupByMachine(status, rowsOf(view), { livenessOf: () => "away", conditionOf: () => undefined });
+  expect(findProblems({ ...view, status, machines })).toMatchObject([
+    { kind: "machine_away", subject: "attic" },
+    { kind: "supervisor_silent", subject: "cellar" },
+    { kind: "supervisor_silent", subject: "slip" },
+  ]);
+});
+
+it("names only the online machine when everything depends on it", () => {
+  const view = viewWith({ machine: { liveness: "away" }, node: { liveness: Liveness.SUSPECT } });
+  const pair = { ...view, machines: view.machines.slice(0, 2), sets: [{ nodeIds: [2], heldCount: 1 }] };
+  expect(describeTolerance(pair, findMustStay(pair)).sentence).toBe("Everything depends on one machine, cellar.");
 });
 
 it("names a node that has yet to report, although its machine has", () => {
   expect(findProblems(viewWith({ node: { name: "node-2", liveness: Liveness.UNSPECIFIED } }))).toMatchObject([
-    { kind: "reports_pending", title: "The new leader has no report of node-2 yet" },
+    { kind: "reports_pending", title: "Waiting for node-2 to report to the new leader" },
   ]);
 });
 
-it("expects no report of a machine without a supervisor", () => {
+it("expects no report from a machine without a supervisor", () => {
   expect(findProblems(viewWith({ machine: { machineId: 0, liveness: "unknown" } }))).toEqual([]);
 });
 
-it("says when one disk holds everything, and what that costs", () => {
+it("reports a cluster that is on one disk, and the space that its replicas use", () => {
   const withNodesOn = (...fileSystemIds: string[]) => {
     const view = viewWith({});
     const status = create(GetClusterStatusResponseSchema, {
@@ -190,14 +221,18 @@ it("says when one disk holds everything, and what that costs", () => {
   expect(withNodesOn("a", "b")).toEqual([]);
 });
 
-it("leads to fsck when chunks are missing, and asks only for nodes that are away", () => {
-  const actionWith = (liveness: Liveness) => {
+it("suggests fsck when chunks are missing, and asks to bring back only nodes that are offline", () => {
+  const problemWith = (liveness: Liveness) => {
     const status = create(GetClusterStatusResponseSchema, {
       chunks: { missing: 1n },
       nodes: [{ name: "n", liveness }],
     });
-    return findProblems({ ...viewWith({}), status }).find(({ kind }) => kind === "chunks_missing")?.action;
+    return findProblems({ ...viewWith({}), status }).find(({ kind }) => kind === "chunks_missing");
   };
-  expect(actionWith(Liveness.LIVE)).toMatch(/^No node is away.*admin fsck/);
-  expect(actionWith(Liveness.DEAD)).toMatch(/^Bring back n\..*admin fsck/);
+  expect(problemWith(Liveness.LIVE)?.action).toMatch(/^No node is offline/);
+  expect(problemWith(Liveness.DEAD)).toMatchObject({
+    action: expect.stringMatching(/^Bring n back online/),
+    command: "holdfast admin fsck",
+    helpPage: "administration/recover-from-a-failure",
+  });
 });

@@ -4,8 +4,8 @@ import { ToleranceSchema, type Machine, type Tolerance } from "@holdfast/proto/m
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { machinesWanted } from "../../domain/cluster/machines/decide-report.ts";
 import { isReachableUrl } from "../../domain/cluster/machines/state.ts";
-import type { OverviewInput } from "./machines.ts";
-import { isBehind } from "./problems.ts";
+import { isSupervised, type OverviewInput } from "./machines.ts";
+import { isBehind } from "./machine-problems.ts";
 
 /** Returns the machines that are single points of failure, each with the reason why files depend on it. */
 export function findMustStay(view: OverviewInput): ReadonlyMap<Machine, string> {
@@ -22,8 +22,10 @@ function findIndispensable<Group>(
   const voters = status.masters.filter(
     (master) => voterIds.includes(master.masterId) && master.role !== "unreachable" && !isBehind(master, status.index),
   );
+  // The nodes of an offline machine can take a little longer to be counted as offline themselves.
+  const offlineIds = new Set(machines.flatMap(({ liveness, nodeIds }) => (liveness === "away" ? nodeIds : [])));
   const readable = status.nodes.filter(
-    ({ liveness, intent }) => liveness !== Liveness.DEAD && intent !== Intent.FAILED,
+    ({ nodeId, liveness, intent }) => liveness !== Liveness.DEAD && intent !== Intent.FAILED && !offlineIds.has(nodeId),
   );
   const writableIds = new Set(
     readable
@@ -39,14 +41,14 @@ function findIndispensable<Group>(
   }
   const gateways = new Set(servingGateways(machines).map(groupOf));
   const reasonOf = (group: Group, members: readonly Machine[]): string | undefined => {
-    if (lastHolders.has(group)) return "it holds the only replicas of some files";
+    if (lastHolders.has(group)) return "some files would become unreadable";
     const masterIds = members.flatMap((machine) => machine.masterIds);
     const votesLeft = voters.filter(({ masterId }) => !masterIds.includes(masterId)).length;
-    if (votesLeft < voters.length && 2 * votesLeft <= voterIds.length) return "the masters would have no majority";
-    if (gateways.size === 1 && gateways.has(group)) return "it holds the only gateway";
+    if (votesLeft < voters.length && 2 * votesLeft <= voterIds.length) return "the masters would lose their majority";
+    if (gateways.size === 1 && gateways.has(group)) return "no gateway would be left";
     const lostCount = members.flatMap(({ nodeIds }) => nodeIds).filter((nodeId) => writableIds.has(nodeId)).length;
     const blocksUploads = writableIds.size - lostCount < Math.min(writableIds.size, status.writeCopiesMin);
-    return blocksUploads ? "too few nodes would be left for uploads" : undefined;
+    return blocksUploads ? "too few nodes would be left to accept uploads" : undefined;
   };
   const reasons = new Map<Group, string>();
   for (const [group, members] of Map.groupBy(machines, groupOf)) {
@@ -74,7 +76,8 @@ function onlyHolder<Group>(
 }
 
 /**
- * Returns the running gateways that can stand in for each other. One on loopback cannot replace one on another host.
+ * Returns the running gateways that can replace each other. A gateway that listens on localhost cannot replace a
+ * gateway on another host.
  */
 function servingGateways(machines: readonly Machine[]): readonly Machine[] {
   const running = machines.filter(
@@ -85,29 +88,36 @@ function servingGateways(machines: readonly Machine[]): readonly Machine[] {
   return reachable.length > 0 ? reachable : running.filter(({ host }) => host === running[0]?.host);
 }
 
-/** Says what can fail now, and what would improve that. */
+/** Describes which machines can fail without an outage, and how to improve that. */
 export function describeTolerance(view: OverviewInput, mustStay: ReadonlyMap<Machine, string>): Tolerance {
   if (mustStay.size === 0) {
     const isZoned = new Set(view.machines.map(({ zone }) => zone)).size > 1;
     const canLoseZone = isZoned && findIndispensable(view, ({ zone }) => zone).size === 0;
-    const detail = `Files would stay readable and writable${canLoseZone ? ", also without a whole zone" : ""}.`;
-    return create(ToleranceSchema, { canLoseAny: true, sentence: "Any one machine can fail now.", detail });
+    const detail = `Files would stay readable and writable${canLoseZone ? ", even if a whole zone failed" : ""}.`;
+    return create(ToleranceSchema, {
+      canLoseAny: true,
+      sentence: "The cluster can survive the loss of any one machine.",
+      detail,
+    });
   }
-  const present = view.machines.filter(({ liveness }) => liveness !== "away");
-  const names = namesOf([...mustStay.keys()]);
-  const nextStep = nextStepOf(view, present);
-  if (present.length === 1)
-    return create(ToleranceSchema, { sentence: `Everything depends on one machine, ${names}.`, ...nextStep });
-  const byReason = Map.groupBy(mustStay.keys(), (machine) => mustStay.get(machine) ?? "");
-  const reasons = [...byReason].map(([reason, machines]) =>
-    byReason.size === 1 && (machines.length === 1 || !reason.startsWith("it "))
-      ? `${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`
-      : `${namesOf(machines)}: ${reason}.`,
-  );
-  const isAll = mustStay.size >= present.length;
+  const online = view.machines.filter(({ liveness }) => liveness !== "away");
+  const nextStep = recoveryStep(view, online) ?? precautionStep(view, online);
+  if (online.length === 1)
+    return create(ToleranceSchema, { sentence: `Everything depends on one machine, ${namesOf(online)}.`, ...nextStep });
+  const byReason = Map.groupBy(mustStay.keys(), (machine) => mustStay.get(machine));
+  const reasons = [...byReason].map(([reason, machines]) => {
+    const subject =
+      machines.length === 1 ? namesOf(machines) : `one of ${byReason.size === 1 ? "them" : namesOf(machines)}`;
+    return `If ${subject} failed, ${reason}.`;
+  });
+  if (mustStay.size >= online.length) {
+    const sentence = "Every online machine is a single point of failure.";
+    return create(ToleranceSchema, { sentence, detail: reasons.join(" "), ...nextStep });
+  }
+  const predicate = mustStay.size === 1 ? "is a single point of failure" : "are single points of failure";
   return create(ToleranceSchema, {
-    sentence: isAll ? "No machine may fail now." : `${names} must not fail now.`,
-    detail: [...reasons, ...(isAll ? [] : ["Any one other machine can fail."])].join(" "),
+    sentence: `${namesOf([...mustStay.keys()])} ${predicate}.`,
+    detail: [...reasons, "The cluster can survive the loss of any other machine."].join(" "),
     ...nextStep,
   });
 }
@@ -116,53 +126,79 @@ function namesOf(machines: readonly Machine[]): string {
   return listFewWords(machines.map(({ name }) => name));
 }
 
-/** Returns the most useful next step. Current failures come before precautions. */
-function nextStepOf(
-  { machines, status }: OverviewInput,
-  present: readonly Machine[],
-): Partial<Pick<Tolerance, "nextStep" | "action" | "machineId" | "nodeId" | "isUrgent">> {
-  // Machines without a supervisor have the id 0.
-  const supervised = present.filter(({ machineId }) => machineId !== 0);
-  const forGateway =
-    supervised.filter(({ hasGateway }) => hasGateway).length < machinesWanted.gateway
-      ? supervised.find(({ hasGateway }) => !hasGateway)
-      : undefined;
-  const away = machines.filter(({ liveness }) => liveness === "away");
-  if (away[0] !== undefined) {
-    const { machineId } = away[0];
-    const nextStep = `Start ${namesOf(away)} again. What is lost permanently, remove and replace.`;
-    if (forGateway === undefined)
-      return { nextStep, isUrgent: true, ...(machineId === 0 ? {} : { action: "showMachine", machineId }) };
-    const withGateway = `${nextStep} Until then, make ${forGateway.name} a gateway.`;
-    return { nextStep: withGateway, isUrgent: true, action: "addGateway", machineId: forGateway.machineId };
+type NextStep = Partial<Pick<Tolerance, "nextStep" | "action" | "machineId" | "nodeId" | "isUrgent">>;
+
+/** Returns the next step that deals with a current failure, if there is one. */
+function recoveryStep({ machines, status }: OverviewInput, online: readonly Machine[]): NextStep | undefined {
+  const offline = machines.filter(({ liveness }) => liveness === "away");
+  const [firstOffline] = offline;
+  if (firstOffline !== undefined) {
+    const nextStep = `Restart ${namesOf(offline)}. If a machine is gone for good, remove it and add a new one.`;
+    const candidate = gatewayCandidate(online);
+    if (candidate !== undefined) {
+      const withGateway = `${nextStep} In the meantime, add the gateway role to ${candidate.name}.`;
+      return { nextStep: withGateway, isUrgent: true, action: "addGateway", machineId: candidate.machineId };
+    }
+    if (!isSupervised(firstOffline)) return { nextStep, isUrgent: true };
+    return { nextStep, isUrgent: true, action: "showMachine", machineId: firstOffline.machineId };
   }
-  const active = status.nodes.filter(({ intent }) => intent === Intent.ACTIVE);
-  const dead = active.find(({ liveness, drillIds }) => liveness === Liveness.DEAD && drillIds.length === 0);
-  if (dead !== undefined) {
-    const nextStep = `Start ${dead.name} again, or replace it.`;
-    return { nextStep, isUrgent: true, action: "showNode", nodeId: dead.nodeId };
-  }
-  if (status.nodes.some(({ drillIds }) => drillIds.length > 0))
-    return { nextStep: "Wait for the drill to end, or stop it." };
-  const lacking =
-    machinesWanted.master - present.filter(({ machineId, masterRole }) => machineId !== 0 || masterRole !== "").length;
-  if (lacking > 0)
+  const node = status.nodes.find(
+    ({ intent, liveness, drillIds }) => intent === Intent.ACTIVE && liveness === Liveness.DEAD && drillIds.length === 0,
+  );
+  if (node !== undefined)
     return {
-      nextStep: `Add ${lacking === 1 ? "one more machine" : "two more machines"}, and any one can fail.`,
-      action: "addMachine",
-      isUrgent: active.length < status.replication,
+      nextStep: `Restart ${node.name}, or replace it.`,
+      isUrgent: true,
+      action: "showNode",
+      nodeId: node.nodeId,
     };
+  if (status.nodes.some(({ drillIds }) => drillIds.length > 0))
+    return { nextStep: "Wait for the failure drill to end, or stop it." };
+  return undefined;
+}
+
+/** Returns the next step towards a cluster that can survive the loss of any one machine. */
+function precautionStep({ machines, status }: OverviewInput, online: readonly Machine[]): NextStep {
+  const possibleMasters = online.filter((machine) => isSupervised(machine) || machine.masterRole !== "");
+  const missingCount = machinesWanted.master - possibleMasters.length;
+  if (missingCount > 0)
+    return {
+      nextStep: `Add ${missingCount === 1 ? "one more machine" : "two more machines"} so that the cluster can survive the loss of any one machine.`,
+      action: "addMachine",
+      isUrgent: status.nodes.filter(({ intent }) => intent === Intent.ACTIVE).length < status.replication,
+    };
+  const supervised = online.filter(isSupervised);
   const forMaster = supervised.find(({ wantsMaster }) => !wantsMaster);
   if (forMaster !== undefined && supervised.filter(({ wantsMaster }) => wantsMaster).length < machinesWanted.master)
-    return { nextStep: `Make ${forMaster.name} a master.`, action: "addMaster", machineId: forMaster.machineId };
+    return {
+      nextStep: `Add the master role to ${forMaster.name}.`,
+      action: "addMaster",
+      machineId: forMaster.machineId,
+    };
+  const forGateway = gatewayCandidate(online);
   if (forGateway !== undefined)
-    return { nextStep: `Make ${forGateway.name} a gateway.`, action: "addGateway", machineId: forGateway.machineId };
+    return {
+      nextStep: `Add the gateway role to ${forGateway.name}.`,
+      action: "addGateway",
+      machineId: forGateway.machineId,
+    };
   const serving = servingGateways(machines);
-  const hidden = supervised.find(
+  const localOnly = supervised.find(
     (machine) => machine.condition?.isGatewayRunning === true && !serving.includes(machine),
   );
-  if (serving.length < machinesWanted.gateway && hidden !== undefined)
-    return { nextStep: `The gateway of ${hidden.name} answers only there. Start that machine with --host.` };
-  if (status.replication === 1) return { nextStep: "Keep more than one replica: holdfast admin replication 3" };
-  return { nextStep: "Wait while masters and replicas spread, and see to any problem that is listed." };
+  if (serving.length < machinesWanted.gateway && localOnly !== undefined)
+    return {
+      nextStep: `The gateway on ${localOnly.name} listens on localhost only. Restart that machine with --host.`,
+    };
+  if (status.replication === 1) return { nextStep: "Increase the number of replicas on the Settings page." };
+  return {
+    nextStep: "Wait for the masters and replicas to be redistributed, and resolve any problems that are listed.",
+  };
+}
+
+/** Returns a machine that could become a gateway, if the cluster has too few gateways. */
+function gatewayCandidate(online: readonly Machine[]): Machine | undefined {
+  const supervised = online.filter(isSupervised);
+  const hasEnough = supervised.filter(({ hasGateway }) => hasGateway).length >= machinesWanted.gateway;
+  return hasEnough ? undefined : supervised.find(({ hasGateway }) => !hasGateway);
 }

@@ -4,7 +4,7 @@ import { after } from "../../lib/time.ts";
 import type { ClusterNode } from "./model/cluster.ts";
 import type { Master } from "./model/masters.ts";
 
-/** Changes of the cluster's automatic work. */
+/** A change to the cluster's automatic repair or balancing. */
 export type HousekeepingChange = "pauseBalance" | "resumeBalance" | "pauseRepair" | "resumeRepair" | "acceptLoss";
 
 export type MachineChange = "addMaster" | "removeMaster" | "addGateway" | "removeGateway" | "remove";
@@ -25,7 +25,7 @@ export type AdminDialog =
 
 interface AdminDialogState {
   readonly dialog: AdminDialog | undefined;
-  /** Gets the focus when the dialog closes. */
+  /** The element that receives the focus when the dialog closes. */
   readonly returnTo: HTMLElement | undefined;
 }
 

@@ -1,6 +1,7 @@
-import { useState, type ReactNode } from "react";
-import { explainFailure } from "../../lib/failure.ts";
+import type { ReactNode } from "react";
+import { useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { admin } from "./admin-client.ts";
 import styles from "./local-nodes.module.css";
@@ -14,21 +15,9 @@ interface IdleLocalNodesProps {
 
 /** Lists the local nodes that are stopped, or removed but still running, with a button to start or stop each. */
 export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): ReactNode {
-  const [busyName, setBusyName] = useState<string>();
+  const toggle = useMutation({ mutationFn: startOrStop, onError: showFailure });
   const idle = idleProcesses(processes, cluster.nodes, cluster.lastNodeId);
   if (idle.length === 0) return null;
-  const change = async ({ name, nodeName, kind }: IdleProcess) => {
-    setBusyName(name);
-    try {
-      if (kind === "stopped") await admin.startLocalNode({ name });
-      else await admin.stopLocalNode({ name });
-      showToast(kind === "stopped" ? `${nodeName} was started` : `The removed node in the folder ${name} was stopped`);
-    } catch (thrown) {
-      const failure = explainFailure(thrown);
-      showToast(failure.title, { detail: failure.advice, isError: true });
-    }
-    setBusyName(undefined);
-  };
   return (
     <ul className={styles["stopped"]} aria-label="Stopped and removed nodes">
       {idle.map((process) => (
@@ -38,8 +27,8 @@ export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): Rea
           </span>
           <Button
             aria-label={process.kind === "removed" ? `Stop the removed node in the folder ${process.name}` : undefined}
-            disabled={busyName === process.name}
-            onClick={() => void change(process)}
+            disabled={toggle.isPending && toggle.variables.name === process.name}
+            onClick={() => toggle.mutate(process)}
           >
             {process.kind === "stopped" ? `Start ${process.nodeName}` : "Stop the removed node"}
           </Button>
@@ -49,15 +38,22 @@ export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): Rea
   );
 }
 
+async function startOrStop({ name, nodeName, kind }: IdleProcess): Promise<void> {
+  if (kind === "stopped") await admin.startLocalNode({ name });
+  else await admin.stopLocalNode({ name });
+  showToast(kind === "stopped" ? `${nodeName} was started` : `The removed node in the folder ${name} was stopped`);
+}
+
 function IdleText({ process: { name, nodeName, kind } }: { readonly process: IdleProcess }): ReactNode {
-  const folder = name === nodeName ? "" : `, in the folder ${name}`;
+  const folder = name === nodeName ? "" : ` (folder ${name})`;
   return kind === "stopped" ? (
     <>
-      ○ {nodeName} <span className={styles["muted"]}>is stopped on this machine{folder}</span>
+      ○ {nodeName} <span className={styles["muted"]}>is stopped on this machine{folder}.</span>
     </>
   ) : (
     <>
-      ✕ Folder {name} <span className={styles["muted"]}>its node was removed from the cluster, but still runs</span>
+      ✕ The node in the folder {name}{" "}
+      <span className={styles["muted"]}>was removed from the cluster but is still running.</span>
     </>
   );
 }

@@ -20,7 +20,7 @@ export function DrillNotices({ fleet }: { readonly fleet: Fleet | undefined }): 
   const drills = fleet?.drills ?? [];
   if (drills.length === 0) return null;
   return (
-    <ul className={styles["notices"]} aria-label="Failure drills that run">
+    <ul className={styles["notices"]} aria-label="Running failure drills">
       {drills.map((drill) => (
         <DrillNotice key={drill.drillId} drill={drill} />
       ))}
@@ -43,7 +43,7 @@ function DrillNotice({ drill }: { readonly drill: Fleet["drills"][number] }): Re
     <li>
       <p>
         <Shape tone="warn" /> Drill on {nameOf(drill.nodeId)}: {title}.{" "}
-        <span className={styles["muted"]}>Ends by itself in </span>
+        <span className={styles["muted"]}>Ends automatically in </span>
         <span data-testid="countdown" className={styles["countdown"]}>
           {countdown(drill.endsAtMs - now)}
         </span>

@@ -8,7 +8,7 @@ import type { FleetTask } from "./model/fleet.ts";
 import styles from "./task-line.module.css";
 import { useAdmin } from "./use-admin.ts";
 
-/** Shows the progress of a command for a node, why it waits, and a button to cancel it. */
+/** Shows the progress of a node's task, the reasons why it is waiting, and a button to cancel it. */
 export function TaskLine({ node, task }: { readonly node: ClusterNode; readonly task: FleetTask }): ReactNode {
   const { isStale } = useAdmin();
   const isDrain = task.kind === "drain";
@@ -42,7 +42,7 @@ export function TaskLine({ node, task }: { readonly node: ClusterNode; readonly 
           <Button onClick={() => openAdminDialog({ kind: "remove", node })}>Remove {node.name}…</Button>
         )}
         {task.replacedByNodeId === 0 && (
-          <Button onClick={() => openAdminDialog({ kind: "activate", node })}>{backWord(task)}</Button>
+          <Button onClick={() => openAdminDialog({ kind: "activate", node })}>{undoLabel(task)}</Button>
         )}
       </span>
     </div>
@@ -51,16 +51,15 @@ export function TaskLine({ node, task }: { readonly node: ClusterNode; readonly 
 
 function taskText(task: FleetTask, percent: number): string {
   if (task.kind === "maintenance")
-    return `May be away until ${formatClock(task.endsAtMs)}; nothing is repaired meanwhile.`;
-  if (task.kind === "failed") return "Declared dead: its replicas do not count.";
-  if (task.isSafeToRemove && task.replacedByNodeId > 0) return "Nothing depends on it any more; it is removed now.";
-  if (task.isSafeToRemove) return "Drained: it holds nothing that is needed.";
+    return `In maintenance until ${formatClock(task.endsAtMs)}. Its replicas are not replaced if it goes offline.`;
+  if (task.kind === "failed") return "This node’s replicas are treated as lost.";
+  if (task.isSafeToRemove && task.replacedByNodeId > 0) return "No data depends on this node, so it is being removed.";
+  if (task.isSafeToRemove) return "Drained. You can now remove this node.";
   const left = `${formatCount(task.copiesLeft)} of ${formatCount(task.copiesTotal)} replicas left (${formatBytes(task.bytesLeft)})`;
-  return `${percent} % · ${left}${task.remainingMs === 0 ? "" : ` · ${formatDuration(task.remainingMs)}`}`;
+  return `${percent} % drained · ${left}${task.remainingMs === 0 ? "" : ` · ${formatDuration(task.remainingMs)}`}`;
 }
 
-function backWord(task: FleetTask): string {
+function undoLabel(task: FleetTask): string {
   if (task.kind === "maintenance") return "End maintenance…";
-  if (task.kind === "failed") return "Take back…";
-  return task.isSafeToRemove ? "Take replicas again…" : "Cancel drain…";
+  return task.kind === "failed" || task.isSafeToRemove ? "Return to service…" : "Cancel drain…";
 }

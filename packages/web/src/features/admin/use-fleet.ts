@@ -20,7 +20,7 @@ export function useWeakest(): readonly Weakness[] {
   return usePolled("weakest", pollMs.weakest, load) ?? [];
 }
 
-/** The files with the fewest replicas. It asks only while `isWanted`, and forgets the answer afterwards. */
+/** Polls the files with the fewest replicas while `isWanted` is true. The result is discarded afterwards. */
 export function useFilesAtRisk(isWanted: boolean): ReturnType<typeof useQuery<ListFilesAtRiskResponse>> {
   return usePollingQuery<ListFilesAtRiskResponse>({
     queryKey: ["admin", "filesAtRisk", isWanted],
@@ -53,8 +53,8 @@ export function usePolled<Data>(
 }
 
 /**
- * `useQuery` for polling. It pauses while the cluster does not answer, because hanging requests would occupy the six
- * connections that a browser opens over HTTP/1.1, which other pages need for their scripts.
+ * A `useQuery` for polling. It pauses while the cluster is not responding. Otherwise, hanging requests would occupy the
+ * six connections that a browser opens over HTTP/1.1, and other pages could not load their scripts.
  */
 export function usePollingQuery<Data>(
   options: Parameters<typeof useQuery<Data>>[0],

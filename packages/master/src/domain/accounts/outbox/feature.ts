@@ -95,7 +95,7 @@ export const outboxFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveMessageSaved,
-    describe: () => "A message was kept in the outbox",
+    describe: () => "A message was stored in the outbox",
   }),
 
   defineQuery("listKeptMessages", { access: permittedByGateway, answer: listKeptMessages, files: "none" }),

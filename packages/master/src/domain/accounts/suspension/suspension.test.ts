@@ -56,6 +56,17 @@ test("only administrators and new accounts can sign in until an administrator co
   expect([bob, cy].map(maySignIn)).toEqual([true, false]);
 });
 
+test("the list of accounts marks suspended accounts, and counts neither expired nor suspended sessions", () => {
+  const activityOfBob = () => world.ask({ kind: "cluster" }, "listUsers", { withActivity: true }).activities[1];
+  const client = { channel: "cli", client: "", successfulAttempts: [], address: "" };
+  for (const lifetimeMs of [1000, 5000])
+    world.must({ kind: "startSession", tokenSha256: world.token(), userId: bob, lifetimeMs, ...client });
+  world.atMs += 2000;
+  expect(activityOfBob()).toMatchObject({ sessionCount: 1, isSuspended: false });
+  suspend();
+  expect(activityOfBob()).toMatchObject({ sessionCount: 0, isSuspended: true });
+});
+
 test("a share gives no access until its owner or an administrator confirms it", () => {
   suspend();
   expect([mayRead(bob, teamRootId), mayRead(cy, teamRootId), mayRead(cy, folderId)]).toEqual([true, false, false]);

@@ -84,7 +84,7 @@ export const teamsFeature = [
     ...teamEvent,
     evolve: evolveManagerAppointed,
     describe: ({ teamId, managerId }, tables) =>
-      `${profileName(tables, managerId)} appointed manager of ${userName(tables, teamId)}`,
+      `${profileName(tables, managerId)} was made manager of ${userName(tables, teamId)}`,
     changesAccess: true,
   }),
   defineEvent("teamFolderRemoved", {

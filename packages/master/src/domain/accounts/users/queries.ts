@@ -31,7 +31,15 @@ import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
-import { accountByEmail, languagesOf, personOf, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import {
+  accountByEmail,
+  isAccountSuspended,
+  languagesOf,
+  personOf,
+  usersSet,
+  usersTable,
+  type UserRecord,
+} from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -42,7 +50,7 @@ import { isInUse } from "./decide-people.ts";
 import { sessionsOf } from "./decide-sessions.ts";
 import { identitiesOf, userOfIdentity } from "./identities.ts";
 import { linkOfUser, userOfLink } from "./links.ts";
-import { sessionsSet, sessionTable, setupTable, type SessionRecord } from "./state.ts";
+import { sessionTable, setupTable, type SessionRecord } from "./state.ts";
 
 const listedUsersMax = 10_000;
 /** `listUsers` yields to other work after reading this many accounts. */
@@ -90,7 +98,7 @@ export function* listUsers(
     if (user === undefined) continue;
     const listed = withAccountSettings(tables, userToWire(userId, user, { withHash: false }));
     users.push({ ...listed, isInvited: !isInUse(tables, userId, user) });
-    if (request.withActivity) activities.push(activityOf(tables, userId, user));
+    if (request.withActivity) activities.push(activityOf(tables, userId, user, read.nowMs));
     if (users.length % sliceUsers === 0) yield;
   }
   const setup = tables.get(setupTable, []);
@@ -98,12 +106,13 @@ export function* listUsers(
   return create(ListUsersResponseSchema, { users, activities, needsSetup, index: read.index });
 }
 
-function activityOf(tables: TableReader, userId: number, user: UserRecord): UserActivity {
+function activityOf(tables: TableReader, userId: number, user: UserRecord, nowMs: number): UserActivity {
   return create(UserActivitySchema, {
     usedBytes: BigInt(usedBytes(tables, userId)),
     limits: messageOf(AccountLimitsSchema, limitsOf(tables, userId, user)),
     lastSignInAtMs: BigInt(user.lastSignInAtMs),
-    sessionCount: orderedCount(tables, sessionsSet(userId)),
+    sessionCount: validSessionsOf(tables, userId, nowMs).length,
+    isSuspended: isAccountSuspended(tables, user),
     invitationExpiresAtMs: BigInt(linkOfUser(tables, userId, "invitation")?.expiresAtMs ?? 0),
   });
 }
@@ -134,10 +143,17 @@ export function listSessions(
   request: ListSessionsRequest,
   read: QueryContext,
 ): ListSessionsResponse {
-  const sessions = sessionsOf(tables, requestInteger(request.userId, "user_id"))
-    .filter(({ session }) => session.expiresAtMs > read.nowMs && !isSuspended(tables, session))
-    .map(({ tokenSha256, session }) => sessionToWire(tokenSha256, session, read.nowMs));
+  const sessions = validSessionsOf(tables, requestInteger(request.userId, "user_id"), read.nowMs).map(
+    ({ tokenSha256, session }) => sessionToWire(tokenSha256, session, read.nowMs),
+  );
   return create(ListSessionsResponseSchema, { sessions, index: read.index });
+}
+
+/** Expired and suspended sessions can still have rows, so this filters them out. */
+function validSessionsOf(tables: TableReader, userId: number, nowMs: number): ReturnType<typeof sessionsOf> {
+  return sessionsOf(tables, userId).filter(
+    ({ session }) => session.expiresAtMs > nowMs && !isSuspended(tables, session),
+  );
 }
 
 /** Converts an account to its message. The password hash is included only for signing in. */

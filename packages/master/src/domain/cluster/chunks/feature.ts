@@ -90,7 +90,7 @@ export const chunksFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveReplicaSearchEnded,
-    describe: () => "After the recovery, every node was searched for chunks that files lack",
+    describe: () => "After the recovery, every node was searched for missing chunks",
   }),
 ];
 

@@ -21,7 +21,7 @@ export const machinesFeature = [
     ...unannounced,
     since: "first",
     evolve: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient }),
-    describe: () => "Backups are encrypted for a new key",
-    timeline: ({ recipient }) => ({ kind: "change", detail: `its public part ends in ${recipient.slice(-8)}` }),
+    describe: () => "The backup key was changed",
+    timeline: ({ recipient }) => ({ kind: "change", detail: `the new public key ends in ${recipient.slice(-8)}` }),
   }),
 ];

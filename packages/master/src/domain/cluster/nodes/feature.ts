@@ -131,7 +131,7 @@ export const nodesFeature = [
     since: "first",
     evolve: (tables, { kind: _kind, nodeId, ...fields }) => changeNode(tables, nodeId, fields),
     describe: (event, tables) =>
-      `Node ${nodeName(tables, event.nodeId)} is at ${event.address}, with room for ${formatBytes(event.capacityBytes)}`,
+      `Node ${nodeName(tables, event.nodeId)} is at ${event.address}, with a capacity of ${formatBytes(event.capacityBytes)}`,
   }),
   defineEvent("nodeDown", {
     ...aboutNode,
@@ -141,7 +141,7 @@ export const nodesFeature = [
       if (drillId === 0 && nodeOf(tables, nodeId).intent !== nodeIntent.maintenance) noteFlap(tables, nodeId, atMs);
       changeNode(tables, nodeId, { isDown: true, downReason: reason, changedAtMs: atMs });
     },
-    describe: (event, tables) => `${nodeName(tables, event.nodeId)} stopped answering`,
+    describe: (event, tables) => `${nodeName(tables, event.nodeId)} went offline`,
     timeline: ({ nodeId, reason }, tables) => {
       const isExpected = tables.get(nodeTable, [nodeId])?.intent === nodeIntent.maintenance;
       return { kind: "failure", severity: isExpected ? "info" : "critical", nodeId, detail: reason };
@@ -152,7 +152,7 @@ export const nodesFeature = [
     since: "first",
     evolve: (tables, { nodeId }, { atMs }) =>
       changeNode(tables, nodeId, { isDown: false, downReason: "", changedAtMs: atMs }),
-    describe: (event, tables) => `${nodeName(tables, event.nodeId)} is back`,
+    describe: (event, tables) => `${nodeName(tables, event.nodeId)} is back online`,
     timeline: ({ nodeId }) => ({ kind: "failure", severity: "ok", nodeId }),
   }),
   defineEvent("nodeLabelled", {
@@ -171,14 +171,14 @@ export const nodesFeature = [
         details: detailsOf(context, { reason, copiesTotal }),
       }),
     describe: (event, tables) =>
-      `Node ${nodeName(tables, event.nodeId)} began to drain its ${replicasText(event.copiesTotal)}${because(event.reason)}`,
+      `Node ${nodeName(tables, event.nodeId)} started draining its ${replicasText(event.copiesTotal)}${because(event.reason)}`,
   }),
   defineEvent("nodeDrained", {
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId }) =>
       changeIntent(tables, nodeId, { intent: nodeIntent.drained, details: tables.get(intentDetailsTable, [nodeId]) }),
-    describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} is drained: nothing on it is needed any more`,
+    describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} is drained and can be removed`,
   }),
   defineEvent("nodeActivated", {
     ...aboutNode,
@@ -205,8 +205,13 @@ export const nodesFeature = [
     since: "first",
     evolve: (tables, { nodeId, reason }, context) =>
       changeIntent(tables, nodeId, { intent: nodeIntent.failed, details: detailsOf(context, { reason }) }),
-    describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} was declared failed${because(event.reason)}`,
-    timeline: ({ nodeId }) => ({ kind: "failure", severity: "warning", nodeId, detail: "its replicas do not count" }),
+    describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} was marked as failed${because(event.reason)}`,
+    timeline: ({ nodeId }) => ({
+      kind: "failure",
+      severity: "warning",
+      nodeId,
+      detail: "its replicas are treated as lost",
+    }),
   }),
   defineEvent("nodeRemoved", {
     ...aboutNode,
@@ -224,8 +229,7 @@ export const nodesFeature = [
     since: "first",
     evolve: onReplaced,
     describe: (event, tables) => `Node ${event.retiredName} is being replaced by ${nodeName(tables, event.byNodeId)}`,
-    timeline: (event) =>
-      nodeChange(event, `it hands over ${replicasText(event.copiesTotal)}, and is removed afterwards`),
+    timeline: (event) => nodeChange(event, `it will be removed after moving its ${replicasText(event.copiesTotal)}`),
   }),
   defineEvent("drillStarted", {
     ...aboutNode,
@@ -245,7 +249,7 @@ export const nodesFeature = [
     describe: (event, tables) => {
       const drill = tables.get(drillTable, [event.drillId]);
       const where = drill === undefined ? "" : ` on ${nodeName(tables, drill.nodeId)}`;
-      return `The drill${where} ${event.reason === "stopped" ? "was stopped" : "is over"}`;
+      return `The drill${where} ${event.reason === "stopped" ? "was stopped" : "has ended"}`;
     },
     timeline: ({ drillId }, tables) => nodeChange({ nodeId: tables.get(drillTable, [drillId])?.nodeId ?? 0 }),
     changes: ({ drillId }, tables) => [{ kind: "node", nodeId: tables.get(drillTable, [drillId])?.nodeId ?? 0 }],
@@ -254,7 +258,7 @@ export const nodesFeature = [
     ...aboutNode,
     since: "first",
     evolve: onReplicationChanged,
-    describe: (event) => `Every chunk gets ${replicasText(event.replication)} from now on`,
+    describe: (event) => `Replication was set to ${replicasText(event.replication)} of every chunk`,
     timeline: clusterChange,
     changes: () => [{ kind: "placement" }],
   }),
@@ -265,7 +269,7 @@ export const nodesFeature = [
       tables.set(housekeepingTable, [], { isBalancePaused, isRepairPaused, isMassLossAccepted }),
     describe: (event) => {
       const state = (isPaused: boolean): string => (isPaused ? "paused" : "on");
-      const massLoss = event.isMassLossAccepted ? "; repair goes on in spite of a mass loss" : "";
+      const massLoss = event.isMassLossAccepted ? "; repair continues although many nodes are offline" : "";
       return `Balancing is ${state(event.isBalancePaused)}, repair is ${state(event.isRepairPaused)}${massLoss}`;
     },
     timeline: clusterChange,
@@ -325,8 +329,8 @@ export const nodesFeature = [
 
 const activatedWords = new Map([
   ["cancelled", "drain cancelled"],
-  ["maintenance-over", "maintenance is over"],
-  ["readmitted", "the declared failure was taken back"],
+  ["maintenance-over", "maintenance has ended"],
+  ["readmitted", "no longer marked as failed"],
 ]);
 
 function describeDrill(drill: EventOf<"drillStarted">, tables: TableReader): string {

@@ -43,8 +43,8 @@ export const operationsFeature = [
     ...unannounced,
     since: "first",
     evolve: (tables, _event, { atMs }) => setCounter(tables, counters.repairBeganAtMs, atMs),
-    describe: () => "Repair began",
-    timeline: ({ chunkCount }) => ({ kind: "repair", detail: `${chunksText(chunkCount)} short of a replica` }),
+    describe: () => "Repair started",
+    timeline: ({ chunkCount }) => ({ kind: "repair", detail: `${chunksText(chunkCount)} with too few replicas` }),
   }),
   defineEvent("repairEnded", {
     ...unannounced,
@@ -56,7 +56,7 @@ export const operationsFeature = [
     describe: ({ missingCount }, tables) =>
       missingCount === 0
         ? `Repair ended: every chunk has ${replicasText(replicationOf(tables))}`
-        : `Repair ended, but no replica can be read of ${chunksText(missingCount)}`,
+        : `Repair ended, leaving ${chunksText(missingCount)} without a readable replica`,
     timeline: ({ durationMs, missingCount }) => ({
       kind: "repair",
       severity: missingCount === 0 ? "ok" : "critical",
@@ -70,16 +70,16 @@ export const operationsFeature = [
     describe: (event, tables) => {
       const name = `${event.name}${onMachine(tables, machineOf(tables, event.machineId), event.name)}`;
       // A process exits with code 0 after SIGTERM.
-      const what = event.reason === "exit code 0" ? "was stopped from outside" : "crashed";
+      const what = event.reason === "exit code 0" ? "was stopped by another process" : "crashed";
       const times = event.count > 1 ? ` ${event.count} times` : "";
-      return `${name} ${what}${times} and was ${event.isRestarted ? "" : "not "}started again`;
+      return `${name} ${what}${times} and was ${event.isRestarted ? "" : "not "}restarted`;
     },
     timeline: ({ machineId, name, reason, isRestarted, ageMs }, tables) => ({
       kind: "failure",
       severity: isRestarted ? "warning" : "critical",
       machineId,
       nodeId: nodeOfProcess(tables, machineId, name),
-      detail: ageMs > crashDelayMs ? `${reason}; ${spanText(ageMs)} before it could be reported` : reason,
+      detail: ageMs > crashDelayMs ? `${reason}; reported ${spanText(ageMs)} later` : reason,
     }),
   }),
 ];
@@ -146,9 +146,9 @@ export function masterName(tables: TableReader, masterId: number): string {
 }
 
 function causeWords(tables: TableReader, { masterId, previousLeaderId, cause }: EventOf<"leaderElected">): string {
-  if (previousLeaderId === 0) return "after its start";
+  if (previousLeaderId === 0) return "it had just started and found no leader";
   if (previousLeaderId === masterId) return "it had lost its majority";
-  return `${masterName(tables, previousLeaderId)} ${cause === "transfer" ? "handed over" : "fell silent"}`;
+  return `${masterName(tables, previousLeaderId)} ${cause === "transfer" ? "transferred leadership" : "stopped responding"}`;
 }
 
 function onMachine(tables: TableReader, machine: MachineRow | undefined, processName: string): string {

@@ -29,7 +29,7 @@ export const setupFeature = [
     timeline: () => ({
       kind: "failure",
       severity: "warning",
-      detail: "any later changes that only the lost masters knew are gone",
+      detail: "later changes that were stored only on the lost masters are lost",
     }),
   }),
   defineEvent("rollbackNoted", {
@@ -51,7 +51,7 @@ export const setupFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveTrashRetention,
-    describe: () => "The time was noted for the trash",
+    describe: () => "The current time was recorded for trash expiry",
   }),
   defineEvent("retentionLimitChanged", {
     ...unannounced,
@@ -64,7 +64,7 @@ export const setupFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveFeatureLevelRaised,
-    describe: () => "Feature level raised",
+    describe: () => "New features were enabled (feature level raised)",
     // The upgrade reviews all links, because earlier releases did not stop them.
     changesAccess: true,
   }),

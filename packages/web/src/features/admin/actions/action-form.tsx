@@ -18,13 +18,13 @@ import {
 import { ReplaceForm } from "./replace-form.tsx";
 import { WhatIf } from "./what-if.tsx";
 
-/** Shows the open dialog. In a separate chunk that loads after the page. */
+/** Shows the open dialog. This module is loaded lazily, after the page. */
 export function AdminDialogs(): ReactNode {
   const dialog = useAdminDialog((state) => state.dialog);
   return dialog && <ActionForm request={dialog} />;
 }
 
-/** The form of an action: a dialog, or part of the page below `InlineForm`. */
+/** Shows the form for an action, as a dialog or, inside `InlineForm`, as part of the page. */
 export function ActionForm({ request }: { readonly request: AdminDialog }): ReactNode {
   switch (request.kind) {
     case "drain":
@@ -57,7 +57,7 @@ export function ActionForm({ request }: { readonly request: AdminDialog }): Reac
       return <AddNodeForm />;
     case "whatIf":
       return (
-        <FormFrame title="What if they died now?" text="Computed from where the replicas are. Nothing is changed.">
+        <FormFrame title="Simulate a failure" text="See what would happen if nodes failed now. Nothing is changed.">
           <WhatIf startWith={request} />
         </FormFrame>
       );

@@ -16,14 +16,14 @@ export function ActionList({ actions }: { readonly actions: readonly Action[] })
   const list = useRef<HTMLUListElement>(null);
   const onDone = () => {
     setOpenTitle(undefined);
-    // The focused row may disappear, as when "Drain" is replaced by "Cancel the drain", so the list takes the focus.
+    // The focused row may disappear, as when "Drain" is replaced by "Cancel drain", so the list takes the focus.
     list.current?.focus({ preventScroll: true });
   };
-  // The rows are hidden rather than unmounted, so that a brief outage loses no input and no token that is shown only
-  // once.
+  // The rows are hidden rather than unmounted, so that a brief outage does not discard what the user has typed, or a
+  // join token that is shown only once.
   return (
     <InlineForm value={onDone}>
-      {isStale && <p className={styles["withheld"]}>Actions are withheld until the cluster answers.</p>}
+      {isStale && <p className={styles["withheld"]}>Actions are unavailable until the cluster responds.</p>}
       <ul ref={list} className={styles["list"]} tabIndex={-1} aria-label="Actions" hidden={isStale}>
         {actions.map((action) => (
           <Row
@@ -76,8 +76,8 @@ function Row({ action, isOpen, onToggle }: RowProps): ReactNode {
 function useEffectText({ question, effect }: Action): string {
   const { prediction, failure } = usePrediction(question);
   if (question !== undefined && prediction !== undefined && prediction.refusal !== "")
-    return `Not now: ${firstSentence(prediction.refusal)}`;
+    return `Not possible now: ${firstSentence(prediction.refusal)}`;
   if (typeof effect === "string") return effect;
-  if (failure !== undefined) return `Its effect is not known: ${firstSentence(failure.title)}`;
-  return prediction === undefined ? "Computing its effect…" : effect(prediction);
+  if (failure !== undefined) return `Could not predict the effect: ${firstSentence(failure.title)}`;
+  return prediction === undefined ? "Predicting the effect…" : effect(prediction);
 }

@@ -30,7 +30,7 @@ import type { AdminView } from "../use-admin.ts";
 import { replaceCommand, rolesCommand } from "./commands.ts";
 import { questionOf } from "./use-prediction.ts";
 
-/** Something that can be done to a machine or node now. */
+/** An action that is currently available for a machine or node. */
 export interface Action {
   /** Unique in its list. */
   readonly title: string;
@@ -38,7 +38,8 @@ export interface Action {
   /** The form that carries out the action. */
   readonly request: AdminDialog;
   /**
-   * What to predict while the form is still closed, using its default values. A refusal is shown instead of the effect.
+   * The prediction to request while the form is closed, based on the form's default values. If the command would be
+   * refused, the reason is shown instead of the effect.
    */
   readonly question?: FleetQuestion;
   /** The effect in a few words. A function receives the prediction, so it requires `question`. */
@@ -46,10 +47,10 @@ export interface Action {
 }
 
 const undoWords: Readonly<Partial<Record<ClusterNode["intent"], Pick<Action, "title" | "effect">>>> = {
-  draining: { title: "Cancel the drain", effect: "What has moved stays where it is" },
-  drained: { title: "Take replicas again", effect: "New uploads and balancing fill it again" },
-  maintenance: { title: "End maintenance", effect: "If it is away, its replicas are repaired" },
-  failed: { title: "Take back", effect: "Its replicas count as soon as it reports them" },
+  draining: { title: "Cancel drain", effect: "Replicas that have already moved stay on their new nodes" },
+  drained: { title: "Return to service", effect: "The node stores new replicas again" },
+  maintenance: { title: "End maintenance", effect: "If the node is offline, repair replaces its replicas" },
+  failed: { title: "Return to service", effect: "Its replicas are used again as soon as the node reports them" },
 };
 
 /** Lists the actions that a node currently allows, the least dangerous first. */
@@ -58,9 +59,10 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
   const isReplaced = view.fleet?.tasks.some((task) => task.nodeId === nodeId && task.replacedByNodeId > 0) === true;
   const undo = isReplaced ? undefined : undoWords[intent];
   const absence = (prediction: Prediction) => absenceText(prediction, view.cluster.replication);
-  // A prediction counts all that would have to be copied, also for other nodes.
+  // A prediction counts everything that would be copied, including repairs that are already pending.
   const isOtherRepairDue = view.cluster.repair.leftBytes > 0 && node.liveness !== "dead";
-  const moved = (it: Prediction) => `${copyText(it)}${isOtherRepairDue ? ", including the repair that is due" : ""}`;
+  const moved = (prediction: Prediction) =>
+    `${copyText(prediction)}${isOtherRepairDue ? ", including pending repairs" : ""}`;
   const drill = { nodeId, kind: DrillKind.STOP, durationMs: BigInt(minuteMs), delayMs: 200 };
   const maintenance = { nodeId, durationMs: BigInt(30 * minuteMs), reason: "", isForced: false };
   return present([
@@ -70,7 +72,8 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
       icon: Upload,
       request: { kind: "drain", node },
       question: questionOf({ case: "drainNode", value: { nodeId, reason: "" } }),
-      effect: (it) => (it.bytesToCopy === 0 ? "Nothing has to move" : `Moves to other nodes: ${moved(it)}`),
+      effect: (prediction) =>
+        prediction.bytesToCopy === 0 ? "No data has to move" : `Moves its data to other nodes: ${moved(prediction)}`,
     },
     intent === "active" && {
       title: "Maintenance",
@@ -84,13 +87,14 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
       icon: ArrowLeftRight,
       request: { kind: "replace", node },
       question: questionOf(replaceCommand(nodeId)),
-      effect: (it) => `A new node takes its name${it.bytesToCopy === 0 ? "" : ` and ${moved(it)}`}`,
+      effect: (prediction) =>
+        `A new node takes over its name${prediction.bytesToCopy === 0 ? "" : ` and its data: ${moved(prediction)}`}`,
     },
     {
       title: "Zone and rack",
       icon: MapPin,
       request: { kind: "label", node },
-      effect: "Replicas spread over zones first",
+      effect: "Replicas are spread across zones where possible",
     },
     scrubAction([node]),
     {
@@ -98,15 +102,16 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
       icon: Zap,
       request: { kind: "drill", node },
       question: questionOf({ case: "startDrill", value: drill }),
-      effect: (it) => `${absence(it)}. Ends by itself.`,
+      effect: (prediction) => `${absence(prediction)}. The drill ends automatically.`,
     },
     processAction(view, node, absence),
     intent !== "failed" && {
-      title: "Declare dead",
+      title: "Mark as failed",
       icon: CircleOff,
       request: { kind: "fail", node },
       question: questionOf({ case: "failNode", value: { nodeId, reason: "", isForced: false } }),
-      effect: (it) => (it.isRepairable ? `Repair starts at once, and copies ${copyText(it)}` : cannotRepair),
+      effect: (prediction) =>
+        prediction.isRepairable ? `Repair starts immediately and copies ${copyText(prediction)}` : cannotRepair,
     },
     {
       title: "Remove",
@@ -122,7 +127,7 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
 export function actionsOfMachine(view: AdminView, machine: Machine): readonly Action[] {
   const { machineId, masterIds, masterRole, nodeIds } = machine;
   const nodes = nodesOf(view, machine);
-  // A machine without a supervisor has the id 0. Nothing could change its roles or remove it as a whole.
+  // A machine without a supervisor has the id 0. Only a supervisor can change a machine's roles or remove it.
   const isSupervised = machineId !== 0;
   const [only] = nodes.length === 1 ? nodes : [];
   const ofNode = only === undefined ? present([scrubAction(nodes)]) : actionsOfNode(view, only);
@@ -142,33 +147,33 @@ export function actionsOfMachine(view: AdminView, machine: Machine): readonly Ac
       title: "Add a node",
       icon: Plus,
       request: { kind: "addNode" },
-      effect: "One more node on the same disk",
+      effect: "Starts an additional node on the same disk",
     },
     successor !== undefined && {
-      title: "Hand over leadership",
+      title: "Transfer leadership",
       icon: Star,
       request: { kind: "transfer", master: successor },
-      effect: `${successor.name} leads from then on; no request fails`,
+      effect: `${successor.name} becomes the leader without interrupting requests`,
     },
     isSupervised &&
       (machine.wantsMaster
-        ? role("removeMaster", { title: "Take its master away", icon: Network, effect: withoutMasterText(view) })
+        ? role("removeMaster", { title: "Remove master role", icon: Network, effect: withoutMasterText(view) })
         : role("addMaster", {
-            title: "Make it a master",
+            title: "Add master role",
             icon: Network,
-            effect: "It gets the metadata and the cluster’s keys",
+            effect: "The machine receives the metadata and the cluster’s keys",
           })),
     isSupervised &&
       (machine.hasGateway
         ? role("removeGateway", {
-            title: "Take its gateway away",
+            title: "Remove gateway role",
             icon: LogIn,
-            effect: "People need another address then",
+            effect: "Users must switch to another gateway’s URL",
           })
         : role("addGateway", {
-            title: "Make it a gateway",
+            title: "Add gateway role",
             icon: LogIn,
-            effect: "It serves this page, and gets the cluster’s keys",
+            effect: "The machine serves the web app and receives the cluster’s keys",
           })),
     isSupervised && {
       title: "Remove",
@@ -180,24 +185,28 @@ export function actionsOfMachine(view: AdminView, machine: Machine): readonly Ac
   ]);
 }
 
-const cannotRepair = "The other nodes could not make up for it";
+const cannotRepair = "The remaining nodes could not restore all replicas";
 
+/** With fewer masters than this, the cluster cannot elect a new leader after a failure. */
+const faultTolerantMastersMin = 3;
 function withoutMasterText({ overview }: AdminView): string {
   const leftCount = overview.machines.filter(({ wantsMaster }) => wantsMaster).length - 1;
-  const left = formatItems(leftCount, "machine keeps", "machines keep");
-  return `${left} a master${leftCount < 3 ? ": the cluster stops if the leader fails" : "; any one can fail"}`;
+  const consequence =
+    leftCount < faultTolerantMastersMin ? "the cluster stops if the leader fails" : "any one of them can fail";
+  return `${formatItems(leftCount, "master remains", "masters remain")}, so ${consequence}`;
 }
 
 function removalText(prediction: Prediction): string {
-  if (prediction.bytesToCopy === 0) return "It leaves permanently; nothing depends on it";
-  return prediction.isRepairable ? `It leaves permanently; repair copies ${copyText(prediction)}` : cannotRepair;
+  if (prediction.bytesToCopy === 0) return "Removes it permanently; no data depends on it";
+  return prediction.isRepairable ? `Removes it permanently; repair copies ${copyText(prediction)}` : cannotRepair;
 }
 
 function scrubAction(nodes: readonly ClusterNode[]): Action | false {
-  const heard = nodes.filter(({ isSilent }) => !isSilent);
-  const usedBytes = sumOf(heard, (node) => node.usedBytes);
-  const effect = `Reads ${formatBytes(usedBytes)} and checks it`;
-  return heard.length > 0 && { title: "Scrub", icon: ScanSearch, request: { kind: "scrub", nodes: heard }, effect };
+  const reporting = nodes.filter(({ isSilent }) => !isSilent);
+  const usedBytes = sumOf(reporting, (node) => node.usedBytes);
+  const effect = `Verifies the checksums of ${formatBytes(usedBytes)} of replicas`;
+  const request = { kind: "scrub", nodes: reporting } as const;
+  return reporting.length > 0 && { title: "Scrub", icon: ScanSearch, request, effect };
 }
 
 /** Returns the action that starts or stops a node. Only the local nodes of `npm start` have one. */
@@ -210,7 +219,7 @@ function processAction({ localNodes }: AdminView, node: ClusterNode, absence: Ac
       title: "Start",
       icon: Play,
       request: { kind: "startLocal", node, processName },
-      effect: "It comes back with the replicas on its disk",
+      effect: "The node comes back online with its existing replicas",
     };
   return {
     title: "Stop",

@@ -8,7 +8,7 @@ import { FormFrame } from "./command-form.tsx";
 import styles from "./form.module.css";
 import { Problem } from "./problem.tsx";
 
-/** Starts one more node on the machine of `npm start`, and waits until it has joined. */
+/** Starts an additional node on the machine that runs `npm start`, and waits until it has joined. */
 export function AddNodeForm(): ReactNode {
   const { cluster } = useAdmin();
   const { mutate, data, error, isPending } = useMutation({ mutationFn: () => admin.startLocalNode({}) });
@@ -21,12 +21,13 @@ export function AddNodeForm(): ReactNode {
   return (
     <FormFrame
       title="Add a node on this machine"
-      text="Its folder lies beside those of the other nodes, on the same disk: good for trying things out. For more room or safety, add a machine."
+      text="The new node uses the same disk as the other nodes, so it is useful only for testing. To get more space or protection, add a machine."
       button={data === undefined ? button : undefined}
     >
       <p className={styles["waiting"]} role="status">
         {data !== undefined && <Shape tone={isLive ? "ok" : "unknown"} />}
-        {data !== undefined && `${data.name} ${isLive ? "has joined and is live." : "was started; waiting for it…"}`}
+        {data !== undefined &&
+          `${data.name} ${isLive ? "has joined and is online." : "was started. Waiting for it to join…"}`}
       </p>
       <Problem text={problemOf(error)} />
     </FormFrame>

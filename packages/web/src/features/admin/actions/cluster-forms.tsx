@@ -14,37 +14,37 @@ interface Housekeeping extends Record<"title" | "text" | "verb" | "done", string
 const housekeeping: Readonly<Record<HousekeepingChange, Housekeeping>> = {
   pauseBalance: {
     title: "Pause balancing",
-    text: "Nodes stay as full as they are until you resume it. Repair and drains go on.",
+    text: "Holdfast stops evening out disk usage between nodes until you resume balancing. Repairs and drains continue.",
     verb: "Pause balancing",
     done: "Balancing is paused",
     value: { isBalancePaused: true },
   },
   resumeBalance: {
     title: "Resume balancing",
-    text: "Replicas move again from full nodes to emptier ones.",
+    text: "Holdfast moves replicas from fuller nodes to emptier nodes again.",
     verb: "Resume balancing",
-    done: "Balancing goes on",
+    done: "Balancing was resumed",
     value: { isBalancePaused: false },
   },
   pauseRepair: {
     title: "Pause repair",
-    text: "Chunks that are short of replicas stay so until you resume it. Another failure meanwhile weighs more.",
+    text: "Missing replicas are not replaced until you resume repair. This increases the risk of losing data if another node fails.",
     verb: "Pause repair",
     done: "Repair is paused",
     value: { isRepairPaused: true },
   },
   resumeRepair: {
     title: "Resume repair",
-    text: "Chunks that are short of replicas get new ones, the most endangered first.",
+    text: "Holdfast replaces missing replicas, starting with the chunks that have the fewest.",
     verb: "Resume repair",
-    done: "Repair goes on",
+    done: "Repair was resumed",
     value: { isRepairPaused: false },
   },
   acceptLoss: {
-    title: "Repair although many nodes vanished",
-    text: "Repair stopped because a large share of the nodes vanished together, which is more often a network fault than a loss. Go on only when you know that they stay away.",
+    title: "Repair while many nodes are offline",
+    text: "Repair stopped because many nodes went offline at the same time, which usually indicates a network fault. Continue only if you know that these nodes will not come back soon.",
     verb: "Repair anyway",
-    done: "Repair goes on",
+    done: "Repair was resumed",
     value: { isMassLossAccepted: true },
   },
 };
@@ -64,15 +64,15 @@ export function ScrubForm({ nodes }: { readonly nodes: readonly ClusterNode[] })
     if (unreachedNodes.length === 0) return;
     const message = `${listFewWords(unreachedNodes)} could not be reached`;
     if (startedCount === 0) throw new HoldfastError("precondition", `${message}. No scrub was started.`);
-    showToast(message, { detail: "The other nodes scrub now.", isError: true });
+    showToast(message, { detail: "The scrub has started on the other nodes.", isError: true });
   };
   return (
     <CommandForm
       title="Scrub now"
-      text="Every replica is read and compared with its checksums, and damaged ones are replaced. It pauses while people keep a node busy."
-      verb="Start the scrub"
+      text="A scrub reads every replica, verifies its checksums and replaces it if it is damaged. The scrub pauses while a node is busy with user requests."
+      verb="Start scrub"
       perform={perform}
-      done="The scrub has begun"
+      done="The scrub has started"
     />
   );
 }
@@ -81,11 +81,11 @@ export function ScrubForm({ nodes }: { readonly nodes: readonly ClusterNode[] })
 export function TransferForm({ master: { masterId, name } }: { readonly master: Master }): ReactNode {
   return (
     <CommandForm
-      title={`Let ${name} lead`}
-      text="Changes wait for a moment, and none fails. The nodes then report to the new leader, which takes a few seconds."
-      verb={`Hand over to ${name}`}
+      title={`Transfer leadership to ${name}`}
+      text="Changes are delayed briefly, but none will fail. The nodes then take a few seconds to report to the new leader."
+      verb={`Transfer leadership`}
       perform={() => fleetControl.transferLeadership({ masterId })}
-      done={`${name} leads now`}
+      done={`${name} is now the leader`}
     />
   );
 }

@@ -24,7 +24,7 @@ interface FormFrameProps {
   readonly title: string;
   /** The explanation above the fields. */
   readonly text: string;
-  /** The submit button. It is absent when there is nothing left to do. */
+  /** The submit button. Omit it once the form has been completed. */
   readonly button?: ReactNode;
   readonly children: ReactNode;
 }
@@ -59,7 +59,7 @@ export function FormFrame({ title, text, button, children }: FormFrameProps): Re
 }
 
 interface CommandFormProps extends Pick<FormFrameProps, "title" | "text"> {
-  /** Label of the button. */
+  /** The label of the submit button. */
   readonly verb: string;
   readonly isDangerous?: boolean;
   /** The command to predict and execute. */
@@ -68,13 +68,13 @@ interface CommandFormProps extends Pick<FormFrameProps, "title" | "text"> {
   readonly question?: FleetQuestion;
   /** What to execute instead of `command`. */
   readonly perform?: () => Promise<unknown>;
-  /** The command moves no replicas, so the prediction is shown only if it is a refusal. */
+  /** Set this if the command moves no replicas. The prediction is then shown only if the command would be refused. */
   readonly leavesReplicas?: boolean;
-  /** Message after success. */
+  /** The toast that is shown after success. */
   readonly done: string;
   /** The user must type this text to enable the button. */
   readonly wordToType?: string;
-  /** Offered if the command is refused but can be forced. */
+  /** A checkbox that is offered if the command would be refused but can be forced. */
   readonly force?: { readonly label: string; readonly isOn: boolean; readonly onChange: (isOn: boolean) => void };
   readonly children?: ReactNode;
 }
@@ -127,7 +127,7 @@ export function CommandForm(props: CommandFormProps): ReactNode {
         )}
         {props.wordToType !== undefined && isAllowed && (
           <TextField
-            label={`Type ${props.wordToType} to go on`}
+            label={`Type ${props.wordToType} to confirm`}
             value={typed}
             spellCheck={false}
             autoComplete="off"

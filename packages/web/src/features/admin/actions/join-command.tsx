@@ -2,10 +2,9 @@ import { dayMs, hourMs, minuteMs } from "@holdfast/base";
 import { useContext, type ReactNode } from "react";
 import { formatDuration } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
-import { Button } from "../../../ui/button.tsx";
 import { NodeNames } from "../node-names.ts";
+import { CommandBlock } from "../parts/command-block.tsx";
 import { Shape } from "../parts/state-mark.tsx";
-import { useCopy } from "../parts/use-copy.tsx";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./form.module.css";
 
@@ -27,7 +26,6 @@ export interface IssuedToken {
 /** Shows the command to copy, and whether a node has joined with it. */
 export function JoinCommand({ issued }: { readonly issued: IssuedToken }): ReactNode {
   const { fleet } = useAdmin();
-  const copy = useCopy(issued.command);
   const nameOf = useContext(NodeNames);
   const token = fleet?.joinTokens.find(({ joinTokenId }) => joinTokenId === issued.joinTokenId);
   // The id is 0 until a node has used the token.
@@ -35,25 +33,15 @@ export function JoinCommand({ issued }: { readonly issued: IssuedToken }): React
   return (
     <>
       <p className={styles["muted"]}>
-        Type this on the new machine, in a copy of this repository. It works once, and is not shown again.
+        Run this command on the new machine, in a clone of the Holdfast repository. It works once and won’t be shown
+        again.
       </p>
-      <code className={styles["command"]} data-testid="join-command" tabIndex={0}>
-        {issued.command}
-      </code>
-      <div className={styles["row"]}>
-        <Button onClick={copy.onClick}>
-          {copy.icon}
-          Copy the command
-        </Button>
-        <span className={styles["muted"]} role="status">
-          {copy.message}
-        </span>
-      </div>
+      <CommandBlock command={issued.command} testId="join-command" />
       <p className={styles["waiting"]} role="status">
         <Shape tone={joinedId > 0 ? "ok" : "unknown"} />
         {joinedId > 0
           ? `${nameOf(joinedId)} has joined.`
-          : `Waiting for the node; valid for ${formatDuration(Math.max(0, issued.expiresAtMs - nowMs()))}.`}
+          : `Waiting for the node. The command expires in ${formatDuration(Math.max(0, issued.expiresAtMs - nowMs()))}.`}
       </p>
     </>
   );

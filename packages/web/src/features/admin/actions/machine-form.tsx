@@ -9,36 +9,36 @@ type RoleChange = Exclude<MachineChange, "remove">;
 type FormWords = Record<"title" | "text" | "verb" | "done", string>;
 
 function wordsOf({ name, gatewayUrl }: Machine): Record<RoleChange, FormWords> {
-  const keys = "Whoever controls it then controls the whole cluster.";
+  const keys = "Anyone who controls this machine will be able to control the whole cluster.";
   return {
     addMaster: {
-      title: `Make ${name} a master?`,
-      text: `It fetches what the masters know while people go on working. ${keys}`,
-      verb: "Make it a master",
-      done: `${name} becomes a master`,
+      title: `Add the master role to ${name}?`,
+      text: `The machine copies the metadata from the other masters without interrupting users. ${keys}`,
+      verb: "Add master role",
+      done: `Adding the master role to ${name}`,
     },
     removeMaster: {
-      title: `Take the master from ${name}?`,
-      text: "The others take over while people go on working. With fewer than three masters, the cluster stops when the leading one fails.",
-      verb: "Take it away",
-      done: `${name} gives up its master`,
+      title: `Remove the master role from ${name}?`,
+      text: "The other masters take over without interrupting users. With fewer than three masters, the cluster stops if the leader fails.",
+      verb: "Remove master role",
+      done: `Removing the master role from ${name}`,
     },
     addGateway: {
-      title: `Make ${name} a gateway?`,
-      text: `It serves this page too. ${keys}`,
-      verb: "Make it a gateway",
-      done: `${name} becomes a gateway`,
+      title: `Add the gateway role to ${name}?`,
+      text: `The machine will also serve the web app. ${keys}`,
+      verb: "Add gateway role",
+      done: `Adding the gateway role to ${name}`,
     },
     removeGateway: {
-      title: `Take the gateway from ${name}?`,
-      text: `${gatewayUrl || "It"} stops answering. People who use it need the address of another gateway.`,
-      verb: "Take it away",
-      done: `${name} gives up its gateway`,
+      title: `Remove the gateway role from ${name}?`,
+      text: `${gatewayUrl || "Its URL"} will stop working. Users will need the URL of another gateway.`,
+      verb: "Remove gateway role",
+      done: `Removing the gateway role from ${name}`,
     },
   };
 }
 
-/** Gives a machine a role, or takes one away. */
+/** Adds a role to a machine, or removes one. */
 export function RoleForm({ machine, change }: { readonly machine: Machine; readonly change: RoleChange }): ReactNode {
   return <CommandForm {...wordsOf(machine)[change]} command={rolesCommand(machine, change)} leavesReplicas />;
 }
@@ -48,13 +48,13 @@ export function RemoveMachineForm({ machine: { machineId, name } }: { readonly m
   return (
     <CommandForm
       title={`Remove ${name}`}
-      text="It leaves the cluster permanently, with its nodes, masters and gateway. Its data folder can never come back."
+      text="This permanently removes the machine and its nodes, masters and gateway. Its data folder can never rejoin the cluster."
       verb="Remove permanently"
       isDangerous
       command={{ case: "removeMachine", value: { machineId, isForced } }}
       done={`${name} is no longer part of the cluster`}
       wordToType={name}
-      force={{ label: "Do it without draining first", isOn: isForced, onChange: setForced }}
+      force={{ label: "Remove without draining first", isOn: isForced, onChange: setForced }}
     />
   );
 }

@@ -34,7 +34,7 @@ export function DrainForm({ node }: NodeFormProps): ReactNode {
   return (
     <CommandForm
       title={`Drain ${node.name}`}
-      text="All its replicas move to other nodes, and it takes no new ones. You can cancel at any time."
+      text="Draining moves all replicas from this node to other nodes, and stops new replicas from being stored on it. You can cancel at any time."
       verb={`Drain ${node.name}`}
       command={{ case: "drainNode", value: { nodeId: node.nodeId, reason } }}
       done={`${node.name} is draining`}
@@ -44,25 +44,36 @@ export function DrainForm({ node }: NodeFormProps): ReactNode {
   );
 }
 
-/** Ends a drain, a maintenance or a declared failure. */
+/** Returns a node to service after a drain or maintenance, or after it was marked as failed. */
 export function ActivateForm({ node }: NodeFormProps): ReactNode {
-  const [title, verb, text] = activationWords(node);
   return (
     <CommandForm
-      title={`${title} ${node.name}`}
-      text={text}
-      verb={verb}
+      {...activationWords(node)}
       command={{ case: "activateNode", value: { nodeId: node.nodeId } }}
       done={`${node.name} is active`}
     />
   );
 }
 
-function activationWords({ intent }: ClusterNode): readonly [title: string, verb: string, text: string] {
-  if (intent === "maintenance") return ["End maintenance of", "End maintenance", "Its replicas are watched again."];
-  if (intent === "failed")
-    return ["Take back", "Take back", "It counts again as what it is; its replicas count as soon as it reports them."];
-  return ["Cancel the drain of", "Cancel drain", "It takes replicas again; what was moved away stays where it is."];
+function activationWords({ intent, name }: ClusterNode): Record<"title" | "verb" | "text", string> {
+  if (intent === "maintenance")
+    return {
+      title: `End maintenance of ${name}`,
+      verb: "End maintenance",
+      text: "If the node is offline, Holdfast will replace its replicas.",
+    };
+  if (intent === "failed" || intent === "drained")
+    return {
+      title: `Return ${name} to service`,
+      verb: "Return to service",
+      text: "The node will store new replicas again. Any replicas that are still on it are used once it reports them.",
+    };
+  // A drain can be listed a moment before the node's status reports it, so this also covers "active".
+  return {
+    title: `Cancel the drain of ${name}`,
+    verb: "Cancel drain",
+    text: "The node will store new replicas again. Replicas that have already moved stay on their new nodes.",
+  };
 }
 
 export function MaintenanceForm({ node }: NodeFormProps): ReactNode {
@@ -72,14 +83,14 @@ export function MaintenanceForm({ node }: NodeFormProps): ReactNode {
   const value = { nodeId: node.nodeId, durationMs: BigInt(durationMs), reason, isForced };
   return (
     <CommandForm
-      title={`Maintenance of ${node.name}`}
-      text="It may be away for this long; nothing is repaired meanwhile."
+      title={`Start maintenance of ${node.name}`}
+      text="During maintenance, the node can be offline without Holdfast replacing its replicas."
       verb="Start maintenance"
       command={{ case: "startMaintenance", value }}
       done={`${node.name} is in maintenance`}
-      force={{ label: "Do it although some files cannot be read meanwhile", isOn: isForced, onChange: setForced }}
+      force={{ label: "Start even though some files will be unreadable", isOn: isForced, onChange: setForced }}
     >
-      <DurationField label="For" choices={maintenanceTimes} value={durationMs} onChange={setDurationMs} />
+      <DurationField label="Duration" choices={maintenanceTimes} value={durationMs} onChange={setDurationMs} />
       <ReasonField value={reason} onChange={setReason} />
     </CommandForm>
   );
@@ -90,13 +101,13 @@ export function FailForm({ node }: NodeFormProps): ReactNode {
   const [isForced, setForced] = useState(false);
   return (
     <CommandForm
-      title={`Declare ${node.name} dead`}
-      text="Its replicas do not count from now on, and repair starts at once. You can take it back."
-      verb="Declare dead"
+      title={`Mark ${node.name} as failed`}
+      text="Holdfast treats the replicas on this node as lost and starts repair immediately. You can return the node to service later."
+      verb="Mark as failed"
       isDangerous
       command={{ case: "failNode", value: { nodeId: node.nodeId, reason, isForced } }}
-      done={`${node.name} counts as dead`}
-      force={{ label: "Do it although some files cannot be read", isOn: isForced, onChange: setForced }}
+      done={`${node.name} was marked as failed`}
+      force={{ label: "Continue even though some files will be unreadable", isOn: isForced, onChange: setForced }}
     >
       <ReasonField value={reason} onChange={setReason} />
     </CommandForm>
@@ -108,13 +119,13 @@ export function RemoveForm({ node }: NodeFormProps): ReactNode {
   return (
     <CommandForm
       title={`Remove ${node.name}`}
-      text="It leaves the cluster permanently; its data folder can never come back. If it still runs, stop it afterwards."
+      text="This permanently removes the node. Its data folder can never rejoin the cluster. If the node is still running, stop it afterwards."
       verb="Remove permanently"
       isDangerous
       command={{ case: "removeNode", value: { nodeId: node.nodeId, isForced } }}
       done={`${node.name} is no longer part of the cluster`}
       wordToType={node.name}
-      force={{ label: "Do it without draining first", isOn: isForced, onChange: setForced }}
+      force={{ label: "Remove without draining first", isOn: isForced, onChange: setForced }}
     />
   );
 }
@@ -129,12 +140,12 @@ export function LabelForm({ node }: NodeFormProps): ReactNode {
   };
   return (
     <CommandForm
-      title={`Where ${node.name} stands`}
-      text="Replicas of a chunk are spread over zones first. They move only when they must."
+      title={`Zone and rack of ${node.name}`}
+      text="Holdfast spreads the replicas of each chunk across zones where possible. Existing replicas move only if necessary."
       verb="Save"
       command={command}
       leavesReplicas
-      done={`${node.name} stands in ${zone.trim() === "" ? "no zone" : `zone ${zone.trim()}`}`}
+      done={`The zone and rack of ${node.name} were saved`}
     >
       <div className={styles["pair"]}>
         <TextField label="Zone" value={zone} maxLength={labelLengthMax} onChange={setZone} />
@@ -153,14 +164,14 @@ export function DrillForm({ node }: NodeFormProps): ReactNode {
   return (
     <CommandForm
       title={`Failure drill on ${node.name}`}
-      text="Holdfast makes the node fail on purpose, for a time. What it causes is marked as injected; you can stop it at any moment."
-      verb="Start the drill"
+      text="A drill simulates a failure of this node for a limited time. The resulting events are labelled as a drill. You can stop it at any time."
+      verb="Start drill"
       isDangerous
       command={{ case: "startDrill", value }}
-      done={`The drill on ${node.name} runs`}
+      done={`The drill on ${node.name} has started`}
     >
       <fieldset className={styles["group"]}>
-        <legend>What fails</legend>
+        <legend>Type of failure</legend>
         {drillWords.map((one) => (
           <label key={one} className={styles["choice"]}>
             <input type="radio" name="drill" checked={one === word} onChange={() => setWord(one)} />
@@ -171,10 +182,10 @@ export function DrillForm({ node }: NodeFormProps): ReactNode {
         ))}
       </fieldset>
       <div className={styles["pair"]}>
-        <DurationField label="For" choices={drillTimes} value={durationMs} onChange={setDurationMs} />
+        <DurationField label="Duration" choices={drillTimes} value={durationMs} onChange={setDurationMs} />
         {word === "slow" && (
           <label className={styles["field"]}>
-            Added to every operation, ms
+            Delay per operation (ms)
             <input
               className={styles["input"]}
               type="number"
@@ -196,7 +207,7 @@ export function StopLocalForm({ node, processName }: NodeFormProps & { readonly 
   return (
     <CommandForm
       title={`Stop ${node.name}`}
-      text="It stays stopped until you start it again. Its files stay on the disk."
+      text="The node stays offline until you start it again. Its data stays on the disk."
       verb={`Stop ${node.name}`}
       isDangerous
       question={{ case: "lostNodes", value: { nodeIds: [node.nodeId] } }}
@@ -210,7 +221,7 @@ export function StartLocalForm({ node, processName }: NodeFormProps & { readonly
   return (
     <CommandForm
       title={`Start ${node.name}`}
-      text="Its replicas count again as soon as it has reported them."
+      text="The replicas on this node become available again as soon as it has reported them."
       verb={`Start ${node.name}`}
       perform={() => admin.startLocalNode({ name: processName })}
       done={`${node.name} was started`}
@@ -219,5 +230,7 @@ export function StartLocalForm({ node, processName }: NodeFormProps & { readonly
 }
 
 function ReasonField(props: { readonly value: string; readonly onChange: (reason: string) => void }): ReactNode {
-  return <TextField label="Why (shown to others; may stay empty)" maxLength={reasonLengthMax} {...props} />;
+  return (
+    <TextField label="Reason (optional, visible to other administrators)" maxLength={reasonLengthMax} {...props} />
+  );
 }

@@ -4,7 +4,7 @@ import type { ClusterNode } from "../model/cluster.ts";
 import type { AdminView } from "../use-admin.ts";
 import { actionsOfNode } from "./actions.ts";
 
-/** The actions of a node's page as a menu. Each opens a dialog with its predicted effect. */
+/** Returns a node's actions as menu items. Each item opens a dialog that shows the predicted effect. */
 export function nodeMenu(view: AdminView, node: ClusterNode, anchor: HTMLElement): readonly MenuItem[] {
   const opening = (dialog: AdminDialog) => () => openAdminDialogFromMenu(dialog, anchor);
   const items = actionsOfNode(view, node).map(({ title, request }) => ({
@@ -14,5 +14,5 @@ export function nodeMenu(view: AdminView, node: ClusterNode, anchor: HTMLElement
     onSelect: opening(request),
   }));
   const whatIf = opening({ kind: "whatIf", nodeIds: [node.nodeId], zone: "" });
-  return [...items, { label: "What if it died?", startsGroup: true, onSelect: whatIf }];
+  return [...items, { label: "Simulate a failure…", startsGroup: true, onSelect: whatIf }];
 }

@@ -15,17 +15,17 @@ interface PredictionViewProps {
   readonly isRefusalOnly?: boolean;
 }
 
-/** Shows a prediction: a sentence and the figures behind it. Its space is reserved while it loads. */
+/** Shows a prediction as a summary and detailed figures. Its space is reserved while it loads. */
 export function PredictionView({ answer, isRefusalOnly = false }: PredictionViewProps): ReactNode {
   const { prediction, failure, isCurrent } = answer;
   const obstacle = <Obstacle answer={answer} />;
   if (isRefusalOnly) return obstacle;
   return (
-    <section className={styles["prediction"]} aria-label="What would happen" aria-busy={!isCurrent}>
-      <p className={styles["label"]}>What would happen</p>
+    <section className={styles["prediction"]} aria-label="Predicted effect" aria-busy={!isCurrent}>
+      <p className={styles["label"]}>Predicted effect</p>
       {obstacle}
       {prediction !== undefined && <Figures prediction={prediction} />}
-      {prediction === undefined && failure === undefined && <p className={styles["label"]}>Computing…</p>}
+      {prediction === undefined && failure === undefined && <p className={styles["label"]}>Calculating…</p>}
     </section>
   );
 }
@@ -64,18 +64,19 @@ function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode
         </p>
       )}
       <dl className={styles["figures"]}>
-        {figure("Unreadable", filesLost === 0 ? "no file" : lostFilesText(filesLost), filesLost > 0)}
-        {figure("Chunks by replicas", replicasText(chunksByReplicas))}
+        {figure("Unreadable", filesLost === 0 ? "no files" : lostFilesText(filesLost), filesLost > 0)}
+        {figure("Replicas per chunk", replicasText(chunksByReplicas))}
         {figure("To copy", copyText(prediction))}
         {receivers.map((receiver) => (
           <Receiver key={receiver.nodeId} {...receiver} />
         ))}
-        {prediction.otherReceiversBytes > 0 && figure("Other nodes get", formatBytes(prediction.otherReceiversBytes))}
-        {figure("Repair can restore all", prediction.isRepairable ? "yes" : "no", !prediction.isRepairable)}
-        {figure("Uploads go on", prediction.isWritable ? "yes" : "no", !prediction.isWritable)}
+        {prediction.otherReceiversBytes > 0 &&
+          figure("Other nodes receive", formatBytes(prediction.otherReceiversBytes))}
+        {figure("Full repair possible", prediction.isRepairable ? "yes" : "no", !prediction.isRepairable)}
+        {figure("Uploads continue", prediction.isWritable ? "yes" : "no", !prediction.isWritable)}
       </dl>
       {filesLostExamples.length > 0 && (
-        <ul className={styles["examples"]} aria-label="Some of these files">
+        <ul className={styles["examples"]} aria-label="Examples of unreadable files">
           {filesLostExamples.slice(0, examplesShownMax).map((path) => (
             <li key={path}>{path}</li>
           ))}
@@ -86,8 +87,8 @@ function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode
 }
 
 /**
- * Shows how much a node would receive, and how full its disk would become. The latter is omitted for a disk shared with
- * other nodes, which gets no fuller if the replicas come from one of them.
+ * Shows how much data a node would receive, and how full its disk would become. The percentages are omitted for a disk
+ * that is shared with other nodes, because moving replicas between those nodes does not fill it.
  */
 function Receiver({ nodeId, addedBytes }: Prediction["receivers"][number]): ReactNode {
   const { nodesById, cluster } = useAdmin();
@@ -98,10 +99,10 @@ function Receiver({ nodeId, addedBytes }: Prediction["receivers"][number]): Reac
   const percent = (moreBytes: number) => Math.floor((100 * (sizeBytes - freeBytes + moreBytes)) / sizeBytes);
   return (
     <div>
-      <dt>{node.name} gets</dt>
+      <dt>{node.name} receives</dt>
       <dd>
         {formatBytes(addedBytes)}
-        {!isShared && sizeBytes > 0 && `, ${percent(0)} % → ${percent(addedBytes)} %`}
+        {!isShared && sizeBytes > 0 && ` (disk ${percent(0)} % → ${percent(addedBytes)} % full)`}
       </dd>
     </div>
   );

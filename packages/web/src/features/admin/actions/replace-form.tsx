@@ -25,7 +25,7 @@ interface StartedReplacement {
 }
 
 /**
- * Replaces a node by a new machine or a new process on this one. The old node stays until the replacement has joined.
+ * Replaces a node with a node on another machine or on this one. The old node stays until its replacement has joined.
  */
 export function ReplaceForm({ node }: { readonly node: ClusterNode }): ReactNode {
   const { cluster, localNodes, isStale } = useAdmin();
@@ -37,22 +37,23 @@ export function ReplaceForm({ node }: { readonly node: ClusterNode }): ReactNode
   const [lifetimeMs, setLifetimeMs] = useState(hourMs);
   const isDone = issued !== undefined || started !== undefined;
   const answer = usePrediction(isDone ? undefined : questionOf(replaceCommand(node.nodeId)));
-  const { mutate, error, isPending } = useMutation({ mutationFn: () => (isHere ? start() : make()) });
+  const { mutate, error, isPending } = useMutation({ mutationFn: () => (isHere ? start() : generate()) });
   const isAllowed = answer.isCurrent && answer.prediction?.refusal === "";
   const start = async () => setStarted(await admin.startLocalNode({ replacesNodeId: node.nodeId }));
-  const make = async () => {
+  const generate = async () => {
     const request = { lifetimeMs: BigInt(lifetimeMs), replacesNodeId: node.nodeId };
-    const made = await admin.createJoinToken(request);
-    setIssued({ ...made, expiresAtMs: Number(made.expiresAtMs) });
+    const token = await admin.createJoinToken(request);
+    setIssued({ ...token, expiresAtMs: Number(token.expiresAtMs) });
   };
+  const startLabel = isPending ? "Starting…" : "Start replacement here";
   return (
     <FormFrame
       title={`Replace ${node.name}`}
-      text="A new node takes its name, its zone and rack, and its replicas; the other nodes keep theirs. The old one is removed when nothing depends on it any more, and can never come back. It may be alive or gone."
+      text="A new node takes over this node’s name, zone, rack and replicas. The old node can be online or offline. It is removed permanently once no data depends on it."
       button={
         isDone ? undefined : (
           <Button look="primary" disabled={!isAllowed || isPending || isStale} onClick={() => mutate()}>
-            {!isHere ? "Make a join command" : isPending ? "Starting…" : "Start replacement here"}
+            {isHere ? startLabel : "Generate join command"}
           </Button>
         )
       }
@@ -67,15 +68,15 @@ export function ReplaceForm({ node }: { readonly node: ClusterNode }): ReactNode
             {isLocalPossible && <WhereField isHere={isHere} onChange={setHere} />}
             {isHere ? (
               <p className={styles["muted"]}>
-                Its folder is made beside those of the other nodes here, on the same disk, whatever zone it takes over:
-                good for trying things out, not for more safety.
+                The new node uses the same disk as the other nodes on this machine, whichever zone it takes over. This
+                is useful for testing, but adds no protection.
               </p>
             ) : (
               <>
                 {isUnreachable(cluster) && (
-                  <Problem text="Other machines can’t reach this cluster yet. “Add a machine” says how to change that." />
+                  <Problem text="Other machines can’t reach this cluster yet. Open “Add a machine” to see how to fix this." />
                 )}
-                <DurationField label="Works for" choices={tokenLifetimes} value={lifetimeMs} onChange={setLifetimeMs} />
+                <DurationField label="Valid for" choices={tokenLifetimes} value={lifetimeMs} onChange={setLifetimeMs} />
               </>
             )}
             <PredictionView answer={answer} />
@@ -99,12 +100,12 @@ function StartedHere({ name, started }: { readonly name: string; readonly starte
       <p className={styles["waiting"]} role="status">
         <Shape tone={successor?.liveness === "live" ? "ok" : "unknown"} />
         {successor?.liveness === "live"
-          ? `${successor.name} has joined and is live, in the folder ${started.name} on this machine.`
-          : `A node was started in the folder ${started.name}; waiting for it to join as ${name}…`}
+          ? `${successor.name} has joined and is online. It uses the folder ${started.name} on this machine.`
+          : `A node was started in the folder ${started.name}. Waiting for it to join as ${name}…`}
       </p>
       {successor !== undefined && retiredName !== undefined && (
         <p className={styles["muted"]}>
-          <NodeLink name={retiredName} /> gives its replicas away, and is then removed by itself.
+          <NodeLink name={retiredName} /> is moving its replicas and will then be removed automatically.
         </p>
       )}
     </>

@@ -18,7 +18,10 @@ export interface Answer {
   readonly askAgain: () => void;
 }
 
-/** Requests a prediction, and a new one when the question or the cluster has changed. Undefined requests nothing. */
+/**
+ * Requests a prediction, and repeats the request when the question or the cluster changes. Without a question, it is
+ * idle.
+ */
 export function usePrediction(question: FleetQuestion | undefined): Answer {
   const { cluster, overview } = useAdmin();
   const asked = question === undefined ? "" : textOf(question);
@@ -50,8 +53,8 @@ export function usePrediction(question: FleetQuestion | undefined): Answer {
 }
 
 /**
- * Returns the question for a command. Its reason does not affect the answer and is cleared, so that typing it sends no
- * requests.
+ * Returns the question that predicts a command. The command's `reason` does not affect the prediction, so it is cleared
+ * to avoid a request for every keystroke.
  */
 export function questionOf(command: FleetCommand): FleetQuestion {
   const hasReason = command.value !== undefined && "reason" in command.value;

@@ -9,14 +9,14 @@ import { usePrediction } from "./use-prediction.ts";
 /** In a larger cluster, a search field finds the nodes that are not listed. */
 const nodesShownMax = 24;
 
-/** The nodes, or the zone, whose loss is asked about. */
+/** The nodes or the zone whose failure is simulated. */
 export interface Loss {
   readonly nodeIds: readonly number[];
   /** The zone that is lost, or an empty string (as in the `select`) to ask about `nodeIds` instead. */
   readonly zone: string;
 }
 
-/** Predicts the loss of nodes or a zone. Changes nothing. */
+/** Predicts the effect of losing nodes or a zone, without changing anything. */
 export function WhatIf({ startWith }: { readonly startWith: Loss }): ReactNode {
   const { nodes } = useAdmin().cluster;
   const [chosen, setChosen] = useState(startWith.nodeIds);
@@ -36,12 +36,12 @@ export function WhatIf({ startWith }: { readonly startWith: Loss }): ReactNode {
     <div className={styles["form"]}>
       {zones.length > 0 && (
         <label className={styles["field"]}>
-          What dies
+          Failure to simulate
           <select className={styles["input"]} value={zone} onChange={(event) => setZone(event.target.value)}>
-            <option value="">The nodes chosen below</option>
+            <option value="">The nodes selected below</option>
             {zones.map((name) => (
               <option key={name} value={name}>
-                Everything in zone {name}
+                All nodes in zone {name}
               </option>
             ))}
           </select>
@@ -52,7 +52,7 @@ export function WhatIf({ startWith }: { readonly startWith: Loss }): ReactNode {
       )}
       {zone === "" && (
         <fieldset className={styles["group"]}>
-          <legend>Nodes that die</legend>
+          <legend>Nodes that fail</legend>
           <div className={styles["row"]}>
             {nodes
               .filter((node) => offered.has(node) || chosen.includes(node.nodeId))
@@ -65,7 +65,11 @@ export function WhatIf({ startWith }: { readonly startWith: Loss }): ReactNode {
           </div>
         </fieldset>
       )}
-      {question === undefined ? <p className={styles["muted"]}>Choose a node.</p> : <PredictionView answer={answer} />}
+      {question === undefined ? (
+        <p className={styles["muted"]}>Select at least one node.</p>
+      ) : (
+        <PredictionView answer={answer} />
+      )}
     </div>
   );
 }

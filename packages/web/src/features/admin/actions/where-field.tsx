@@ -10,17 +10,17 @@ interface WhereFieldProps {
 export function WhereField({ isHere, onChange }: WhereFieldProps): ReactNode {
   return (
     <fieldset className={styles["group"]}>
-      <legend>Where</legend>
+      <legend>Location of the new node</legend>
       <label className={styles["choice"]}>
         <input type="radio" name="where" checked={!isHere} onChange={() => onChange(false)} />
         <span>
-          On another machine <span>by a command that works once</span>
+          On another machine <span>with a single-use join command</span>
         </span>
       </label>
       <label className={styles["choice"]}>
         <input type="radio" name="where" checked={isHere} onChange={() => onChange(true)} />
         <span>
-          On this machine <span>one more node beside the others</span>
+          On this machine <span>alongside the existing nodes</span>
         </span>
       </label>
     </fieldset>

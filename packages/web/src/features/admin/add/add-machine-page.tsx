@@ -1,13 +1,11 @@
 import { hourMs } from "@holdfast/base";
 import type { CreateJoinTokenResponse } from "@holdfast/proto/drive/v1/drive";
-import { Copy } from "lucide-react";
 import { useState, type ReactNode } from "react";
-import { copyText } from "../../../lib/copy-text.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { nowMs } from "../../../lib/time.ts";
+import { HelpLink } from "../../../ui/help-link.tsx";
 import { Button } from "../../../ui/button.tsx";
 import { Switch } from "../../../ui/switch.tsx";
-import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
 import { DurationField, TextField } from "../actions/fields.tsx";
 import { tokenLifetimes } from "../actions/join-command.tsx";
@@ -16,6 +14,7 @@ import { admin } from "../admin-client.ts";
 import { guessOwnAddress, isUnreachable } from "../model/reach.ts";
 import { momentText } from "../model/state-words.ts";
 import { AdminSheet, Section } from "../parts/admin-sheet.tsx";
+import { CommandBlock } from "../parts/command-block.tsx";
 import pages from "../parts/pages.module.css";
 import parts from "../parts/parts.module.css";
 import { Shape } from "../parts/state-mark.tsx";
@@ -23,7 +22,7 @@ import { useAdmin } from "../use-admin.ts";
 import styles from "./add-machine.module.css";
 import { JoinProgress } from "./join-progress.tsx";
 import { JoinTokens } from "./join-tokens.tsx";
-import { Needs, Room } from "./needs.tsx";
+import { FreeSpace, Requirements } from "./requirements.tsx";
 
 const zonesShownMax = 8;
 const ways = (["Shell", "Docker", "Compose"] as const).map((value) => ({ value, label: value }));
@@ -38,19 +37,20 @@ export function AddMachinePage(): ReactNode {
       <div className={styles["page"]} data-main-action>
         <div>
           <p className={pages["muted"]}>
-            Any computer with a disk and Node.js. It takes over what the cluster lacks by itself.
+            You can add any computer that has a disk and Node.js. It automatically takes on the roles that the cluster
+            needs. <HelpLink page="administration/add-machines">Learn more</HelpLink>
           </p>
           {isUnreachable(cluster) && !isHereOnly ? (
-            <Obstacle onSkip={() => setHereOnly(true)} />
+            <UnreachableNotice onSkip={() => setHereOnly(true)} />
           ) : (
-            <Invitation issued={issued} onIssued={setIssued} />
+            <JoinForm issued={issued} onIssued={setIssued} />
           )}
-          <Room />
+          <FreeSpace />
           <JoinTokens />
         </div>
         <div className={styles["side"]}>
           {issued !== undefined && <JoinProgress key={issued.joinTokenId} joinTokenId={issued.joinTokenId} />}
-          <Needs />
+          <Requirements />
         </div>
       </div>
     </AdminSheet>
@@ -58,10 +58,10 @@ export function AddMachinePage(): ReactNode {
 }
 
 /**
- * Explains how to make the cluster reachable. After a plain `npm start` it listens on loopback only, so a join command
- * would not work on another machine.
+ * Explains how to make the cluster reachable. After a plain `npm start`, it listens on localhost only, so a join
+ * command would not work on another machine.
  */
-function Obstacle({ onSkip }: { readonly onSkip: () => void }): ReactNode {
+function UnreachableNotice({ onSkip }: { readonly onSkip: () => void }): ReactNode {
   const guessed = guessOwnAddress(useAdmin().cluster);
   const [typed, setTyped] = useState<string>();
   const text = typed ?? guessed ?? "";
@@ -74,10 +74,10 @@ function Obstacle({ onSkip }: { readonly onSkip: () => void }): ReactNode {
         Other machines can’t reach this one yet
       </h2>
       <p className={pages["small"]}>
-        Holdfast only talks to itself so far. One restart changes that; files and accounts stay.
+        Holdfast is listening on localhost only. To change this, restart it once. Your files and accounts are kept.
       </p>
       <TextField
-        label="The address at which the others reach this machine"
+        label="Address that other machines use to reach this one"
         value={text}
         spellCheck={false}
         onChange={setTyped}
@@ -85,32 +85,28 @@ function Obstacle({ onSkip }: { readonly onSkip: () => void }): ReactNode {
       <ol>
         <li>Stop Holdfast with Ctrl+C.</li>
         <li>
-          Start it with this line, and any flags that you used before.
+          Start it again with this command, adding any flags that you used before. Holdfast remembers the address.
           {isValid ? (
-            <CommandLine
-              text={`npm start -- --advertise-host ${address}`}
-              testId="restart-line"
-              note="Later starts remember the address."
-            />
+            <CommandBlock command={`npm start -- --advertise-host ${address}`} />
           ) : (
-            <Problem text="Type this machine’s address above, such as 192.168.1.10." />
+            <Problem text="Enter this machine’s address above, for example 192.168.1.10." />
           )}
         </li>
-        <li>Leave this page open. It goes on by itself.</li>
+        <li>Leave this page open. It continues automatically.</li>
       </ol>
       <button type="button" className={parts["textButton"]} onClick={onSkip}>
-        Only try it out on this machine
+        Continue with this machine only
       </button>
     </section>
   );
 }
 
-interface InvitationProps {
+interface JoinFormProps {
   readonly issued: CreateJoinTokenResponse | undefined;
   readonly onIssued: (issued: CreateJoinTokenResponse | undefined) => void;
 }
 
-function Invitation({ issued, onIssued }: InvitationProps): ReactNode {
+function JoinForm({ issued, onIssued }: JoinFormProps): ReactNode {
   const { isStale } = useAdmin();
   const [zone, setZone] = useState("");
   const [isNodeOnly, setNodeOnly] = useState(false);
@@ -122,35 +118,40 @@ function Invitation({ issued, onIssued }: InvitationProps): ReactNode {
   });
   return (
     <>
-      <Section title="Where does it stand?" note="Replicas are spread over zones first. This may stay empty.">
+      <Section
+        title="Choose a zone"
+        note="Optional. A zone is a location, such as a building. Replicas are spread across zones."
+      >
         <ZoneField zone={zone} onChange={setZone} />
         <Problem
-          text={isZoneValid ? "" : "A zone’s name has letters from a to z, digits, dots, dashes and underscores."}
+          text={
+            isZoneValid ? "" : "A zone name can contain only the letters a to z, digits, dots, hyphens and underscores."
+          }
         />
       </Section>
-      <Section title="Type this line on it">
+      <Section title="Run the join command on the new machine">
         {issued === undefined ? (
           <div className={form["inline"]}>
             <label className={form["choice"]}>
               <input type="checkbox" checked={isNodeOnly} onChange={(event) => setNodeOnly(event.target.checked)} />
               <span>
-                Only store replicas.{" "}
-                <span>It does not get the cluster’s keys, and becomes neither master nor gateway.</span>
+                Storage only.{" "}
+                <span>The machine does not receive the cluster’s keys, so it can’t become a master or a gateway.</span>
               </span>
             </label>
             <div className={styles["make"]}>
-              <DurationField label="Works for" choices={tokenLifetimes} value={lifetimeMs} onChange={setLifetimeMs} />
+              <DurationField label="Valid for" choices={tokenLifetimes} value={lifetimeMs} onChange={setLifetimeMs} />
               <Button look="primary" disabled={isPending || isStale || !isZoneValid} onClick={() => mutate()}>
-                Make the line
+                Generate join command
               </Button>
             </div>
             <Problem text={problemOf(error)} />
           </div>
         ) : (
           <>
-            <JoinLine issued={issued} zone={isZoneValid ? zone : ""} />
+            <IssuedCommand issued={issued} zone={isZoneValid ? zone : ""} />
             <button type="button" className={parts["textButton"]} onClick={() => onIssued(undefined)}>
-              Another machine
+              Add another machine
             </button>
           </>
         )}
@@ -169,14 +170,14 @@ function ZoneField({ zone, onChange }: { zone: string; onChange: (zone: string) 
       {zones.map((name) => (
         <Button key={name} aria-pressed={name === zone} onClick={() => onChange(name === zone ? "" : name)}>
           {name}
-          {name === capacity?.firstFullZone && <small>fills first</small>}
+          {name === capacity?.firstFullZone && <small>fills up first</small>}
         </Button>
       ))}
       <input
         className={form["input"]}
         aria-label="Zone"
         maxLength={63}
-        placeholder={zones.length === 0 ? "house, office, …" : "A new zone"}
+        placeholder={zones.length === 0 ? "house, office, …" : "New zone"}
         value={zone}
         onChange={(event) => onChange(event.target.value.trim())}
       />
@@ -184,55 +185,39 @@ function ZoneField({ zone, onChange }: { zone: string; onChange: (zone: string) 
   );
 }
 
-function JoinLine({ issued, zone }: { readonly issued: CreateJoinTokenResponse; readonly zone: string }): ReactNode {
+function IssuedCommand({
+  issued,
+  zone,
+}: {
+  readonly issued: CreateJoinTokenResponse;
+  readonly zone: string;
+}): ReactNode {
   const { cluster, fleet } = useAdmin();
   const [way, setWay] = useState<(typeof ways)[number]["value"]>("Shell");
   const { joinToken, joinTokenId, expiresAtMs } = issued;
   const variables = [`HOLDFAST_JOIN=${joinToken}`, ...(zone === "" ? [] : [`HOLDFAST_ZONE=${zone}`])];
-  const lines = {
+  const commands = {
     Shell: `npx holdfast join ${joinToken}${zone === "" ? "" : ` --zone ${zone}`}`,
     Docker: `docker build -t holdfast:local . && docker run -d --restart unless-stopped --stop-timeout 90 --network host -v holdfast:/data -e ${variables.join(" -e ")} holdfast:local`,
     Compose: `${variables.join(" ")} docker compose -f compose/machine.yaml up -d`,
   };
   const isUsed =
     fleet?.joinTokens.some((token) => token.joinTokenId === joinTokenId && token.usedByNodeId > 0) === true;
-  const note = `Works once, until ${momentText(Number(expiresAtMs), nowMs())}. Whoever has it can join.`;
+  const expiry = momentText(Number(expiresAtMs), nowMs());
   return (
     <>
-      <CommandLine text={lines[way]} testId="join-line" note={isUsed ? "It was used, and works no more." : note}>
-        <Switch label="How it runs" value={way} options={ways} onChange={setWay} />
-      </CommandLine>
+      <Switch label="Installation method" value={way} options={ways} onChange={setWay} />
+      <CommandBlock command={commands[way]} testId="join-line" />
+      <p className={pages["small"]}>
+        {isUsed
+          ? "This command has been used."
+          : `This command works once and expires at ${expiry}. Anyone who has it can join the cluster.`}
+      </p>
       {isUnreachable(cluster) && (
         <p className={pages["small"]}>
-          It only works on this machine. Add <code>--data ANOTHER-FOLDER</code> there.
+          The command works only on this machine. Add <code>--data ANOTHER-FOLDER</code> when you run it.
         </p>
       )}
     </>
-  );
-}
-
-interface CommandLineProps {
-  readonly text: string;
-  readonly testId: string;
-  readonly note: string;
-  readonly children?: ReactNode;
-}
-
-/** Shows a shell command with a button that copies it. */
-function CommandLine({ text, testId, note, children }: CommandLineProps): ReactNode {
-  const copy = async (button: Element) =>
-    showToast((await copyText(text, button)) ? "Copied" : "Click the line and press Ctrl+C");
-  return (
-    <div className={styles["line"]}>
-      {children}
-      <code data-testid={testId}>{text}</code>
-      <div className={form["row"]}>
-        <Button look="primary" onClick={(event) => void copy(event.currentTarget)}>
-          <Copy size={16} aria-hidden />
-          Copy the line
-        </Button>
-        <span className={pages["small"]}>{note}</span>
-      </div>
-    </div>
   );
 }

@@ -12,27 +12,27 @@ import styles from "./add-machine.module.css";
 interface Step {
   readonly title: string;
   readonly isDone: boolean;
-  /** Shown once it is done. */
+  /** Shown once the step is done. */
   readonly detail: string;
 }
 
 function stepsOf(machine: Machine | undefined): readonly Step[] {
   const { name = "", host = "", nodeIds = [], masterRole = "", gatewayUrl = "", condition } = machine ?? {};
   const master = {
-    title: "It is a master",
+    title: "Running as a master",
     isDone: ["leader", "master", "standby"].includes(masterRole),
-    detail: masterRole === "standby" ? "a standby, until there is a third" : "with a vote",
+    detail: masterRole === "standby" ? "On standby until there is a third master" : "Voting member",
   };
   return [
-    { title: "The line was run", isDone: machine !== undefined, detail: `${name} at ${host}` },
+    { title: "Connected to the cluster", isDone: machine !== undefined, detail: `${name} at ${host}` },
     {
-      title: "It takes replicas",
+      title: "Storing replicas",
       isDone: nodeIds.length > 0,
       detail: condition === undefined ? "" : `${formatBytes(Number(condition.diskFreeBytes))} free`,
     },
     ...(machine?.wantsMaster === true ? [master] : []),
     ...(machine?.hasGateway === true
-      ? [{ title: "It serves this page", isDone: gatewayUrl !== "", detail: gatewayUrl }]
+      ? [{ title: "Serving the web app", isDone: gatewayUrl !== "", detail: gatewayUrl }]
       : []),
   ];
 }
@@ -42,17 +42,19 @@ export function JoinProgress({ joinTokenId }: { readonly joinTokenId: number }):
   const { overview } = useAdmin();
   const machine = overview.machines.find((each) => each.joinTokenId === joinTokenId);
   const steps = stepsOf(machine);
-  const isIn = steps.every(({ isDone }) => isDone);
+  const hasJoined = steps.every(({ isDone }) => isDone);
   return (
     <section className={`${styles["card"]} ${styles["progress"]}`} aria-labelledby="progress">
       <h2 id="progress" aria-live="polite">
-        {machine === undefined ? "Waiting for the machine" : `${machine.name} is ${isIn ? "in" : "joining"}`}
+        {machine === undefined
+          ? "Waiting for the machine"
+          : `${machine.name} ${hasJoined ? "has joined" : "is joining"}`}
       </h2>
-      <p className={pages["small"]}>You can leave this page. It goes on by itself.</p>
+      <p className={pages["small"]}>You can leave this page. The machine joins automatically.</p>
       <ol>
         {steps.map(({ title, isDone, detail }) => (
           <li key={title} data-done={isDone}>
-            <span role="img" aria-label={isDone ? "done" : "not yet"}>
+            <span role="img" aria-label={isDone ? "done" : "pending"}>
               {isDone && <Check size={14} aria-hidden />}
             </span>
             <div>
@@ -62,7 +64,7 @@ export function JoinProgress({ joinTokenId }: { readonly joinTokenId: number }):
           </li>
         ))}
       </ol>
-      {isIn && machine !== undefined && <Afterwards machine={machine} />}
+      {hasJoined && machine !== undefined && <Afterwards machine={machine} />}
     </section>
   );
 }
@@ -70,13 +72,13 @@ export function JoinProgress({ joinTokenId }: { readonly joinTokenId: number }):
 function Afterwards({ machine }: { readonly machine: Machine }): ReactNode {
   const view = useAdmin();
   const { plannedMoves = 0, activeMoves = 0, remainingMs = 0 } = view.fleet?.balance ?? {};
-  const heard = nodesOf(view, machine).filter(({ isSilent }) => !isSilent);
-  const chunkCount = sumOf(heard, (node) => node.chunkCount);
+  const reporting = nodesOf(view, machine).filter(({ isSilent }) => !isSilent);
+  const chunkCount = sumOf(reporting, (node) => node.chunkCount);
   const time = remainingMs === 0 ? "" : `, about ${formatDuration(remainingMs)} left`;
   return (
     <div className={pages["stack"]}>
       <p className={pages["small"]}>
-        {heard.length > 0 && `It holds ${formatItems(chunkCount, "chunk")}. `}
+        {reporting.length > 0 && `The machine stores ${formatItems(chunkCount, "chunk")}. `}
         {plannedMoves + activeMoves > 0 &&
           `Balancing has ${formatItems(plannedMoves + activeMoves, "replica")} to move${time}.`}
       </p>

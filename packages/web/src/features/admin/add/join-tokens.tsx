@@ -25,7 +25,7 @@ export function JoinTokens(): ReactNode {
       const command = { case: "revokeJoinToken", value: { joinTokenId, isAll: false } } as const;
       return admin.changeFleet({ requestId: randomHex(), command: { command } });
     },
-    onSuccess: () => showToast("The line no longer works"),
+    onSuccess: () => showToast("The join token was revoked"),
     onError: showFailure,
   });
   if (tokens.length === 0) return null;
@@ -33,11 +33,11 @@ export function JoinTokens(): ReactNode {
     usedByNodeId > 0 ? "used" : "unused",
   );
   return (
-    <Section title="Lines that were made">
+    <Section title="Join tokens">
       <ul className={styles["tokens"]}>
         {[...unused, ...used.slice(-usedShownMax)].map(
           ({ joinTokenId, label, issuedAtMs, expiresAtMs, usedByNodeId }) => {
-            const name = label || `No. ${joinTokenId}`;
+            const name = label || `Token ${joinTokenId}`;
             const state =
               usedByNodeId > 0
                 ? `used by ${nameOf(usedByNodeId)}`
@@ -46,7 +46,7 @@ export function JoinTokens(): ReactNode {
               <li key={joinTokenId}>
                 <span>
                   {name}{" "}
-                  <span className={pages["muted"]}>{`made at ${momentText(issuedAtMs, nowMs())}, ${state}`}</span>
+                  <span className={pages["muted"]}>{`created at ${momentText(issuedAtMs, nowMs())}, ${state}`}</span>
                 </span>
                 {usedByNodeId === 0 && (
                   <Actions>

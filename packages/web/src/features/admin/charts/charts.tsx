@@ -18,7 +18,7 @@ const offeredRanges = ["5min", "1h", "6h", "24h"] as const satisfies readonly Ra
 const markedKinds = ["failure", "election", "repair"];
 const markedEventsMax = 200;
 const flaggedEventsMax = 4;
-/** The space of the strips and of their axis is reserved while they load. */
+/** The heights that are reserved for the charts and their time axis while they load. */
 const heightsPx = { strip: 44, axis: 50 };
 
 interface ChartsProps {
@@ -49,13 +49,13 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
   const keptSinceMs = isCluster ? undefined : history && nodesKeptSinceMs(history);
   const note =
     history === undefined || keptSinceMs === undefined
-      ? "Striped: nothing was recorded."
-      : `With ${formatItems(cluster.nodes.length, "node")}, this range keeps only the last ${formatDuration(history.toMs - keptSinceMs)} of each.`;
+      ? "Striped areas have no data."
+      : `With ${formatItems(cluster.nodes.length, "node")}, data for individual nodes is kept only for the last ${formatDuration(history.toMs - keptSinceMs)}.`;
   return (
     <Section
       title={ranges[range].title}
       note={note}
-      end={<Switch<Range> label="Range of the charts" value={range} options={options} onChange={choose} />}
+      end={<Switch<Range> label="Time range" value={range} options={options} onChange={choose} />}
     >
       {history === undefined ? (
         <p className={styles["waiting"]} style={{ minHeight: heightsPx.strip * series.length + heightsPx.axis }}>
@@ -72,7 +72,7 @@ interface StripsProps {
   readonly history: History;
   readonly series: readonly Series[];
   readonly marks: readonly Mark[];
-  /** False while the history is not kept up to date. */
+  /** False if the history is no longer being updated. */
   readonly isCurrent: boolean;
 }
 
@@ -134,7 +134,7 @@ function Strips({ history, series, marks, isCurrent }: StripsProps): ReactNode {
         <input
           type="range"
           className="visually-hidden"
-          aria-label="Moment in the charts"
+          aria-label="Time in the charts"
           aria-valuetext={spoken.join(". ")}
           min={-Math.round((toMs - fromMs) / intervalMs)}
           max={0}
@@ -182,7 +182,7 @@ const CurrentValue = memo(function CurrentValue({
  */
 function MarkLabels({ marks }: { readonly marks: readonly Mark[] }): ReactNode {
   return (
-    <ul className={styles["marks"]} aria-label="Events in this time">
+    <ul className={styles["marks"]} aria-label="Events in this time range">
       {marks.map((mark, position) => {
         const next = marks[position + 1];
         const right = next === undefined ? "calc(-1 * var(--value))" : `${100 - next.percent}%`;

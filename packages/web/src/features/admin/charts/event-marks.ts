@@ -1,11 +1,11 @@
 import type { ClusterEvent } from "../events/use-events.ts";
 import { percentOf, type Span } from "./history.ts";
 
-/** Events that are closer than this share of the axis get one mark. */
+/** Events that are closer together than this percentage of the time axis share one mark. */
 const distancePercentMin = 3;
 const worstFirst = ["critical", "warning", "ok", "info"];
 
-/** Events at about the same time. */
+/** A mark on the time axis, for events that happened at about the same time. */
 export interface Mark {
   /** The most severe event, or the earliest of several that are equally severe. */
   readonly event: ClusterEvent;
@@ -30,7 +30,7 @@ export function marksOf(span: Span, events: readonly ClusterEvent[]): readonly M
   });
 }
 
-/** The mark that a crosshair is on, if any. */
+/** Returns the mark at the crosshair's position, if there is one. */
 export function markAt(marks: readonly Mark[], percent: number): Mark | undefined {
   const distanceOf = (mark: Mark): number => Math.abs(mark.percent - percent);
   return marks
@@ -38,7 +38,7 @@ export function markAt(marks: readonly Mark[], percent: number): Mark | undefine
     .sort((left, right) => distanceOf(left) - distanceOf(right))[0];
 }
 
-/** "attic stopped answering, and 2 more". */
+/** Returns a mark's label, such as "attic went offline, and 2 more". */
 export function markText({ event, events }: Mark): string {
   return events.length === 1 ? event.summary : `${event.summary}, and ${events.length - 1} more`;
 }

@@ -17,7 +17,7 @@ function historyOf(bySecond: Readonly<Record<number, Fields>>): History {
   return historyFromWire(wire, "5min");
 }
 
-test("a gap interrupts the line, is not known, and does not count as a time without trouble", () => {
+test("a gap interrupts the line, is shown as unknown, and does not count as a period without problems", () => {
   const history = historyOf({ 205: { chunksUnder: 0n }, 210: {}, 400: {} });
   expect(pointsOf(history.samples, () => 7).map(({ atMs, value }) => [atMs / 1000, value])).toEqual([
     [200, 7],
@@ -45,12 +45,12 @@ test("an old sample is not the current value", () => {
   expect(historyOf({ 380: {} })).toMatchObject({ toMs: 400_000, current: undefined });
 });
 
-test("the worst node is named; what nobody reported, and a dead node, are not shown as zero", () => {
+test("names the worst node, and does not show unreported values or offline nodes as zero", () => {
   const nodes = [{ nodeId: 2, liveness: Liveness.DEAD }];
   const { current } = historyOf({ 400: { p99TenthMs: { median: 41, worst: 1200, worstNode: "attic" }, nodes } });
   expect(readingOf(latency, current)).toBe("4.1 ms, worst 120 ms (attic)");
   const unknown = clusterSeries.filter((series) => readingOf(series, current) === "not known");
-  expect(unknown.map(({ title }) => title)).toEqual(["Failed requests", "Disks busy", "Storage used"]);
+  expect(unknown.map(({ title }) => title)).toEqual(["Failed requests", "Disk busy time", "Storage used"]);
   expect(new Set(seriesOfNodes([2]).map((series) => readingOf(series, current)))).toEqual(new Set(["not known"]));
 });
 

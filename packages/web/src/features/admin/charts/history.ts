@@ -2,7 +2,7 @@ import { dayMs, hourMs, minuteMs } from "@holdfast/base";
 import { GetHistoryResponseSchema, type GetHistoryResponse, type HistorySample } from "@holdfast/proto/fleet/v1/fleet";
 import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 
-/** The cluster from `fromMs` to `atMs`; the protocol describes the fields. */
+/** The state of the cluster from `fromMs` to `atMs`. See `HistorySample` for the fields. */
 export type Sample = PlainOf<HistorySample>;
 
 /** A stretch of time, in ms since 1970. */
@@ -26,18 +26,18 @@ export const ranges = {
 
 export type Range = keyof typeof ranges;
 
-/** What the masters know of a range that ends now. */
+/** The recorded history of a time range that ends now. */
 export interface History extends Span {
   readonly range: Range;
   /** The usual length of a sample. */
   readonly intervalMs: number;
   /** Oldest first. */
   readonly samples: readonly Sample[];
-  /** The last five seconds; undefined if nothing was recorded lately. */
+  /** The sample of the last five seconds, or undefined if nothing was recorded recently. */
   readonly current: Sample | undefined;
 }
 
-/** Samples come every five seconds. One that is older than this is not the present any more. */
+/** Samples are taken every five seconds. A sample that is older than this no longer counts as current. */
 const currentAgeMsMax = 15_000;
 
 /** Converts the server's answer. Two answers without a new sample give equal histories, so nothing is redrawn. */
@@ -51,7 +51,7 @@ export function historyFromWire(wire: GetHistoryResponse, range: Range): History
   return { range, intervalMs, fromMs, toMs, samples: shown, current };
 }
 
-/** The sample that covers a moment; undefined in a gap. */
+/** Returns the sample that covers a time, or undefined if nothing was recorded then. */
 export function sampleAt({ samples }: Pick<History, "samples">, atMs: number): Sample | undefined {
   return samples.find((sample) => sample.fromMs <= atMs && atMs <= sample.atMs);
 }
@@ -61,7 +61,7 @@ export function nodesKeptSinceMs({ samples }: Pick<History, "samples">): number 
   return samples.findLast(({ hasAllNodes }) => !hasAllNodes)?.atMs;
 }
 
-/** A stretch of time in which something stayed the same. */
+/** A period in which a value did not change. */
 export interface Run<Value> extends Span {
   /** Undefined where nothing is known. */
   readonly value: Value | undefined;
@@ -85,13 +85,15 @@ export function runsOf<Value>(history: History, valueOf: (sample: Sample) => Val
   return runs;
 }
 
-/** A point of a line; null interrupts it. */
+/** A point on a chart line. A null value creates a gap in the line. */
 export interface Point {
   readonly atMs: number;
   readonly value: number | null;
 }
 
-/** A line through the middle of each sample. It reaches to the edges of a gap, and never across one. */
+/**
+ * Returns a chart line through the middle of each sample. The line extends to the edges of a gap but never crosses it.
+ */
 export function pointsOf(samples: readonly Sample[], valueOf: (sample: Sample) => number | undefined): Point[] {
   const isJoined = (earlier: Sample | undefined, later: Sample | undefined): boolean =>
     earlier !== undefined &&
@@ -109,7 +111,7 @@ export function pointsOf(samples: readonly Sample[], valueOf: (sample: Sample) =
   });
 }
 
-/** Where a moment lies in a span, from 0 to 100. */
+/** Returns the position of a time within a span, from 0 to 100. */
 export function percentOf({ fromMs, toMs }: Span, atMs: number): number {
   return Math.min(100, Math.max(0, (100 * (atMs - fromMs)) / (toMs - fromMs)));
 }
@@ -138,12 +140,12 @@ const minuteFormat = new Intl.DateTimeFormat("en-GB", { timeStyle: "short" });
 const dayFormat = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
 const secondFormat = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 
-/** A label of the time axis: "14:10" or "17 Dec". */
+/** Formats a label of the time axis, such as "14:10" or "17 Dec". */
 export function formatTick(range: Range, atMs: number): string {
   return (ranges[range].tickMs >= dayMs ? dayFormat : minuteFormat).format(atMs);
 }
 
-/** A moment, as exact as the samples of the history are: "14:02:11", "14:02" or "17 Dec 14:02". */
+/** Formats a time with the precision of the history's samples, such as "14:02:11", "14:02" or "17 Dec 14:02". */
 export function formatMomentIn({ intervalMs, fromMs, toMs }: History, atMs: number): string {
   if (toMs - fromMs >= dayMs) return `${dayFormat.format(atMs)} ${minuteFormat.format(atMs)}`;
   return (intervalMs < minuteMs ? secondFormat : minuteFormat).format(atMs);

@@ -5,7 +5,11 @@ import { ranges, type History, type Sample } from "./history.ts";
 
 type ValueOf = (sample: Sample) => number | undefined;
 
-/** What one strip shows. */
+/** The `topMin` of each kind of value. */
+const scaleMin = { count: 4, bytes: 1_000_000, bytesPerSecond: 100_000, tenthMs: 100, permille: 200 };
+const diskBusy = { title: "Disk busy time", topMin: scaleMin.permille };
+
+/** The definition of one chart. */
 export interface Series {
   readonly title: string;
   /** The first line is blue and the second orange. Their names form the legend. */
@@ -15,9 +19,9 @@ export interface Series {
   readonly isFilled?: boolean;
   /** The minimum height of the scale, so that noise looks flat. */
   readonly topMin: number;
-  /** False where a sample says nothing about this series. */
+  /** Returns false if a sample has no data for this series. */
   readonly isKnown?: (sample: Sample) => boolean;
-  /** The value of a known sample in words. */
+  /** Formats the value of a sample that has data. */
   readonly read: (sample: Sample) => string;
   /** The text beside the current value, such as the worst node or the maximum in the range. */
   readonly remark: (history: History) => string;
@@ -25,12 +29,12 @@ export interface Series {
   readonly readFully?: (sample: Sample) => string;
 }
 
-/** The highest value of a line; 0 if it has none. */
+/** Returns the highest value of a line, or 0 if the line is empty. */
 export function topOf({ samples }: History, valueOf: ValueOf): number {
   return samples.reduce((top, sample) => Math.max(top, valueOf(sample) ?? 0), 0);
 }
 
-/** What a series says about a sample, or about a gap. */
+/** Returns the text that is shown at the crosshair for a sample or a gap. */
 export function readingOf(series: Series, sample: Sample | undefined): string {
   if (sample === undefined || series.isKnown?.(sample) === false) return "not known";
   return (series.readFully ?? series.read)(sample);
@@ -42,10 +46,10 @@ function noneIn({ samples, range, fromMs, toMs }: History): string {
   return knownMs >= toMs - fromMs ? `none in ${ranges[range].label}` : "none recorded";
 }
 
-function highest(valueOf: ValueOf, format: (value: number) => string): Series["remark"] {
+function peakRemark(valueOf: ValueOf, format: (value: number) => string): Series["remark"] {
   return (history) => {
     const top = topOf(history, valueOf);
-    return top === 0 ? noneIn(history) : `top ${format(top)}`;
+    return top === 0 ? noneIn(history) : `peak ${format(top)}`;
   };
 }
 
@@ -66,11 +70,11 @@ function traffic(read: ValueOf, written: ValueOf): Series {
       { name: "read", valueOf: read },
       { name: "written", valueOf: written },
     ],
-    topMin: 100_000,
+    topMin: scaleMin.bytesPerSecond,
     read: (sample) => rates(read(sample), written(sample)),
     remark: (history) => {
       const [topRead, topWritten] = [topOf(history, read), topOf(history, written)];
-      return topRead + topWritten === 0 ? noneIn(history) : `top ${rates(topRead, topWritten)}`;
+      return topRead + topWritten === 0 ? noneIn(history) : `peak ${rates(topRead, topWritten)}`;
     },
   };
 }
@@ -99,7 +103,7 @@ function spread(
     remark: (history) => {
       if (worstOf(history.current) !== "") return `worst ${worstOf(history.current)}`;
       const top = topOf(history, worstValue);
-      return top === 0 ? "" : `top ${worstOf(history.samples.findLast((sample) => worstValue(sample) === top))}`;
+      return top === 0 ? "" : `peak ${worstOf(history.samples.findLast((sample) => worstValue(sample) === top))}`;
     },
   };
 }
@@ -108,30 +112,30 @@ const shortCount = (sample: Sample): number => sample.chunksUnder + sample.chunk
 const balanceRate = (sample: Sample): number => Math.max(0, sample.copyBytesPerSecond - sample.repairBytesPerSecond);
 
 export const shortChunks: Series = {
-  title: "Chunks short of a replica",
+  title: "Chunks with too few replicas",
   lines: [
-    { name: "short", valueOf: shortCount },
-    { name: "without any", valueOf: (sample) => sample.chunksMissing },
+    { name: "too few", valueOf: shortCount },
+    { name: "none", valueOf: (sample) => sample.chunksMissing },
   ],
   isFilled: true,
-  topMin: 4,
+  topMin: scaleMin.count,
   read: (sample) => formatCount(shortCount(sample)),
   readFully: (sample) =>
     formatCount(shortCount(sample)) +
-    (sample.chunksMissing === 0 ? "" : `, ${formatCount(sample.chunksMissing)} without any`),
-  remark: highest(shortCount, formatCount),
+    (sample.chunksMissing === 0 ? "" : `, ${formatCount(sample.chunksMissing)} with no replica`),
+  remark: peakRemark(shortCount, formatCount),
 };
 
 export const latency: Series = {
-  title: "Slowest 1 % of requests",
-  topMin: 100,
+  title: "Latency (99th percentile)",
+  topMin: scaleMin.tenthMs,
   // Samples of earlier versions have only `latencyTenthMs`, a different percentile. A sample with neither had no
   // requests.
   isKnown: (sample) => sample.p99TenthMs !== undefined || sample.latencyTenthMs === undefined,
   ...spread((sample) => sample.p99TenthMs, formatLatency),
 };
 
-/** The strips of the overview. */
+/** The charts on the overview. */
 export const clusterSeries: readonly Series[] = [
   shortChunks,
   {
@@ -140,13 +144,13 @@ export const clusterSeries: readonly Series[] = [
       { name: "repair", valueOf: (sample) => sample.repairBytesPerSecond },
       { name: "balancing, drain", valueOf: balanceRate },
     ],
-    topMin: 100_000,
+    topMin: scaleMin.bytesPerSecond,
     read: (sample) => formatRate(sample.copyBytesPerSecond),
     readFully: (sample) =>
       balanceRate(sample) === 0
         ? formatRate(sample.repairBytesPerSecond)
         : `repair ${formatRate(sample.repairBytesPerSecond)}, balancing ${formatRate(balanceRate(sample))}`,
-    remark: highest((sample) => sample.copyBytesPerSecond, formatRate),
+    remark: peakRemark((sample) => sample.copyBytesPerSecond, formatRate),
   },
   traffic(
     (sample) => sample.readBytesPerSecond,
@@ -156,9 +160,9 @@ export const clusterSeries: readonly Series[] = [
   {
     title: "Failed requests",
     lines: [{ name: "failed", valueOf: (sample) => sample.failedRequests }],
-    note: ({ intervalMs }) => `at the gateways, in ${formatDuration(intervalMs)}`,
+    note: ({ intervalMs }) => `at the gateways, per ${formatDuration(intervalMs)}`,
     isFilled: true,
-    topMin: 4,
+    topMin: scaleMin.count,
     isKnown: (sample) => sample.failedRequests !== undefined,
     read: (sample) => formatCount(sample.failedRequests ?? 0),
     remark: (history) => {
@@ -170,14 +174,13 @@ export const clusterSeries: readonly Series[] = [
     },
   },
   {
-    title: "Disks busy",
-    topMin: 200,
+    ...diskBusy,
     isKnown: (sample) => sample.busyPermille !== undefined,
     ...spread((sample) => sample.busyPermille, formatPermille),
   },
   {
     ...storage((sample) => (sample.nodesLive === 0 ? undefined : sample.usedBytes)),
-    note: () => "replicas on running nodes",
+    note: () => "replicas on online nodes",
   },
 ];
 
@@ -186,7 +189,7 @@ function storage(valueOf: ValueOf): Series {
     title: "Storage used",
     lines: [{ name: "used", valueOf }],
     isFilled: true,
-    topMin: 1_000_000,
+    topMin: scaleMin.bytes,
     isKnown: (sample) => valueOf(sample) !== undefined,
     read: (sample) => formatBytes(valueOf(sample) ?? 0),
     remark: ({ samples }) => {
@@ -198,7 +201,9 @@ function storage(valueOf: ValueOf): Series {
   };
 }
 
-/** The strips of one node, or of the nodes of one machine. Where none of them was live, nothing is known. */
+/**
+ * Returns the charts for one node, or for the nodes of one machine. They have gaps where none of the nodes was online.
+ */
 export function seriesOfNodes(nodeIds: readonly number[]): readonly Series[] {
   type NodeSample = Sample["nodes"][number];
   const own = (sample: Sample) =>
@@ -215,14 +220,14 @@ export function seriesOfNodes(nodeIds: readonly number[]): readonly Series[] {
   const busiest = combined(Math.max, (node) => node.busyPermille);
   const againstMedian = (valueOf: ValueOf, median: ValueOf, format: (value: number) => string) => ({
     lines: [
-      { name: "median of all", valueOf: (sample: Sample) => (isKnown(sample) ? median(sample) : undefined) },
+      { name: "cluster median", valueOf: (sample: Sample) => (isKnown(sample) ? median(sample) : undefined) },
       { name: "here", valueOf },
     ],
     read: (sample: Sample) => {
       const value = valueOf(sample);
       return value === undefined ? "no requests" : format(value);
     },
-    remark: highest(valueOf, format),
+    remark: peakRemark(valueOf, format),
   });
   const chunkCount = total((node) => node.chunkCount);
   return [
@@ -240,8 +245,7 @@ export function seriesOfNodes(nodeIds: readonly number[]): readonly Series[] {
       ...againstMedian(slowest, (sample) => sample.p99TenthMs?.median, formatLatency),
     },
     {
-      title: "Disks busy",
-      topMin: 200,
+      ...diskBusy,
       isKnown: (sample) => busiest(sample) !== undefined,
       ...againstMedian(busiest, (sample) => sample.busyPermille?.median, formatPermille),
     },

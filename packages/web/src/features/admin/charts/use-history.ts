@@ -5,8 +5,8 @@ import { usePollingQuery } from "../use-fleet.ts";
 import { historyFromWire, ranges, type History, type Range } from "./history.ts";
 
 /**
- * The history of a range, kept up to date. Its samples contain the given nodes, and those in trouble. After a change of
- * range, the old history is returned until the new one is there.
+ * Polls the history of a time range. Its samples include the given nodes and any nodes that had problems. When the
+ * range changes, the previous history is returned until the new one has loaded.
  */
 export function useHistory(
   range: Range,

@@ -7,6 +7,7 @@ import { Button } from "../../../ui/button.tsx";
 import { TextField } from "../actions/fields.tsx";
 import { Problem } from "../actions/problem.tsx";
 import { fleetQueries } from "../admin-client.ts";
+import { modeNames } from "../model/state-words.ts";
 import { NodeNames } from "../node-names.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { NodeLink } from "../parts/links.tsx";
@@ -29,7 +30,7 @@ interface ChunkLookupProps {
   readonly onChange: (chunkId: bigint | undefined) => void;
 }
 
-/** Where the replicas of a chunk are, and why they came and went. */
+/** Shows where a chunk's replicas are stored, and why replicas were added or removed. */
 export function ChunkLookup({ chunkId, onChange }: ChunkLookupProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   const [text, setText] = useState("");
@@ -55,13 +56,13 @@ export function ChunkLookup({ chunkId, onChange }: ChunkLookupProps): ReactNode 
     onChange(wanted);
   };
   return (
-    <Section title="Look up a chunk" note="Where its replicas are, and why they came and went.">
+    <Section title="Look up a chunk" note="See where its replicas are stored, and why they were added or removed.">
       <div className={pages["stack"]}>
         <form className={styles["lookup"]} onSubmit={submit}>
-          <TextField label="Chunk id" ref={input} inputMode="numeric" value={text} onChange={setText} />
+          <TextField label="Chunk ID" ref={input} inputMode="numeric" value={text} onChange={setText} />
           <Button type="submit">Look up</Button>
         </form>
-        <Problem text={isMalformed ? "A chunk’s id is a whole number." : (failureOf(error)?.title ?? "")} />
+        <Problem text={isMalformed ? "Enter the chunk ID as a whole number." : (failureOf(error)?.title ?? "")} />
         {data !== undefined && error === null && <Ledger ledger={data} />}
       </div>
     </Section>
@@ -80,7 +81,9 @@ function Ledger({ ledger }: { readonly ledger: GetChunkLedgerResponse }): ReactN
         <p key={nodeId} className={pages["buttons"]}>
           {node === undefined ? `${nameOf(nodeId)}, removed` : <NodeLink name={node.name} />}
           {node !== undefined && <StateMark state={node.liveness} />}
-          {node !== undefined && node.intent !== "active" && <span className={pages["warn"]}>{node.intent}</span>}
+          {node !== undefined && node.intent !== "active" && (
+            <span className={pages["warn"]}>{modeNames[node.intent]}</span>
+          )}
         </p>
       );
     });
@@ -89,14 +92,10 @@ function Ledger({ ledger }: { readonly ledger: GetChunkLedgerResponse }): ReactN
       <Properties
         lines={[
           ["Confirmed on", confirmedNodeIds.length === 0 ? "no node" : listed(confirmedNodeIds)],
-          awaitedIds.length > 0 && ["Awaited on", listed(awaitedIds)],
+          awaitedIds.length > 0 && ["Pending on", listed(awaitedIds)],
         ]}
       />
-      <ol
-        className={`${styles["ledger"]} ${styles["scrolled"]}`}
-        aria-label="What happened to its replicas"
-        tabIndex={0}
-      >
+      <ol className={`${styles["ledger"]} ${styles["scrolled"]}`} aria-label="Replica history" tabIndex={0}>
         {entries.map((entry, position) => (
           <li key={position}>
             <time title={formatMoment(safeInteger(entry.atMs))}>
@@ -111,6 +110,9 @@ function Ledger({ ledger }: { readonly ledger: GetChunkLedgerResponse }): ReactN
 }
 
 function entryText({ nodeId, kind, reason, evidenceNodeIds }: LedgerEntry, nameOf: (nodeId: number) => string): string {
-  const others = evidenceNodeIds.length === 0 ? "" : ` Confirmed then on ${evidenceNodeIds.map(nameOf).join(", ")}.`;
+  const others =
+    evidenceNodeIds.length === 0
+      ? ""
+      : ` At that time, replicas were confirmed on ${evidenceNodeIds.map(nameOf).join(", ")}.`;
   return `${nameOf(nodeId)} ${verbs[kind] ?? kind}${reason === "" ? "" : ` (${reason})`}.${others}`;
 }

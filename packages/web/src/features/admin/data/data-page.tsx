@@ -18,7 +18,9 @@ import { Upkeep } from "./upkeep.tsx";
 
 const noLoss = { nodeIds: [], zone: "" };
 
-/** `/admin/data`: which files lack replicas, what the cluster does about it, and the checks that can be run. */
+/**
+ * `/admin/data`: lists the files with too few replicas, and shows repair, scrubbing, balancing and integrity checks.
+ */
 export function DataPage(): ReactNode {
   const [chunkId, setChunkId] = useState<bigint>();
   return (
@@ -27,7 +29,7 @@ export function DataPage(): ReactNode {
       <Upkeep />
       <FilesAtRisk onChunk={setChunkId} />
       <div className={pages["columns"]}>
-        <Section title="What if" note="Computed from where the replicas are. Nothing is changed.">
+        <Section title="Simulate a failure" note="See what would happen if nodes failed now. Nothing is changed.">
           <WeakestPoints />
           <WhatIf startWith={noLoss} />
         </Section>
@@ -40,7 +42,7 @@ export function DataPage(): ReactNode {
   );
 }
 
-/** The disk, node, pair and zone whose loss would be worst. */
+/** Shows the disk, node, pair of nodes and zone whose loss would do the most damage. */
 function WeakestPoints(): ReactNode {
   const nameOf = useContext(NodeNames);
   const lines = useWeakest().map((point) => {
@@ -60,6 +62,8 @@ function WeakestPoints(): ReactNode {
 }
 
 function consequenceOf({ filesLost, chunksLost, chunksAtOne }: Weakness): string {
-  if (chunksLost > 0) return `${filesLost > 0 ? lostFilesText(filesLost) : "unfinished uploads"} could not be read`;
-  return chunksAtOne > 0 ? `${formatItems(chunksAtOne, "chunk")} would have one replica` : "every file could be read";
+  if (chunksLost > 0) return `${filesLost > 0 ? lostFilesText(filesLost) : "unfinished uploads"} would be unreadable`;
+  return chunksAtOne > 0
+    ? `${formatItems(chunksAtOne, "chunk")} would have one replica`
+    : "all files would stay readable";
 }

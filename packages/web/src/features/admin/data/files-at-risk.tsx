@@ -12,18 +12,20 @@ import styles from "./data.module.css";
 const title = "Files with too few replicas";
 
 interface FilesAtRiskProps {
-  /** Called to look up the chunk of a file that has the fewest replicas. */
+  /** Called with the file's chunk that has the fewest replicas, when the user asks to look it up. */
   readonly onChunk: (chunkId: bigint) => void;
 }
 
-/** The files that can't be read or have too few replicas. It asks for them only while some chunk has too few. */
+/**
+ * Lists the files that are unreadable or have too few replicas. The list is requested only while there are such chunks.
+ */
 export function FilesAtRisk({ onChunk }: FilesAtRiskProps): ReactNode {
   const { chunks, nodes } = useAdmin().cluster;
   if (chunks.under + chunks.missing > 0) return <Listed onChunk={onChunk} />;
   const isSure = nodes.every(({ liveness }) => liveness === "live" || liveness === "dead");
   return (
     <Section title={title}>
-      <p className={pages["small"]}>{isSure ? "None." : "None so far, but not every node has been heard just now."}</p>
+      <p className={pages["small"]}>{isSure ? "None." : "None so far, but some nodes have not reported yet."}</p>
     </Section>
   );
 }
@@ -36,15 +38,19 @@ function Listed({ onChunk }: FilesAtRiskProps): ReactNode {
       <Section title={title}>
         <p className={pages["small"]}>
           {data === undefined
-            ? problemOf(error) || "Looking for them…"
-            : "None was found. Chunks can also belong to unfinished uploads, or to files that are being deleted."}
+            ? problemOf(error) || "Searching…"
+            : "No files are affected. The chunks may belong to unfinished uploads or to files that are being deleted."}
         </p>
       </Section>
     );
   return (
     <Section
       title={title}
-      note={data.hasMore ? "The worst of them. Fsck lists all that can’t be read." : "The worst first."}
+      note={
+        data.hasMore
+          ? "Only the files most at risk are shown. The integrity check lists all unreadable files."
+          : "The files most at risk are listed first."
+      }
     >
       <div className={styles["scrolled"]}>
         <table className={pages["table"]}>

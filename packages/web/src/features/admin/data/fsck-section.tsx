@@ -4,6 +4,7 @@ import { formatClock, formatCount, formatItems } from "../../../lib/format.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
+import { HelpLink } from "../../../ui/help-link.tsx";
 import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
 import { TextField } from "../actions/fields.tsx";
@@ -15,6 +16,7 @@ import styles from "./data.module.css";
 import { freeOrphans, giveUp, runFsck, type Findings, type Unreadable } from "./fsck.ts";
 
 const rowsStep = 100;
+const confirmationWord = "delete";
 
 /** Runs fsck on request, and shows its findings with the possible remedies. Leaving the page cancels the run. */
 export function FsckSection(): ReactNode {
@@ -27,20 +29,16 @@ export function FsckSection(): ReactNode {
   });
   const run = () => void refetch({ cancelRefetch: false });
   const findings = isFetching || error !== null ? undefined : data;
+  const idleText =
+    findings === undefined ? "The check doesn’t change anything." : `Last run at ${formatClock(findings.atMs)}.`;
   return (
-    <Section title="Fsck" note="Finds files that can’t be read, and chunks that belong to none.">
+    <Section title="Integrity check (fsck)" note="Finds unreadable files, and chunks that no file uses.">
       <div className={pages["stack"]}>
         <div className={pages["buttons"]}>
           <Actions>
-            <Button onClick={run}>Run fsck</Button>
+            <Button onClick={run}>Run check</Button>
           </Actions>
-          <span className={pages["small"]}>
-            {isFetching
-              ? progress
-              : findings === undefined
-                ? "It changes nothing."
-                : `Run at ${formatClock(findings.atMs)}.`}
-          </span>
+          <span className={pages["small"]}>{isFetching ? progress : idleText}</span>
         </div>
         <Problem text={isFetching ? "" : problemOf(error)} />
         <div role="status">{findings !== undefined && <Summary findings={findings} />}</div>
@@ -64,18 +62,23 @@ function Summary({ findings }: { readonly findings: Findings }): ReactNode {
       <p className={pages["verdict"]}>
         <Shape tone={unreadable.length > 0 ? "crit" : isClean && isComplete ? "ok" : "warn"} size={14} />
         {unreadable.length === 0
-          ? "No file lacks a chunk."
-          : `Lost: ${formatCount(lostCount)}. Unavailable, because a node may still have them: ${formatCount(unreadable.length - lostCount)}.`}{" "}
+          ? "No files have missing chunks."
+          : `Lost files: ${formatCount(lostCount)}. Unavailable files that a node may still have: ${formatCount(unreadable.length - lostCount)}.`}{" "}
         {orphanChunkCount === 0
-          ? "No chunk is left over."
-          : `Nothing holds ${formatItems(orphanChunkCount, "chunk")}, whose replicas take ${formatBytes(orphanBytes)}.`}
+          ? "There are no unused chunks."
+          : `${formatItems(orphanChunkCount, "unused chunk takes", "unused chunks take")} up ${formatBytes(orphanBytes)}.`}
       </p>
       <p className={pages["small"]}>
-        {away !== "" && `Away, and so not checked: ${away}. `}
+        {away !== "" && `These nodes are offline and were not checked: ${away}. `}
         {status.checkingNodes.length > 0 &&
-          `This is not final: still checking ${listFewWords(status.checkingNodes)}. Run it again. `}
-        {unexplainedChunkCount > 0 &&
-          `The masters never issued the ids of ${formatItems(unexplainedChunkCount, "chunk")}. These stay: the masters’ folders may be older than the nodes’ (docs/administration/recover-from-a-failure.md).`}
+          `The result is incomplete, because Holdfast is still checking ${listFewWords(status.checkingNodes)}. Run the check again later. `}
+        {unexplainedChunkCount > 0 && (
+          <>
+            The masters have no record of {formatItems(unexplainedChunkCount, "chunk")} on the nodes. Holdfast keeps
+            such chunks, because the masters’ data may be older than the nodes’ data.{" "}
+            <HelpLink page="administration/recover-from-a-failure">Learn more</HelpLink>
+          </>
+        )}
       </p>
     </>
   );
@@ -109,7 +112,7 @@ function UnreadableList({ unreadable }: Pick<Findings, "unreadable">): ReactNode
   );
 }
 
-/** Offers to delete what fsck has found. Only the listed items are deleted, and nothing that was lost since the run. */
+/** Offers to delete what fsck has found. Only the listed items are deleted, even if more were lost after the run. */
 function Remedies({ findings, onChanged }: { readonly findings: Findings; readonly onChanged: () => void }): ReactNode {
   const { unreadable, orphanChunkCount, status } = findings;
   const [includeAway, setIncludeAway] = useState(false);
@@ -120,7 +123,7 @@ function Remedies({ findings, onChanged }: { readonly findings: Findings; readon
   // Fsck also runs again after a failure, because part of the work may have been done.
   const ending = { onError: showFailure, onSettled: onChanged };
   const deletion = useMutation({
-    mutationFn: async () => showToast(`Given up: ${formatCount(await giveUp(chosen, includeAway))}`),
+    mutationFn: async () => showToast(`${formatItems(await giveUp(chosen, includeAway), "item")} deleted permanently`),
     ...ending,
   });
   const freeing = useMutation({
@@ -132,33 +135,41 @@ function Remedies({ findings, onChanged }: { readonly findings: Findings; readon
     <div className={styles["wayOut"]}>
       {away !== "" && (
         <>
-          <p className={pages["small"]}>Bring back {away} first. What is unavailable may then be readable again.</p>
+          <p className={pages["small"]}>
+            Bring {away} back online first. The unavailable files may then be readable again.
+          </p>
           <label className={form["check"]}>
             <input type="checkbox" checked={includeAway} onChange={(event) => setIncludeAway(event.target.checked)} />
-            Take the nodes that are away for lost
+            Treat offline nodes as permanently lost
           </label>
         </>
       )}
       {chosen.length > 0 && (
         <>
           <p className={pages["small"]}>
-            Giving up deletes {formatItems(chosen.length, "version or upload", "versions or uploads")} permanently. A
-            file keeps its other versions, of which the newest becomes current.
+            This permanently deletes{" "}
+            {formatItems(chosen.length, "unreadable version or upload", "unreadable versions or uploads")}. If a file
+            has other versions, the newest of them becomes the current version.
           </p>
-          <TextField label="Type “give up” to go on" value={typed} autoComplete="off" onChange={setTyped} />
+          <TextField
+            label={`Type “${confirmationWord}” to confirm`}
+            value={typed}
+            autoComplete="off"
+            onChange={setTyped}
+          />
           <Button
             look="danger"
-            disabled={typed.trim() !== "give up" || deletion.isPending}
+            disabled={typed.trim() !== confirmationWord || deletion.isPending}
             onClick={() => deletion.mutate()}
           >
-            Give up {formatCount(chosen.length)} permanently
+            Delete {formatItems(chosen.length, "item")} permanently
           </Button>
         </>
       )}
       {orphanChunkCount > 0 && (
         <>
           <p className={pages["small"]}>
-            {keptReason || "Freed replicas wait in their nodes’ trash before they are deleted."}
+            {keptReason || "Each node keeps freed replicas for a while before it deletes them."}
           </p>
           <Button disabled={keptReason !== "" || freeing.isPending} onClick={() => freeing.mutate()}>
             Free {formatItems(orphanChunkCount, "chunk")}

@@ -1,4 +1,4 @@
-/** Runs fsck from the page, as `holdfast admin fsck` does (ADR 34). */
+/** Runs fsck from the web app, in the same way as `holdfast admin fsck` (ADR 34). */
 import { minuteMs, sumOf, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import {
   freeAllOrphans,
@@ -46,7 +46,7 @@ export async function runFsck(onProgress: (text: string) => void, signal: AbortS
   const untilMs = nowMs() + checkingWaitMs;
   let status = await fsck.getFsckStatus({}, { signal });
   while (status.checkingNodes.length > 0 && nowMs() < untilMs) {
-    onProgress("Waiting until the leader has compared all nodes with its log…");
+    onProgress("Waiting for the leader to compare all nodes with its records…");
     await delay(pollMs, signal);
     status = await fsck.getFsckStatus({}, { signal });
   }

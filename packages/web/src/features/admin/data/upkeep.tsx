@@ -46,12 +46,12 @@ function Repair(): ReactNode {
   const isPaused = fleet?.isRepairPaused === true;
   const counts = [
     `${formatCount(healthy)} of ${formatItems(total, "chunk has", "chunks have")} ${formatItems(cluster.replication, "replica")}`,
-    under > 0 && `${formatCount(under)} too few`,
-    over > 0 && `${formatCount(over)} too many`,
-    missing > 0 && `${formatCount(missing)} none`,
-    corrupt > 0 && `${formatCount(corrupt)} a damaged one`,
+    under > 0 && `${formatCount(under)} with too few`,
+    over > 0 && `${formatCount(over)} with too many`,
+    missing > 0 && `${formatCount(missing)} with none`,
+    corrupt > 0 && `${formatCount(corrupt)} with a damaged replica`,
   ];
-  const idleText = missing > 0 ? "It has no replica to copy from." : "Nothing to do.";
+  const idleText = missing > 0 ? "Some chunks have no replica left to copy from." : "Nothing to repair.";
   const buttons = fleet !== undefined && (
     <>
       {stoppedReason !== "" && !isPaused && changeButton("Repair anyway…", "acceptLoss")}
@@ -75,9 +75,9 @@ function Scrub(): ReactNode {
   const { nodes } = useAdmin().cluster;
   const nowMs = useNow();
   const scrub = scrubOf(nodes);
-  const heard = nodes.filter(({ isSilent }) => !isSilent);
+  const reporting = nodes.filter(({ isSilent }) => !isSilent);
   const button = (
-    <Button disabled={scrub === undefined} onClick={() => openAdminDialog({ kind: "scrub", nodes: heard })}>
+    <Button disabled={scrub === undefined} onClick={() => openAdminDialog({ kind: "scrub", nodes: reporting })}>
       Scrub now…
     </Button>
   );
@@ -88,9 +88,9 @@ function Scrub(): ReactNode {
       {scrub !== undefined && (
         <p className={pages["small"]}>
           {scrub.oldestVerifiedAtMs === 0
-            ? "The first pass is not over."
-            : `The oldest check was ${formatDuration(Math.max(minuteMs, nowMs - scrub.oldestVerifiedAtMs))} ago at most.`}
-          {scrub.unknownCount > 0 && ` Not known for ${formatItems(scrub.unknownCount, "node")}.`}
+            ? "The first scrub has not finished yet."
+            : `Every replica was verified within the last ${formatDuration(Math.max(minuteMs, nowMs - scrub.oldestVerifiedAtMs))}.`}
+          {scrub.unknownCount > 0 && ` There is no report from ${formatItems(scrub.unknownCount, "node")}.`}
         </p>
       )}
     </Work>
@@ -100,7 +100,8 @@ function Scrub(): ReactNode {
 function Balancing(): ReactNode {
   const { cluster, fleet } = useAdmin();
   const balance = fleet?.balance;
-  const idle = cluster.repair.waitingChunks + cluster.repair.activeChunks > 0 ? "Waits for repair" : "Nothing to move";
+  const idle =
+    cluster.repair.waitingChunks + cluster.repair.activeChunks > 0 ? "Waiting for repair to finish" : "Nothing to move";
   if (balance === undefined)
     return (
       <Work title="Balancing" buttons={null}>
@@ -126,7 +127,7 @@ function Balancing(): ReactNode {
         {activeMoves + plannedMoves === 0 ? idle : moving.filter(Boolean).join(", ")}.
       </p>
       <p className={pages["small"]}>
-        The fullest and the emptiest node are {(spreadPerMille / 10).toFixed(1)}&nbsp;% apart.{" "}
+        The fullest and the emptiest node differ by {(spreadPerMille / 10).toFixed(1)}&nbsp;% of their capacity.{" "}
         {!isPaused && stoppedReason}
       </p>
     </Work>

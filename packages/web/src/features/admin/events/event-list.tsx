@@ -22,7 +22,7 @@ export function RecentEvents({ machine, node }: { readonly machine?: string; rea
   return (
     <Section title="Events" end={all}>
       {events === undefined || events.length === 0 ? (
-        <p className={styles["none"]}>{events === undefined ? problem : "Nothing has happened yet."}</p>
+        <p className={styles["none"]}>{events === undefined ? problem : "No events yet."}</p>
       ) : (
         <ol className={styles["events"]}>
           {events.slice(0, recentCount).map((event) => (
@@ -56,7 +56,7 @@ export function EventLine({ event, onChoose }: EventLineProps): ReactNode {
       {onChoose === undefined ? (
         time
       ) : (
-        <button type="button" data-tip="Show the cluster as it was then" onClick={() => onChoose(atMs)}>
+        <button type="button" data-tip="Show the cluster’s state at this time" onClick={() => onChoose(atMs)}>
           {time}
         </button>
       )}
@@ -79,7 +79,7 @@ const kindIcons = new Map([
 export function EventIcon({ event: { severity, kind } }: { readonly event: ClusterEvent }): ReactNode {
   if (severity === "critical") return <Shape tone="crit" size={14} label="Critical" />;
   if (severity === "warning") return <Shape tone="warn" size={14} label="Warning" />;
-  if (severity === "ok") return <Shape tone="ok" size={14} label="Well again" />;
+  if (severity === "ok") return <Shape tone="ok" size={14} label="Resolved" />;
   const Icon = kindIcons.get(kind) ?? SlidersHorizontal;
   return <Icon size={14} className={styles["icon"]} aria-hidden />;
 }

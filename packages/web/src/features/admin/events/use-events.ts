@@ -8,7 +8,7 @@ import { usePolled } from "../use-fleet.ts";
 const pollMs = 2000;
 const retryMs = 5000;
 
-/** An event in words; the protocol describes its fields. */
+/** An event with its description. See `LoggedEvent` for the fields. */
 export interface ClusterEvent extends PlainOf<LoggedEvent> {
   /** Unique among all events. */
   readonly key: string;
@@ -26,9 +26,9 @@ export interface EventFilter {
 export interface Events {
   /** Newest first; undefined until the first answer. */
   readonly events: readonly ClusterEvent[] | undefined;
-  /** Why they can't be loaded; otherwise empty. */
+  /** The error message if the events can't be loaded. Otherwise it is empty. */
   readonly problem: string;
-  /** Undefined if there are no older ones. */
+  /** Loads the next page. It is undefined if there are no older events. */
   readonly loadOlder: (() => void) | undefined;
 }
 

@@ -17,7 +17,7 @@ interface Suggestion {
   readonly content: ReactNode;
 }
 
-/** The top bar's part of the Admin pages: a search that suggests machines, nodes, events and files, and `LiveNote`. */
+/** The top bar on the Admin pages. It has a search field for machines, nodes, events and files, and the `LiveNote`. */
 export function AdminSearch(): ReactNode {
   const navigate = useNavigate();
   const listId = useId();
@@ -114,7 +114,7 @@ function suggest(snapshot: Snapshot | undefined, text: string): readonly Suggest
         </>,
       ),
     })),
-    { href: `/admin/timeline${query}`, content: line(ChartNoAxesGantt, `Events with “${text}”`) },
-    { href: `/search${query}`, content: line(Folder, `My files with “${text}”`) },
+    { href: `/admin/timeline${query}`, content: line(ChartNoAxesGantt, `Search events for “${text}”`) },
+    { href: `/search${query}`, content: line(Folder, `Search my files for “${text}”`) },
   ];
 }

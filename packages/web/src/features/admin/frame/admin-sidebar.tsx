@@ -39,7 +39,7 @@ const pages: readonly Page[] = [
   { to: "/admin/people", label: "People", icon: Users },
   { to: "/admin/groups", label: "Groups", icon: Group },
   { to: "/admin/teams", label: "Team folders", icon: Folders },
-  { to: "/admin/links", label: "Links", icon: Link2 },
+  { to: "/admin/links", label: "Public links", icon: Link2 },
   { to: "/admin/settings", label: "Settings", icon: Settings2 },
 ];
 
@@ -106,7 +106,7 @@ function CapacityNote({ capacity }: { readonly capacity: Capacity }): ReactNode 
         <i style={{ width: `${(100 * otherBytes) / sizeBytes}%` }} />
       </span>
       <b>{formatBytes(usedBytes)}</b> of {formatBytes(sizeBytes)} used
-      {capacity.silentBytes > 0n && `, ${formatBytes(Number(capacity.silentBytes))} silent`}
+      {capacity.silentBytes > 0n && `, ${formatBytes(Number(capacity.silentBytes))} offline`}
     </p>
   );
 }

@@ -28,7 +28,10 @@ let cancelExpiry: () => void = () => undefined;
 /** Resolves to undefined if the early request failed. The normal request then follows, and reports any error. */
 let earlyAnswer: Promise<GetOverviewResponse | undefined> | undefined;
 
-/** Reads the overview that public/theme.js asked for before the scripts had loaded. It is dropped if it is not used soon. */
+/**
+ * Reads the overview that public/theme.js requested before the scripts had loaded. The response is discarded if it is
+ * not used soon.
+ */
 export function takeEarlyAnswer(): void {
   earlyAnswer = Promise.resolve((window as { earlyOverview?: Promise<Response | undefined> }).earlyOverview)
     .then(async (response) =>
@@ -53,7 +56,7 @@ export function prefetchCluster(): void {
   cancelExpiry = after(overdueAfterMs, stopFollowing);
 }
 
-/** Keeps the store up to date while the tab is visible. Returns a function that stops that and empties the store. */
+/** Keeps the store up to date while the tab is visible. Returns a function that stops polling and resets the store. */
 export function followCluster(): () => void {
   cancelExpiry();
   if (following === undefined) {
@@ -97,7 +100,7 @@ async function readSnapshot(signal: AbortSignal): Promise<Snapshot> {
   return snapshotFromWire(overview, overview.status);
 }
 
-/** An answer grows with the nodes, so large clusters are asked less often: every 3 s with 1,000 nodes. */
+/** The response grows with the number of nodes, so large clusters are polled less often: every 3 s with 1,000 nodes. */
 function intervalMsOf(snapshot: Snapshot | undefined): number {
   const msPerNode = 3;
   return Math.max(secondMs, msPerNode * (snapshot?.cluster.nodes.length ?? 0));

@@ -8,7 +8,7 @@ import styles from "./frame.module.css";
 
 const redrawMs = 400;
 
-/** The age of what the page shows: "live, 0.4 s ago". */
+/** Shows how old the displayed data is, such as "Updated 0.4 s ago". */
 export function LiveNote(): ReactNode {
   const seenAtMs = useClusterStore((state) => state.seenAtMs);
   const isStale = useClusterStore((state) => state.isStale);
@@ -19,7 +19,7 @@ export function LiveNote(): ReactNode {
   return (
     <p className={styles["live"]} data-testid="live" data-stale={isStale}>
       <Shape tone={isStale ? "unknown" : "ok"} size={10} />
-      {isStale ? `no answer for ${formatDuration(ageMs)}` : `live, ${(ageMs / secondMs).toFixed(1)} s ago`}
+      {isStale ? `No response for ${formatDuration(ageMs)}` : `Updated ${(ageMs / secondMs).toFixed(1)} s ago`}
     </p>
   );
 }

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from "react";
 import { isWithin, popups, useWindowEvent } from "../../../ui/use-window-event.ts";
 
-/** Parts of a page that can stand in for a control in them. */
+/** The containers that can receive the focus when a control inside them disappears. */
 const surroundings = "section, [role=region]";
 
 /**

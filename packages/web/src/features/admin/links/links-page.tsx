@@ -38,21 +38,21 @@ export function LinksPage(): ReactNode {
   if (first?.policy !== undefined && first.policy !== policy) setPolicy(first.policy);
   const links = data?.pages.flatMap((page) => page.links) ?? [];
   return (
-    <AdminSheet title="Links">
+    <AdminSheet title="Public links">
       {policy !== undefined && <PolicyForm policy={policy} onSaved={reload} />}
       <Section title="All links" note={first !== undefined && address === "" && formatItems(first.totalCount, "link")}>
         <div className={pages["stack"]} aria-busy={isPlaceholderData}>
           <input
             type="search"
             className={`${form["input"]} ${styles["find"]}`}
-            aria-label="Find a link by its address"
-            placeholder="Paste an address to find its link"
+            aria-label="Find a link by its URL"
+            placeholder="Paste a URL to find its link"
             value={typed}
             onChange={({ target }) => setTyped(target.value)}
           />
           <p role="status" className={pages[error === null ? "muted" : "crit"]}>
             {problemOf(error)}
-            {first?.links.length === 0 && (address === "" ? "Nobody has made a link." : "No link has this address.")}
+            {first?.links.length === 0 && (address === "" ? "There are no public links." : "No link has this URL.")}
           </p>
           {links.length > 0 && <LinkTable links={links} />}
           {hasNextPage && <Button onClick={() => void fetchNextPage()}>Show more</Button>}
@@ -67,7 +67,7 @@ function LinkTable({ links }: { readonly links: readonly Link[] }): ReactNode {
     <table className={`${pages["table"]} ${styles["table"]}`} aria-label="Links">
       <thead>
         <tr>
-          {["File or folder", "Made by", "Restrictions", "Use"].map((title) => (
+          {["File or folder", "Created by", "Restrictions", "Usage"].map((title) => (
             <th key={title} scope="col">
               {title}
             </th>
@@ -90,7 +90,7 @@ function LinkRow({ link }: { readonly link: Link }): ReactNode {
   const nowMs = useNow();
   const restrictions = [
     link.hasPassword && "Password",
-    link.expiresAtMs > 0n && `Until ${formatLastMinute(Number(link.expiresAtMs))}`,
+    link.expiresAtMs > 0n && `Expires ${formatLastMinute(Number(link.expiresAtMs))}`,
     placesOf(link),
     link.isUploadOnly && `Up to ${formatBytes(Number(link.uploadBytesMax))}`,
   ].filter(Boolean);
@@ -99,10 +99,10 @@ function LinkRow({ link }: { readonly link: Link }): ReactNode {
       <th scope="row">
         {link.entryName}
         <small className={styles["kind"]}>
-          {link.isUploadOnly ? "Upload-only folder" : link.isFolder ? "Folder" : "File"} of {nameOf(link.owner)}
+          {link.isUploadOnly ? "Upload-only folder" : link.isFolder ? "Folder" : "File"} owned by {nameOf(link.owner)}
         </small>
       </th>
-      <td data-title="Made by">
+      <td data-title="Created by">
         {nameOf(link.creator)}
         <small className={pages["muted"]}>{formatWhen(Number(link.createdAtMs), nowMs)}</small>
       </td>
@@ -113,8 +113,8 @@ function LinkRow({ link }: { readonly link: Link }): ReactNode {
       </td>
       <td className={pages["number"]}>
         <Actions>
-          <Button aria-label={`End the link to ${link.entryName}`} onClick={() => askToEnd(link)}>
-            End
+          <Button aria-label={`Revoke the link to ${link.entryName}`} onClick={() => askToRevoke(link)}>
+            Revoke
           </Button>
         </Actions>
       </td>
@@ -123,19 +123,19 @@ function LinkRow({ link }: { readonly link: Link }): ReactNode {
 }
 
 function nameOf(profile: Profile | undefined): string {
-  return profile === undefined ? "a removed account" : profile.name || profile.email;
+  return profile === undefined ? "a deleted account" : profile.name || profile.email;
 }
 
-function askToEnd({ linkId, entryName }: Link): void {
-  const end = async () => {
+function askToRevoke({ linkId, entryName }: Link): void {
+  const revoke = async () => {
     await linkAdmin.removeAnyLink({ requestId: randomHex(), linkId });
-    showToast("The link has ended");
+    showToast("The link was revoked");
   };
   openDialog({
     kind: "confirm",
-    title: `End the link to “${entryName}”?`,
-    text: "Its address stops working at once, and permanently. The files stay as they are.",
-    verb: "End the link",
-    onConfirm: () => void end().catch(showFailure).finally(reload),
+    title: `Revoke the link to “${entryName}”?`,
+    text: "The link stops working immediately. This can’t be undone. No files are deleted.",
+    verb: "Revoke link",
+    onConfirm: () => void revoke().catch(showFailure).finally(reload),
   });
 }

@@ -12,9 +12,9 @@ import { NumberField, Setting } from "../settings/setting.tsx";
 import settings from "../settings/settings.module.css";
 
 const rules = [
-  { name: "isForbidden", label: "Forbid links" },
-  { name: "requiresPassword", label: "Demand a password" },
-  { name: "requiresExpiry", label: "Demand an end date" },
+  { name: "isForbidden", label: "Disable public links" },
+  { name: "requiresPassword", label: "Require a password" },
+  { name: "requiresExpiry", label: "Require an expiry date" },
 ] as const;
 
 type Rules = Partial<Record<(typeof rules)[number]["name"], boolean>>;
@@ -35,7 +35,7 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
       await onSaved();
       setTicked({});
       setTypedDays(undefined);
-      showToast("The policy for links is saved");
+      showToast("The link policy was saved");
     },
   });
   const submit = (event: FormEvent) => {
@@ -45,7 +45,7 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
   return (
     <Setting
       title="Policy"
-      text="It holds for existing links too: one that does not comply is paused until it does. Nothing is deleted."
+      text="The policy also applies to existing links. A link that doesn’t comply is paused until it does. No links are deleted."
     >
       <form className={pages["stack"]} onSubmit={submit}>
         <div>
@@ -63,9 +63,11 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
         {requiresExpiry && (
           <div className={settings["fields"]}>
             <NumberField
-              label="Days at most"
+              label="Maximum lifetime in days"
               text={daysText}
-              hint={isValid ? "Empty: any date." : "A whole number above 0, or nothing."}
+              hint={
+                isValid ? "Leave blank to allow any expiry date." : "Enter a whole number above 0, or leave this blank."
+              }
               isValid={isValid}
               onChange={setTypedDays}
             />
@@ -81,7 +83,7 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
               type="submit"
               disabled={!isValid || !isChanged || save.isPending}
             >
-              Save the policy
+              Save policy
             </Button>
           </Actions>
         </div>

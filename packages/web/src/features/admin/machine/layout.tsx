@@ -1,4 +1,4 @@
-/** What the page of a machine and that of a node have in common. */
+/** The layout that the machine page and the node page share. */
 import { formatBytes, measureDisks, sumOf } from "@holdfast/base";
 import { Link } from "@tanstack/react-router";
 import { ChevronRight } from "lucide-react";
@@ -14,6 +14,7 @@ import { AdminSheet, Section } from "../parts/admin-sheet.tsx";
 import { DiskBar } from "../parts/disk-bar.tsx";
 import { NodeLink } from "../parts/links.tsx";
 import pages from "../parts/pages.module.css";
+import { ProblemDetails } from "../parts/problem-details.tsx";
 import type { Role } from "../parts/roles.ts";
 import { Shape } from "../parts/state-mark.tsx";
 import { TaskLine } from "../task-line.tsx";
@@ -28,7 +29,9 @@ interface LayoutProps {
   readonly parent: ReactNode;
   readonly state: ReactNode;
   readonly roles: readonly Role[];
-  /** Says whether the cluster would survive its failure. It is undefined while that is being computed. */
+  /**
+   * Says whether the cluster would survive the loss of this machine or node. It is undefined while that is computed.
+   */
   readonly verdict: { readonly tone: Tone; readonly text: string } | undefined;
   readonly nodes: readonly ClusterNode[];
   readonly actions: readonly Action[];
@@ -63,13 +66,13 @@ export function Layout({ name, parent, state, roles, verdict, nodes, actions, ch
           </ul>
           <p className={pages["verdict"]} data-testid="verdict" hidden={isStale}>
             <Shape tone={verdict?.tone ?? "unknown"} size={14} />
-            {verdict?.text ?? "Whether it can fail now is not known yet."}
+            {verdict?.text ?? "The effect of a failure is not known yet."}
           </p>
           <Notes name={name} nodes={nodes} />
           {nodes.length > 0 && <Disks nodes={nodes} />}
         </div>
         <div className={styles["actions"]} data-main-action>
-          <Section title="Actions" note="Each says first what it does.">
+          <Section title="Actions">
             <ActionList key={name} actions={actions} />
           </Section>
         </div>
@@ -88,12 +91,12 @@ function Notes({ name, nodes }: Pick<LayoutProps, "name" | "nodes">): ReactNode 
     <div className={styles["notes"]}>
       {overview.problems
         .filter(({ subject, severity }) => isAbout(subject) && severity !== "notice")
-        .map(({ kind, subject, severity, title, cause, action }) => (
-          <div key={`${kind} ${subject}`} className={styles["note"]}>
-            <Shape tone={severity === "critical" ? "crit" : "warn"} label={severity} />
+        .map((problem) => (
+          <div key={`${problem.kind} ${problem.subject}`} className={styles["note"]}>
+            <Shape tone={problem.severity === "critical" ? "crit" : "warn"} label={problem.severity} />
             <div>
-              <b>{title}</b>
-              <p className={pages["small"]}>{`${cause} ${action}`}</p>
+              <b>{problem.title}</b>
+              <ProblemDetails problem={problem} />
             </div>
           </div>
         ))}
@@ -116,14 +119,14 @@ function Notes({ name, nodes }: Pick<LayoutProps, "name" | "nodes">): ReactNode 
 }
 
 function Disks({ nodes }: Pick<LayoutProps, "nodes">): ReactNode {
-  const heard = nodes.filter(({ isSilent }) => !isSilent);
+  const reporting = nodes.filter(({ isSilent }) => !isSilent);
   const disks = measureDisks(nodes);
-  const failed = heard.flatMap((node) => node.disks.filter(({ state }) => state === "failed"));
-  const sum = (field: "chunkCount" | "usedBytes") => sumOf(heard, (node) => node[field]);
+  const failed = reporting.flatMap((node) => node.disks.filter(({ state }) => state === "failed"));
+  const sum = (field: "chunkCount" | "usedBytes") => sumOf(reporting, (node) => node[field]);
   const stored = `${formatItems(sum("chunkCount"), "replica")}, ${formatBytes(sum("usedBytes"))}`;
-  const rest = heard.length < nodes.length ? " on the nodes that report" : "";
+  const rest = reporting.length < nodes.length ? " on the nodes that are online" : "";
   return (
-    <Section title="Disks" note={heard.length === 0 ? "What it holds is not known." : `${stored}${rest}.`}>
+    <Section title="Disks" note={reporting.length === 0 ? "Disk usage is not available." : `${stored}${rest}.`}>
       <ul className={styles["disks"]}>
         {disks.map((disk, position) => (
           <li key={`${position} ${disk.path}`}>
@@ -163,7 +166,7 @@ function Disks({ nodes }: Pick<LayoutProps, "nodes">): ReactNode {
   );
 }
 
-/** The charts of a machine or a node, by its name. Their space is reserved while they load. */
+/** Shows the charts of the machine or node with this name. Their space is reserved while they load. */
 export function LateCharts(about: { readonly machine: string } | { readonly node: string }): ReactNode {
   return (
     <Suspense fallback={<div className={styles["chartsSpace"]} />}>
@@ -172,12 +175,12 @@ export function LateCharts(about: { readonly machine: string } | { readonly node
   );
 }
 
-/** The page for a name that the cluster does not have (any more). */
+/** The page that is shown if the cluster has no machine or node with this name. */
 export function Missing({ kind, name }: { readonly kind: "machine" | "node"; readonly name: string }): ReactNode {
   return (
     <AdminSheet title={`No such ${kind}`}>
       <div className={styles["missing"]}>
-        <EmptyNote title={`The cluster has no ${kind} “${name}”`} text="It was removed, or it has another name.">
+        <EmptyNote title={`The cluster has no ${kind} “${name}”`} text="It may have been removed or renamed.">
           <Link to="/admin/machines">All machines and nodes</Link>
         </EmptyNote>
       </div>

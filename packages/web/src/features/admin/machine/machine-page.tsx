@@ -8,7 +8,7 @@ import { actionsOfMachine } from "../actions/actions.ts";
 import { RecentEvents } from "../events/event-list.tsx";
 import type { ClusterNode } from "../model/cluster.ts";
 import { heartbeatTimesOf, nodesOf, stateOf, type State } from "../model/snapshot.ts";
-import { backupText, stateText } from "../model/state-words.ts";
+import { backupText, modeNames, stateText } from "../model/state-words.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { NodeLink } from "../parts/links.tsx";
 import pages from "../parts/pages.module.css";
@@ -19,7 +19,7 @@ import { useAdmin } from "../use-admin.ts";
 import { LateCharts, Layout, Missing } from "./layout.tsx";
 import { propertiesOfNodes } from "./node-properties.ts";
 
-/** `/admin/machines/$name`: one machine with its nodes, and what can be done to it. */
+/** `/admin/machines/$name`: shows one machine with its nodes and actions. */
 export function MachinePage(): ReactNode {
   const { name } = useParams({ from: "/inside/admin/machines/$name" });
   const view = useAdmin();
@@ -48,21 +48,21 @@ export function MachinePage(): ReactNode {
 
 function verdictOf({ name, mustStayReason }: Machine, state: State) {
   if (state === "unknown") return undefined;
-  if (state === "dead")
-    return { tone: "crit", text: `${name} does not answer. Its replicas don’t count now.` } as const;
-  if (mustStayReason !== "") return { tone: "warn", text: `${name} must stay: ${mustStayReason}.` } as const;
-  return { tone: "ok", text: `${name} can fail now: every file stays readable, and uploads go on.` } as const;
+  if (state === "dead") return { tone: "crit", text: `${name} is offline, so its replicas are unavailable.` } as const;
+  if (mustStayReason !== "")
+    return { tone: "warn", text: `${name} is a single point of failure. If it failed, ${mustStayReason}.` } as const;
+  return { tone: "ok", text: `If ${name} failed, all files would stay readable and uploads would continue.` } as const;
 }
 
 function Nodes({ nodes }: { readonly nodes: readonly ClusterNode[] }): ReactNode {
   return (
-    <Section title="Nodes" note="Each has its own page, with drain, maintenance and drills.">
+    <Section title="Nodes" note="Open a node to drain it, start maintenance or run a failure drill.">
       <table className={pages["table"]}>
         <thead>
           <tr>
             <th scope="col">Name</th>
             <th scope="col">State</th>
-            <th scope="col">Intent</th>
+            <th scope="col">Mode</th>
             <th scope="col" className={pages["number"]}>
               Chunks
             </th>
@@ -80,7 +80,7 @@ function Nodes({ nodes }: { readonly nodes: readonly ClusterNode[] }): ReactNode
               <td>
                 <StateMark state={node.liveness}>{stateText(node.liveness, node, nowMs())}</StateMark>
               </td>
-              <td>{node.intent}</td>
+              <td>{modeNames[node.intent]}</td>
               <td className={pages["number"]} data-title="Chunks">
                 {node.isSilent ? notKnown : formatCount(node.chunkCount)}
               </td>
@@ -111,14 +111,14 @@ function Details({ machine, nodes }: { readonly machine: Machine; readonly nodes
           only !== undefined && [
             "Node",
             <>
-              <NodeLink name={only.name} /> at {only.address}, {only.intent}
+              <NodeLink name={only.name} /> at {only.address}, {modeNames[only.intent]}
             </>,
           ],
           own.length > 0 && [
             own.length === 1 ? "Master" : "Masters",
             own.map(({ name, address, role }) => (
               <p key={name}>
-                <Link to="/admin/masters">{name}</Link> at {address}, {role}
+                <Link to="/admin/masters">{name}</Link> at {address}, {role === "unreachable" ? "offline" : role}
               </p>
             )),
           ],

@@ -7,7 +7,7 @@ import { usePrediction } from "../actions/use-prediction.ts";
 import { RecentEvents } from "../events/event-list.tsx";
 import type { ClusterNode } from "../model/cluster.ts";
 import { lostFilesText, type Prediction } from "../model/prediction.ts";
-import { stateText } from "../model/state-words.ts";
+import { modeNames, stateText } from "../model/state-words.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { MachineLink } from "../parts/links.tsx";
 import { notKnown, Properties } from "../parts/properties.tsx";
@@ -16,7 +16,7 @@ import { useAdmin } from "../use-admin.ts";
 import { LateCharts, Layout, Missing } from "./layout.tsx";
 import { propertiesOfNodes } from "./node-properties.ts";
 
-/** `/admin/nodes/$name`: one node, and what can be done to it. */
+/** `/admin/nodes/$name`: shows one node and its actions. */
 export function NodePage(): ReactNode {
   const { name } = useParams({ from: "/inside/admin/nodes/$name" });
   const node = useAdmin().cluster.nodes.find((each) => each.name === name);
@@ -34,7 +34,7 @@ function FoundNode({ node }: { readonly node: ClusterNode }): ReactNode {
       name={name}
       parent={machine && <MachineLink name={machine.name} />}
       state={<StateMark state={liveness}>{stateText(liveness, node, nowMs())}</StateMark>}
-      roles={[[HardDrive, `Node, ${intent}`], ...(place === "" ? [] : [[MapPin, place] as const])]}
+      roles={[[HardDrive, `Node, ${modeNames[intent]}`], ...(place === "" ? [] : [[MapPin, place] as const])]}
       verdict={isCurrent && prediction !== undefined ? verdictOf(node, prediction) : undefined}
       nodes={[node]}
       actions={actionsOfNode(view, node)}
@@ -56,12 +56,16 @@ function FoundNode({ node }: { readonly node: ClusterNode }): ReactNode {
 
 function verdictOf({ name, liveness, intent }: ClusterNode, { filesLost, isWritable, isRepairable }: Prediction) {
   const isGone = liveness === "dead" || intent === "failed";
-  const lost = `${lostFilesText(filesLost)} ${isGone ? "can’t" : "could not"} be read`;
-  if (filesLost > 0)
-    return { tone: "crit", text: `${isGone ? `Without ${name}` : `${name} must stay: without it`} ${lost}.` } as const;
+  const lostFiles = lostFilesText(filesLost);
+  if (isGone && filesLost > 0) return { tone: "crit", text: `Without ${name}, ${lostFiles} can’t be read.` } as const;
   if (isGone)
-    return { tone: "warn", text: `The replicas of ${name} don’t count now. Every file can be read.` } as const;
-  if (!isWritable) return { tone: "warn", text: `${name} must stay: uploads would stop without it.` } as const;
-  const repair = isRepairable ? "" : " The other nodes could not make up for it.";
-  return { tone: "ok", text: `${name} can fail now: every file stays readable, and uploads go on.${repair}` } as const;
+    return { tone: "warn", text: `The replicas on ${name} are unavailable, but all files can be read.` } as const;
+  const weakPoint = `${name} is a single point of failure. If it failed,`;
+  if (filesLost > 0) return { tone: "crit", text: `${weakPoint} ${lostFiles} would be unreadable.` } as const;
+  if (!isWritable) return { tone: "warn", text: `${weakPoint} uploads would stop.` } as const;
+  const repair = isRepairable ? "" : " However, the remaining nodes could not restore all replicas.";
+  return {
+    tone: "ok",
+    text: `If ${name} failed, all files would stay readable and uploads would continue.${repair}`,
+  } as const;
 }

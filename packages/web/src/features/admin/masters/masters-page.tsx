@@ -26,12 +26,13 @@ export function MastersPage(): ReactNode {
     <AdminSheet title="Masters">
       <p className={pages["verdict"]} data-testid="verdict" hidden={isStale}>
         <Shape tone={quorum.tone} size={14} />
-        {leader === undefined ? "The leader is changing." : `${leader.name} leads.`} {quorum.text}
-        {crowded && ` ${crowded.name} runs ${crowded.masterIds.length} of them, which fail together with it.`}
+        {leader === undefined ? "The leader is changing." : `${leader.name} is the leader.`} {quorum.text}
+        {crowded &&
+          ` ${crowded.name} runs ${crowded.masterIds.length} masters, which would all fail if that machine failed.`}
       </p>
       <Section
         title="Members"
-        note="They keep names, accounts and the places of chunks. A change counts once most have it."
+        note="Masters store file names, accounts and the locations of chunks. A change is committed once a majority of them has stored it."
       >
         <table className={pages["table"]}>
           <thead>
@@ -59,9 +60,9 @@ export function MastersPage(): ReactNode {
         <Section title="Last election">
           <Properties
             lines={[
-              ["Why", electionText(leader, masters)],
-              ["When", leader.election === undefined ? notKnown : formatExactDate(leader.election.atMs)],
-              ["Result", `${leader.name} leads in term ${formatCount(leader.term)}.`],
+              ["Reason", electionText(leader, masters)],
+              ["Time", leader.election === undefined ? notKnown : formatExactDate(leader.election.atMs)],
+              ["Result", `${leader.name} is the leader for term ${formatCount(leader.term)}.`],
             ]}
           />
         </Section>
@@ -105,8 +106,11 @@ function Row({ master }: { readonly master: Master }): ReactNode {
       <td className={pages["number"]}>
         <Actions>
           {canLead(master) && (
-            <Button aria-label={`Hand over to ${name}…`} onClick={() => openAdminDialog({ kind: "transfer", master })}>
-              Hand over…
+            <Button
+              aria-label={`Transfer leadership to ${name}…`}
+              onClick={() => openAdminDialog({ kind: "transfer", master })}
+            >
+              Transfer leadership…
             </Button>
           )}
         </Actions>
@@ -119,16 +123,16 @@ const lagText = (entryCount: number): string =>
   entryCount === 0 ? "none" : formatItems(entryCount, "entry", "entries");
 
 function roleText({ role, standing }: Master): string {
-  if (role === "unreachable") return "does not answer";
-  if (role === "learner") return standing === "member" ? "standby, no vote" : "joining";
+  if (role === "unreachable") return "offline";
+  if (role === "learner") return standing === "member" ? "standby (non-voting)" : "joining";
   return role;
 }
 
 function notesOf(master: Master): readonly string[] {
   return [
-    master.isReceivingSnapshot ? `receives a snapshot, ${master.snapshotPercent} %` : "",
-    master.isStateDisputed ? "its tables differ from another master’s" : "",
-    master.repairedAtMs > 0 ? `repaired its own tables on ${formatExactDate(master.repairedAtMs)}` : "",
+    master.isReceivingSnapshot ? `receiving a snapshot (${master.snapshotPercent} % done)` : "",
+    master.isStateDisputed ? "its metadata differs from another master’s" : "",
+    master.repairedAtMs > 0 ? `repaired its own metadata on ${formatExactDate(master.repairedAtMs)}` : "",
     master.caution,
   ].filter((note) => note !== "");
 }

@@ -13,13 +13,13 @@ import {
 import type { Node } from "@holdfast/proto/model/v1/model";
 import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 
-/** A node of the status, with words for its states. The protocol describes the other fields. */
+/** A node in the cluster status, with its enums converted to strings. See `Node` for the other fields. */
 export interface ClusterNode extends Omit<PlainOf<Node>, "liveness" | "intent"> {
   readonly liveness: LivenessWord;
   readonly intent: Exclude<IntentWord, "unknown">;
 }
 
-/** The status of the cluster; no part of it is missing. */
+/** The cluster status, with defaults for any parts that the server omitted. */
 export interface Cluster extends Omit<PlainOf<GetClusterStatusResponse>, "nodes"> {
   readonly nodes: readonly ClusterNode[];
   readonly chunks: PlainOf<ChunkHealth>;
@@ -46,7 +46,7 @@ function nodeOf(node: PlainOf<Node>): ClusterNode {
     liveness,
     // A node without a known liveness has not reported to this leader.
     isSilent: node.isSilent || liveness === "dead" || liveness === "unknown",
-    // An intent that only a newer version knows is treated as the ordinary one.
+    // An intent that only a newer version knows is treated as "active".
     intent: intent === "unknown" ? "active" : intent,
     caution: node.caution === "" && node.isGray ? "slow" : node.caution,
   };

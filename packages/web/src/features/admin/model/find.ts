@@ -1,4 +1,5 @@
 import { machinesWorstFirst, stateOf, type Snapshot, type State } from "./snapshot.ts";
+import { stateNames } from "./state-words.ts";
 
 /** A machine or node that the search found. */
 export interface Found {
@@ -19,10 +20,12 @@ export function findInCluster(snapshot: Snapshot, text: string): readonly Found[
   const machines = machinesWorstFirst(snapshot).flatMap((machine): Found[] => {
     const { name, host, zone } = machine;
     const state = stateOf(snapshot, machine);
-    return has(name, host, zone, state) ? [{ kind: "machine", name, state, detail: detailOf(host, zone) }] : [];
+    return has(name, host, zone, stateNames[state])
+      ? [{ kind: "machine", name, state, detail: detailOf(host, zone) }]
+      : [];
   });
   const nodes = snapshot.cluster.nodes.flatMap(({ name, ip, mac, zone, liveness: state }): Found[] =>
-    has(name, ip, mac, zone, state) ? [{ kind: "node", name, state, detail: detailOf(ip, zone) }] : [],
+    has(name, ip, mac, zone, stateNames[state]) ? [{ kind: "node", name, state, detail: detailOf(ip, zone) }] : [],
   );
   const rank = ({ name }: Found) => (name.toLowerCase() === wanted ? 0 : name.toLowerCase().startsWith(wanted) ? 1 : 2);
   return [...machines, ...nodes].sort((left, right) => rank(left) - rank(right)).slice(0, foundMax);

@@ -10,14 +10,14 @@ import { fleetFromWire, weaknessesFromWire } from "./fleet.ts";
 import { absenceText, copyText, firstSentence, predictionFromWire, replicasText } from "./prediction.ts";
 
 describe("the fleet", () => {
-  test("an answer of an older server without balance, and a drill of a newer kind, can be read", () => {
+  test("accepts a response without balancing status, and a drill of an unknown kind", () => {
     const wire = create(GetFleetResponseSchema, { drills: [{ drillId: 5n, nodeId: 2, kind: 99 as DrillKind }] });
     const fleet = fleetFromWire(wire);
     expect(fleet.balance).toMatchObject({ isPaused: false, plannedMoves: 0 });
     expect(fleet.drills).toMatchObject([{ drillId: 5, nodeId: 2, kind: 99, endsAtMs: 0 }]);
   });
 
-  test("missing weak points are left out", () => {
+  test("missing weak points are omitted", () => {
     const wire = create(GetWeakestResponseSchema, { node: { nodeIds: [2] }, pair: {}, zone: { zone: "cellar" } });
     expect(weaknessesFromWire(wire).map(({ title }) => title)).toEqual(["Node", "Zone"]);
   });
@@ -32,13 +32,13 @@ describe("a prediction", () => {
     ["files lost", { filesLost: 2n, isRepairable: true, isWritable: true }, "crit"],
   ])("%s", (_name, wire, tone) => expect(predictionFromWire(create(PredictResponseSchema, wire)).tone).toBe(tone));
 
-  test("explains its figures, and that counts have an upper limit", () => {
+  test("formats its figures, and says when a count has reached its limit", () => {
     const wire = { filesLost: 10_000n, bytesToCopy: 3_900_000_000n, repairMs: 62_000n, isWritable: true };
     const prediction = predictionFromWire(create(PredictResponseSchema, wire));
     expect(copyText(prediction)).toBe("3.9 GB, about 1 min");
-    expect(absenceText(prediction, 3)).toBe("10,000 files or more can’t be read meanwhile");
+    expect(absenceText(prediction, 3)).toBe("10,000 files or more would be unreadable");
     const short = { ...prediction, filesLost: 0, chunksByReplicas: [0, 1, 4, 90] };
-    expect(absenceText(short, 3)).toBe("5 chunks lack a replica meanwhile");
+    expect(absenceText(short, 3)).toBe("5 chunks would have too few replicas");
     expect(firstSentence("node-4.old holds some. Drain it.")).toBe("node-4.old holds some.");
     expect(replicasText([7, 0, 410])).toBe("7 with none, 410 with 2");
     expect(replicasText([])).toBe("none");

@@ -20,10 +20,10 @@ export type FleetTask = Fleet["tasks"][number];
 
 /** The title and the explanation of each failure drill. */
 export const drillTexts: Readonly<Record<DrillWord, { readonly title: string; readonly text: string }>> = {
-  stop: { title: "Stop", text: "It answers nobody, as if its process were gone." },
-  partition: { title: "Cut off", text: "Its packets are lost: callers wait." },
+  stop: { title: "Stop", text: "The node refuses all requests, as if its process had crashed." },
+  partition: { title: "Network partition", text: "The node’s network traffic is dropped, so requests time out." },
   slow: { title: "Slow disk", text: "Every disk operation takes longer." },
-  corrupt: { title: "Damage a replica", text: "One bit of one replica is flipped; others are left." },
+  corrupt: { title: "Damage a replica", text: "One bit in one replica is flipped. Other replicas are not affected." },
 };
 
 export function fleetFromWire(wire: GetFleetResponse): Fleet {
@@ -31,7 +31,7 @@ export function fleetFromWire(wire: GetFleetResponse): Fleet {
   return { ...plainOf(GetFleetResponseSchema, wire), balance };
 }
 
-/** What the loss of these nodes would cost. */
+/** A set of nodes that could fail together, and the damage that their loss would cause. */
 export interface Weakness extends PlainOf<WeakPoint> {
   readonly title: string;
 }

@@ -7,23 +7,34 @@ import { headlineOf } from "./headline.ts";
 import { snapshotFromWire } from "./snapshot.ts";
 
 const nodes = (liveness: Liveness) => ({ nodes: [{ nodeId: 1, name: "node-1", liveness }] });
-const dead = (subject: string) => ({ kind: "machine_away", severity: "warning", subject, title: `${subject} is dead` });
+const dead = (subject: string) => ({
+  kind: "machine_away",
+  severity: "warning",
+  subject,
+  title: `${subject} is offline`,
+});
 const whole = "All 12,480 files have 3 replicas.";
 
 test.each([
   ["all is well", {}, [], "ok", whole],
   ["a warning that is not about the data", {}, [{ kind: "backup_old", severity: "warning" }], "ok", whole],
-  ["a dead machine, also after the repair", {}, [dead("attic")], "warn", `attic is dead. ${whole}`],
-  ["many dead machines", {}, "abcde".split("").map(dead), "warn", `a, b, c and 2 more are dead. ${whole}`],
-  ["a suspect node", nodes(Liveness.SUSPECT), [], "warn", `node-1 is suspect. ${whole}`],
-  ["a master is away", {}, [{ kind: "master_away", title: "master-2 is away" }], "warn", `master-2 is away. ${whole}`],
-  ["too few", { chunks: { under: 14n } }, [], "warn", "All 12,480 files can be read. 14 chunks lack a replica."],
+  ["an offline machine, even after the repair", {}, [dead("attic")], "warn", `attic is offline. ${whole}`],
+  ["many offline machines", {}, "abcde".split("").map(dead), "warn", `a, b, c and 2 more are offline. ${whole}`],
+  ["a suspect node", nodes(Liveness.SUSPECT), [], "warn", `node-1 is not responding. ${whole}`],
+  [
+    "an offline master",
+    {},
+    [{ kind: "master_away", title: "master-2 is offline" }],
+    "warn",
+    `master-2 is offline. ${whole}`,
+  ],
+  ["too few", { chunks: { under: 14n } }, [], "warn", "All 12,480 files can be read. 14 chunks have too few replicas."],
   [
     "none",
     { chunks: { under: 14n, missing: 2n } },
     [dead("attic")],
     "crit",
-    "attic is dead. Some files can't be read.",
+    "attic is offline. Some files can't be read.",
   ],
   ["damage", { chunks: { corrupt: 1n } }, [], "warn", "All 12,480 files can be read. 1 chunk has a damaged replica."],
   ["unknown is never green", nodes(Liveness.UNSPECIFIED), [], "unknown", "Waiting for the nodes to report."],
@@ -41,13 +52,27 @@ test.each([
   expect(headlineOf(snapshot)).toMatchObject({ tone, text });
 });
 
+test.each([
+  [36n, "All 36 files, and 36 in the trash, have 3 replicas."],
+  [71n, "1 file, and 71 in the trash, have 3 replicas."],
+  [72n, "All 72 files (in the trash) have 3 replicas."],
+])("counts %s trashed files separately", (trashedFileCount, text) => {
+  const status = create(GetClusterStatusResponseSchema, {
+    ...nodes(Liveness.LIVE),
+    replication: 3,
+    files: { total: 72n },
+  });
+  const overview = create(GetOverviewResponseSchema, { capacity: { trashedFileCount } });
+  expect(headlineOf(snapshotFromWire(overview, status)).text).toBe(text);
+});
+
 const current = { isCurrent: true };
 const older = { isCurrent: false };
 
 test.each([
-  ["1 file lacks a replica.", 14n, [current, older], false],
-  ["At least 2 files lack a replica.", 14n, [current, current], true],
-  ["14 chunks lack a replica.", 14n, [older], false],
+  ["1 file has too few replicas.", 14n, [current, older], false],
+  ["At least 2 files have too few replicas.", 14n, [current, current], true],
+  ["14 chunks have too few replicas.", 14n, [older], false],
   ["All 9 files have 3 replicas.", 0n, [current], false],
 ])("with the list of files at risk: %s", (text, under, files, hasMore) => {
   const fields = { ...nodes(Liveness.LIVE), replication: 3, files: { total: 9n }, chunks: { under } };

@@ -7,10 +7,10 @@ import type { Snapshot } from "./snapshot.ts";
 /** "unknown" is shown in grey, never in green. */
 export type Tone = "ok" | "warn" | "crit" | "unknown";
 
-/** The first thing that the overview says. */
+/** The summary at the top of the overview. */
 export interface Headline {
   readonly tone: Tone;
-  /** A few short sentences: first which processes are dead or silent, then the state of the data. */
+  /** A few short sentences that name any offline processes, and then describe the state of the data. */
   readonly text: string;
   /** The evidence for the headline, or its consequence. */
   readonly basis: string;
@@ -23,15 +23,15 @@ export interface FilesAtRisk {
 }
 
 /**
- * Returns the headline of the overview. Its tone is "ok" only if every process answers and every chunk has all its
- * replicas; lesser warnings are listed elsewhere. Missing replicas are counted in files if `atRisk` lists any, and
- * otherwise in chunks.
+ * Returns the headline of the overview. Its tone is "ok" only if every process is online and every chunk has all its
+ * replicas. Less serious warnings are listed elsewhere. Missing replicas are counted in files if `atRisk` lists any,
+ * and otherwise in chunks.
  */
 export function headlineOf(
-  { cluster, overview: { problems } }: Pick<Snapshot, "cluster" | "overview">,
+  { cluster, overview: { problems, capacity } }: Pick<Snapshot, "cluster" | "overview">,
   atRisk?: FilesAtRisk,
 ): Headline {
-  const data = describeData(cluster, atRisk);
+  const data = describeData(cluster, Number(capacity?.trashedFileCount ?? 0n), atRisk);
   const dead = problems.filter(({ kind }) => kind === "machine_away" || kind === "node_away");
   const suspects = cluster.nodes.filter(({ liveness }) => liveness === "suspect").map(({ name }) => name);
   const other =
@@ -42,31 +42,45 @@ export function headlineOf(
     text: `${lead}. ${data.text}`,
     basis: `${basis} ${data.basis}`.trim(),
   });
-  if (dead.length > 1) return withLead(`${listFewWords(dead.map(({ subject }) => subject))} are dead`);
+  if (dead.length > 1) return withLead(`${listFewWords(dead.map(({ subject }) => subject))} are offline`);
   if (dead[0] !== undefined) return withLead(dead[0].title);
-  if (suspects.length === 1)
-    return withLead(`${suspects[0]} is suspect`, "Its replicas count until it is declared dead.");
-  if (suspects.length > 1)
-    return withLead(`${listFewWords(suspects)} are suspect`, "Their replicas count until they are declared dead.");
+  if (suspects.length > 0)
+    return withLead(
+      `${listFewWords(suspects)} ${suspects.length === 1 ? "is" : "are"} not responding`,
+      "Repair starts only after a node is considered offline.",
+    );
   return other === undefined ? data : withLead(other.title);
 }
 
-function describeData({ chunks, files, nodes, replication }: Cluster, atRisk: FilesAtRisk | undefined): Headline {
-  const allFiles = files.total === 1 ? "The only file" : `All ${formatCount(files.total)} files`;
+/** Returns the subject of a sentence about all files, such as "All 36 files, and 4 in the trash,". */
+function describeFiles(totalCount: number, trashedCount: number): string {
+  const count = Math.max(0, totalCount - trashedCount);
+  const all = (fileCount: number) => (fileCount === 1 ? "The only file" : `All ${formatCount(fileCount)} files`);
+  if (count === totalCount) return all(totalCount);
+  if (count === 0) return `${all(totalCount)} (in the trash)`;
+  return `${count === 1 ? "1 file" : all(count)}, and ${formatCount(trashedCount)} in the trash,`;
+}
+
+function describeData(cluster: Cluster, trashedCount: number, atRisk: FilesAtRisk | undefined): Headline {
+  const { chunks, files, nodes, replication } = cluster;
+  const allFiles = describeFiles(files.total, trashedCount);
   const have = (count: number) => formatItems(count, "chunk has", "chunks have");
   if (chunks.missing > 0) {
     const isAnyAway = nodes.some(({ liveness, intent }) => liveness !== "live" || intent === "failed");
     return {
       tone: "crit",
       text: "Some files can't be read.",
-      basis: `${have(chunks.missing)} no replica on a running node${isAnyAway ? "" : ", and no node is away"}.`,
+      basis: `${have(chunks.missing)} no replica on a node that is online${isAnyAway ? "" : ", although no node is offline"}.`,
     };
   }
   if (nodes.some(({ liveness }) => liveness === "unknown"))
     return {
       tone: "unknown",
       text: "Waiting for the nodes to report.",
-      basis: chunks.under === 0 ? "Nothing is known to be missing." : `${have(chunks.under)} too few replicas so far.`,
+      basis:
+        chunks.under === 0
+          ? "No missing data has been found so far."
+          : `${have(chunks.under)} too few replicas so far.`,
     };
   const basis = reportsText(nodes);
   const readable = files.total === 0 ? "" : `${allFiles} can be read. `;
@@ -74,18 +88,17 @@ function describeData({ chunks, files, nodes, replication }: Cluster, atRisk: Fi
   if (chunks.under > 0 && shortCount > 0)
     return {
       tone: "warn",
-      text: `${readable}${atRisk?.hasMore === true ? "At least " : ""}${formatItems(shortCount, "file lacks", "files lack")} a replica.`,
+      text: `${readable}${atRisk?.hasMore === true ? "At least " : ""}${formatItems(shortCount, "file has", "files have")} too few replicas.`,
       basis: `${have(chunks.under)} too few replicas. ${basis}`,
     };
   if (chunks.under > 0)
     return {
       tone: "warn",
-      text: `${readable}${formatItems(chunks.under, "chunk lacks", "chunks lack")} a replica.`,
+      text: `${readable}${have(chunks.under)} too few replicas.`,
       basis,
     };
   if (chunks.corrupt > 0) return { tone: "warn", text: `${readable}${have(chunks.corrupt)} a damaged replica.`, basis };
-  if (nodes.length === 0)
-    return { tone: "warn", text: "No node has joined yet.", basis: "Files need nodes to be stored." };
+  if (nodes.length === 0) return { tone: "warn", text: "No node has joined yet.", basis: "Add a node to store files." };
   if (files.total === 0) return { tone: "ok", text: "No files yet.", basis };
   const verb = files.total === 1 ? "has" : "have";
   return { tone: "ok", text: `${allFiles} ${verb} ${formatItems(replication, "replica")}.`, basis };
@@ -93,10 +106,10 @@ function describeData({ chunks, files, nodes, replication }: Cluster, atRisk: Fi
 
 function reportsText(nodes: readonly ClusterNode[]): string {
   const live = nodes.filter(({ liveness }) => liveness === "live");
-  if (live.length === 0) return "No node reports.";
+  if (live.length === 0) return "No node is online.";
   const ageMs = live.reduce((oldest, { heartbeatAgeMs }) => Math.max(oldest, heartbeatAgeMs), 0);
   const who =
     live.length === nodes.length ? "Every node" : `${formatCount(live.length)} of ${formatItems(nodes.length, "node")}`;
-  const rest = nodes.some(({ liveness }) => liveness === "dead") ? " Replicas on dead nodes don't count." : "";
+  const rest = nodes.some(({ liveness }) => liveness === "dead") ? " Replicas on offline nodes are not counted." : "";
   return `${who} reported in the last ${formatDuration(Math.ceil(ageMs / secondMs) * secondMs)}.${rest}`;
 }

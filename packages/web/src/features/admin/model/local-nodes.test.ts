@@ -9,7 +9,7 @@ const nodes = [
 
 test.each([
   ["stopped, in the cluster", { name: "node-2", state: "stopped", nodeId: 2 }, "node-2 stopped"],
-  ["stopped, under another one's name", { name: "node-5", state: "stopped", nodeId: 5 }, "node-3 stopped"],
+  ["stopped, under another node's name", { name: "node-5", state: "stopped", nodeId: 5 }, "node-3 stopped"],
   ["stopped before it joined", { name: "node-6", state: "stopped", nodeId: 0 }, "node-6 stopped"],
   ["stopped and removed", { name: "node-3", state: "stopped", nodeId: 3 }, undefined],
   ["running and removed", { name: "node-3", state: "running", nodeId: 3 }, "node-3 removed"],
@@ -17,7 +17,7 @@ test.each([
   ["running and just joined", { name: "node-7", state: "running", nodeId: 7 }, undefined],
   ["running and about to join", { name: "node-7", state: "running", nodeId: 0 }, undefined],
   ["running", { name: "node-1", state: "running", nodeId: 1 }, undefined],
-])("one that is %s", (_what, process, said) => {
+])("a local node that is %s", (_what, process, said) => {
   const [idle] = idleProcesses([process], nodes, 6);
   expect(idle === undefined ? undefined : `${idle.nodeName} ${idle.kind}`).toBe(said);
 });

@@ -1,6 +1,6 @@
 import type { ClusterNode } from "./cluster.ts";
 
-/** A chunkserver on the machine of `npm start`. */
+/** A chunkserver that `npm start` runs on this machine. */
 export interface LocalNode {
   /** Local name. In the cluster, a replacement has the name of the node it replaced. */
   readonly name: string;
@@ -10,7 +10,7 @@ export interface LocalNode {
   readonly nodeId: number;
 }
 
-/** A process that the user may want to start or end. */
+/** A local node that the user may want to start or stop. */
 export interface IdleProcess {
   readonly name: string;
   /** Name in the cluster, or the local name if it has not joined. */

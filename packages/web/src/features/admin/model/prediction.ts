@@ -18,9 +18,9 @@ export interface Prediction {
   readonly repairMs: number;
   readonly isRepairable: boolean;
   readonly isWritable: boolean;
-  /** The few nodes that would get the most. */
+  /** The few nodes that would receive the most data. */
   readonly receivers: readonly { readonly nodeId: number; readonly addedBytes: number }[];
-  /** What all further nodes would get together. */
+  /** The total that all other nodes would receive. */
   readonly otherReceiversBytes: number;
 }
 
@@ -58,27 +58,27 @@ export function firstSentence(text: string): string {
   return text.split(/(?<=\.) /, 1)[0] ?? "";
 }
 
-/** "5.2 TB, about 7 h 13 min", or "nothing". */
+/** Formats the amount to copy and its duration, such as "5.2 TB, about 7 h 13 min". */
 export function copyText({ bytesToCopy, repairMs }: Prediction): string {
   if (bytesToCopy === 0) return "nothing";
   return `${formatBytes(bytesToCopy)}${repairMs === 0 ? "" : `, about ${formatDuration(repairMs)}`}`;
 }
 
-/** "3 files", "10 000 files or more". */
+/** Formats a number of lost files, such as "3 files" or "10,000 files or more". */
 export function lostFilesText(filesLost: number): string {
   return `${formatItems(filesLost, "file")}${filesLost >= filesCountedMax ? " or more" : ""}`;
 }
 
-/** What the data would lack while a node is away, in a few words. */
+/** Describes briefly how files would be affected while a node is offline. */
 export function absenceText({ filesLost, chunksByReplicas, isWritable }: Prediction, replication: number): string {
-  if (filesLost > 0) return `${lostFilesText(filesLost)} can’t be read meanwhile`;
-  if (!isWritable) return "Uploads stop meanwhile";
+  if (filesLost > 0) return `${lostFilesText(filesLost)} would be unreadable`;
+  if (!isWritable) return "Uploads would stop";
   const shortCount = sumOf(chunksByReplicas.slice(0, replication), (count) => count);
-  if (shortCount === 0) return "No chunk lacks a replica meanwhile";
-  return `${formatItems(shortCount, "chunk lacks", "chunks lack")} a replica meanwhile`;
+  if (shortCount === 0) return "Every chunk would keep all its replicas";
+  return `${formatItems(shortCount, "chunk")} would have too few replicas`;
 }
 
-/** For example "7 with none, 410 with 1". */
+/** Formats the number of chunks by their number of replicas, such as "7 with none, 410 with 1". */
 export function replicasText(chunksByReplicas: readonly number[]): string {
   const parts = chunksByReplicas
     .map((count, replicaCount) => ({ count, replicaCount }))

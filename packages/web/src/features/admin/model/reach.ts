@@ -8,7 +8,10 @@ type Addresses = {
   readonly nodes: readonly Pick<Cluster["nodes"][number], "ip">[];
 };
 
-/** Whether the masters listen on loopback only, as after a plain `npm start`, so that no other machine can join. */
+/**
+ * Returns whether the masters listen on localhost only, as after a plain `npm start`, so that no other machine can
+ * join.
+ */
 export function isUnreachable({ masters }: Pick<Addresses, "masters">): boolean {
   return isOnLoopback({ masterAddresses: masters.map(({ address }) => address) });
 }

@@ -8,7 +8,7 @@ const node = (change: Partial<typeof scrub>, isSilent = false) => ({
   scrub: { ...scrub, ...change },
 });
 
-test("what a silent node said last counts for nothing", () => {
+test("the last report of an offline node is ignored", () => {
   expect(scrubOf([node({}, true)])).toBeUndefined();
   expect(scrubOf([node({}, true), node({ verifiedPerMille: 500 })])).toMatchObject({ share: 0.5, unknownCount: 1 });
 });

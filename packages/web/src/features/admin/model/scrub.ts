@@ -43,8 +43,8 @@ export function scrubOf(nodes: readonly Pick<ClusterNode, "isSilent" | "scrub" |
   };
 }
 
-/** "94 % verified in the last 7 days", or the progress of a requested pass. */
+/** Describes the progress of a requested scrub or, if none is running, how much was verified within the period. */
 export function scrubText({ requestedShare, share, periodMs }: Scrub): string {
-  if (requestedShare !== undefined) return `Scrubbing now: ${Math.floor(100 * requestedShare)} %`;
-  return `${Math.floor(100 * share)} % verified in the last ${formatDuration(periodMs)}`;
+  if (requestedShare !== undefined) return `Scrubbing now: ${Math.floor(100 * requestedShare)} % done`;
+  return `${Math.floor(100 * share)} % of the data verified in the last ${formatDuration(periodMs)}`;
 }

@@ -3,7 +3,7 @@ import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/m
 import { GetClusterStatusResponseSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { clusterFromWire, type Cluster, type ClusterNode } from "./cluster.ts";
 
-/** The cluster at one moment. Every figure on the Admin pages comes from one of these, so they can't disagree. */
+/** The state of the cluster at one time. All figures on a page come from the same snapshot, so that they agree. */
 export interface Snapshot {
   readonly cluster: Cluster;
   readonly overview: GetOverviewResponse;
@@ -27,7 +27,7 @@ export function nodesOf({ nodesById }: Pick<Snapshot, "nodesById">, machine: Mac
   return machine.nodeIds.flatMap((nodeId) => nodesById.get(nodeId) ?? []);
 }
 
-/** Returns a machine's state. It is "suspect" while all its nodes are, until the leader declares the machine dead. */
+/** Returns a machine's state. An online machine is "suspect" while none of its nodes is responding. */
 export function stateOf(snapshot: Pick<Snapshot, "nodesById">, machine: Machine): State {
   if (machine.liveness === "away") return "dead";
   if (machine.liveness !== "live") return "unknown";
@@ -41,14 +41,14 @@ export function heartbeatTimesOf(machine: Machine, nodes: readonly ClusterNode[]
   return { heartbeatAgeMs: agesMs.length === 0 ? 0 : Math.min(...agesMs), deadSinceMs: Number(machine.deadSinceMs) };
 }
 
-/** For sorting: 0 is the worst state. */
+/** Returns a rank for sorting, in which 0 is the worst state. */
 export function rankOf(state: State): number {
   return worstFirst.indexOf(state);
 }
 
 /**
- * Sorts the machines, worst state first. A live machine with a dead node comes right after the dead machines: a node's
- * state counts half a rank less than the machine's own.
+ * Sorts the machines, worst state first. An online machine with an offline node comes right after the offline machines,
+ * because a node's state ranks half a step below the same state of a machine.
  */
 export function machinesWorstFirst(snapshot: Pick<Snapshot, "nodesById" | "overview">): readonly Machine[] {
   const rank = (machine: Machine): number =>

@@ -1,32 +1,51 @@
 import { hourMs } from "@holdfast/base";
 import type { MachineCondition } from "@holdfast/proto/machines/v1/machines";
 import { formatDay, formatDuration, formatTimeOfDay } from "../../../lib/format.ts";
+import type { ClusterNode } from "./cluster.ts";
 import type { State } from "./snapshot.ts";
 
-/** "07:10" for the last 20 hours, otherwise "12 Mar, 07:10". */
+/** The names that the Admin pages use for the states of machines and nodes. */
+export const stateNames: Readonly<Record<State, string>> = {
+  live: "online",
+  suspect: "not responding",
+  dead: "offline",
+  unknown: "unknown",
+};
+
+/** The names of the modes that an administrator can put a node into. The protocol calls a node's mode its intent. */
+export const modeNames: Readonly<Record<ClusterNode["intent"], string>> = {
+  active: "in service",
+  draining: "draining",
+  drained: "drained",
+  maintenance: "maintenance",
+  failed: "marked as failed",
+  removed: "removed",
+};
+
+/** Formats a time as "07:10" if it is within 20 hours of now, and otherwise as "12 Mar, 07:10". */
 export function momentText(atMs: number, nowMs: number): string {
   const time = formatTimeOfDay(atMs);
   return Math.abs(nowMs - atMs) < 20 * hourMs ? time : `${formatDay(atMs)}, ${time}`;
 }
 
-/**
- * Formats a state with its time, such as "live, 0.3 s" or "dead since 07:10". A time of 0 is unknown and is omitted.
- */
+/** Formats a state with its time, such as "online, seen 0.3 s ago" or "offline since 07:10". A time of 0 is unknown and is omitted. */
 export function stateText(
   state: State,
   { heartbeatAgeMs, deadSinceMs }: { readonly heartbeatAgeMs: number; readonly deadSinceMs: number },
   nowMs: number,
 ): string {
-  if (state === "unknown") return "not heard yet";
-  if (state === "dead") return deadSinceMs === 0 ? "dead" : `dead since ${momentText(deadSinceMs, nowMs)}`;
-  return heartbeatAgeMs === 0 ? state : `${state}, ${(Math.ceil(heartbeatAgeMs / 100) / 10).toFixed(1)} s`;
+  const name = stateNames[state];
+  if (state === "dead" && deadSinceMs > 0) return `${name} since ${momentText(deadSinceMs, nowMs)}`;
+  if (state === "dead" || state === "unknown" || heartbeatAgeMs === 0) return name;
+  const age = `${(Math.ceil(heartbeatAgeMs / 100) / 10).toFixed(1)} s`;
+  return state === "live" ? `${name}, seen ${age} ago` : `${name} for ${age}`;
 }
 
-/** When a machine made its last backup, and how often it makes one. */
+/** Describes how often a machine creates a backup, and when it created the last one. */
 export function backupText(condition: MachineCondition, nowMs: number): string {
   const { backupAtMs, backupIntervalMs, backupFailure } = condition;
-  if (backupIntervalMs === 0n) return "It keeps none.";
-  const last = backupAtMs === 0n ? "none yet" : `the last at ${momentText(Number(backupAtMs), nowMs)}`;
+  if (backupIntervalMs === 0n) return "Automatic backups are turned off.";
+  const last = backupAtMs === 0n ? "There is no backup yet." : `Last backup: ${momentText(Number(backupAtMs), nowMs)}.`;
   const failure = backupFailure === "" ? "" : ` The last attempt failed: ${backupFailure}`;
-  return `Every ${formatDuration(Number(backupIntervalMs))}, ${last}.${failure}`;
+  return `Every ${formatDuration(Number(backupIntervalMs))}. ${last}${failure}`;
 }

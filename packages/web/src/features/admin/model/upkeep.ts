@@ -5,14 +5,14 @@ import type { Snapshot } from "./snapshot.ts";
 
 const unknown = "not known";
 
-/** A few words each on the cluster's background work. */
+/** Summarises each kind of background work in a few words. */
 export function upkeepOf(
   { cluster, overview }: Pick<Snapshot, "cluster" | "overview">,
   fleet: Fleet | undefined,
   nowMs: number,
 ): Record<"repair" | "balancing" | "scrub" | "backup" | "masters", string> {
   const shortCount = cluster.repair.waitingChunks + cluster.repair.activeChunks;
-  const repairWork = shortCount === 0 ? "nothing to do" : `${formatItems(shortCount, "chunk")} to go`;
+  const repairWork = shortCount === 0 ? "nothing to repair" : `${formatItems(shortCount, "chunk")} left`;
   return {
     repair: fleet?.isRepairPaused === true ? "paused" : repairWork,
     balancing: fleet === undefined ? unknown : balancingText(fleet.balance, shortCount),
@@ -22,24 +22,25 @@ export function upkeepOf(
   };
 }
 
-/** Shows the commit latency, or how many masters answer if one is offline, which matters more. */
+/** Returns the commit latency or, if a master is offline, the number of masters that are online. */
 function mastersText(masters: Snapshot["cluster"]["masters"], latency: Snapshot["overview"]["commitLatency"]): string {
   const answeringCount = masters.filter(({ role }) => role !== "unreachable").length;
-  if (latency === undefined || answeringCount < masters.length) return `${answeringCount} of ${masters.length} answer`;
+  if (latency === undefined || answeringCount < masters.length) return `${answeringCount} of ${masters.length} online`;
   const text = (tenthMs: number) => formatCount(Math.max(1, Math.round(tenthMs / 10)));
-  const who = masters.length === 1 ? "one, commits" : `${masters.length} agree`;
-  return `${who} in ${text(latency.medianTenthMs)} ms, worst ${text(latency.worstTenthMs)}`;
+  return `commit median ${text(latency.medianTenthMs)} ms, max ${text(latency.worstTenthMs)} ms`;
 }
 
 function balancingText({ isPaused, plannedMoves, activeMoves }: Fleet["balance"], shortCount: number): string {
   if (isPaused) return "paused";
   if (plannedMoves + activeMoves > 0) return `${formatItems(plannedMoves + activeMoves, "replica")} to move`;
-  return shortCount > 0 ? "waits for repair" : "nothing to move";
+  return shortCount > 0 ? "waiting for repair" : "nothing to move";
 }
 
 function scrubText(nodes: Snapshot["cluster"]["nodes"]): string {
   const scrub = scrubOf(nodes);
-  return scrub === undefined ? unknown : `${Math.floor(100 * scrub.share)} % in ${formatDuration(scrub.periodMs)}`;
+  return scrub === undefined
+    ? unknown
+    : `${Math.floor(100 * scrub.share)} % verified in ${formatDuration(scrub.periodMs)}`;
 }
 
 function backupText(machines: Snapshot["overview"]["machines"], nowMs: number): string {

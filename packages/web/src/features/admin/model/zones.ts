@@ -2,8 +2,9 @@ import { measureDisks, sumDisks, sumOf, type DiskUse } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { ClusterNode } from "./cluster.ts";
 import { nodesOf, rankOf, stateOf, type Snapshot, type State } from "./snapshot.ts";
+import { modeNames, stateNames } from "./state-words.ts";
 
-/** A line of the table: a node, or a machine without any. */
+/** A row of the table, for a node or for a machine that has no nodes. */
 export interface TableRow {
   readonly machine: Machine;
   readonly node: ClusterNode | undefined;
@@ -16,7 +17,7 @@ export interface TableRow {
 /** A zone with the sums over all its rows. */
 export interface ZoneGroup extends Pick<TableRow, "zone" | "fill"> {
   readonly states: readonly State[];
-  /** On the nodes that report. */
+  /** The number of chunks on the nodes that are online. */
   readonly chunkCount: number;
   /** The rows to show, worst first. */
   readonly rows: readonly TableRow[];
@@ -29,7 +30,7 @@ export function isTooManyForCards({ overview, cluster }: Pick<Snapshot, "overvie
   return overview.machines.length > cardsMax.machines || cluster.nodes.length > cardsMax.nodes;
 }
 
-/** The disks of some nodes as one; undefined if none reports. */
+/** Returns the combined disk usage of some nodes, or undefined if none of them reports. */
 export function fillOf(nodes: readonly ClusterNode[]): TableRow["fill"] {
   const disks = measureDisks(nodes);
   return disks.length === 0 ? undefined : sumDisks(disks);
@@ -50,7 +51,9 @@ export function zonesWorstFirst(
     .map(({ row }) => row);
   const wanted = text.trim().toLowerCase();
   const found = all.filter(({ machine, node, zone, state }) =>
-    [machine.name, machine.host, node?.name, zone, state].some((each) => each?.toLowerCase().includes(wanted)),
+    [machine.name, machine.host, node?.name, zone, stateNames[state]].some((each) =>
+      each?.toLowerCase().includes(wanted),
+    ),
   );
   const shownByZone = Map.groupBy(found.slice(0, rowsMax), ({ zone }) => zone);
   const zones = [...Map.groupBy(all, ({ zone }) => zone)]
@@ -85,20 +88,20 @@ function rankOfRow({ state, node, fill }: TableRow): number {
   return 100 * rankOf(state) + (node !== undefined && notesOf(node).length > 0 ? 0 : 20) + freeTenths;
 }
 
-/** What is unusual about a node, apart from its liveness. */
+/** Returns labels for anything unusual about a node, apart from whether it is online. */
 export function notesOf({ intent, drillIds, diskState, caution }: ClusterNode): readonly string[] {
   return [
-    intent === "active" ? "" : intent,
+    intent === "active" ? "" : modeNames[intent],
     drillIds.length === 0 ? "" : "drill",
     diskState === "" || diskState === "ok" ? "" : `disk ${diskState}`,
     caution,
   ].filter((note) => note !== "");
 }
 
-/** "5 live, 1 dead". */
+/** Counts the states, such as "5 online, 1 offline". */
 export function statesText(states: readonly State[]): string {
   const groups = Map.groupBy(states, (state) => state);
   return (["live", "suspect", "dead", "unknown"] as const)
-    .flatMap((state) => (groups.has(state) ? `${groups.get(state)?.length} ${state}` : []))
+    .flatMap((state) => (groups.has(state) ? `${groups.get(state)?.length} ${stateNames[state]}` : []))
     .join(", ");
 }

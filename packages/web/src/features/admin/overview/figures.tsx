@@ -9,23 +9,32 @@ import { Section } from "../parts/admin-sheet.tsx";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./figures.module.css";
 
-/** Optional parts are left out while they are empty. */
+/** Optional parts are hidden while they are empty. */
 const capacityParts = [
-  { part: "file", label: "Files", tip: "One replica of each. Files of up to 4 KiB lie in the masters." },
-  { part: "replica", label: "Further replicas" },
-  { part: "trash", label: "Trash, old versions", isOptional: true, tip: "With all their replicas." },
-  { part: "upload", label: "Unfinished uploads", isOptional: true, tip: "With all their replicas." },
+  {
+    part: "file",
+    label: "Files",
+    tip: "One replica of each file, excluding the trash. Files of up to 4 KiB are stored on the masters and are not counted.",
+  },
+  { part: "replica", label: "Additional replicas" },
+  {
+    part: "trash",
+    label: "Trash, old versions",
+    isOptional: true,
+    tip: "Includes all replicas. Data that is shared with current files is counted under Files.",
+  },
+  { part: "upload", label: "Unfinished uploads", isOptional: true, tip: "Includes all replicas." },
   {
     part: "deleted",
     label: "To be freed",
     isOptional: true,
-    tip: "Deleted replicas, and deleted small files in packs.",
+    tip: "Space that deleted files and replicas still occupy. It is freed automatically.",
   },
   {
     part: "other",
     label: "Other data",
     isOptional: true,
-    tip: "All on these disks that is not a replica on a running node.",
+    tip: "Everything else on these disks, including the data of offline nodes.",
   },
   { part: "free", label: "Free" },
 ] as const;
@@ -36,7 +45,7 @@ const notableRoomFactor = 1.1;
 const alwaysShownBelow = 3;
 const numberWords = ["None", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
-/** Capacity, replicas and upkeep, side by side. */
+/** Shows the capacity, the replica counts and the background maintenance side by side. */
 export function Figures(): ReactNode {
   const { capacity } = useAdmin().overview;
   return (
@@ -59,7 +68,7 @@ function CapacityFigure({ capacity }: { readonly capacity: Capacity }): ReactNod
     .filter(({ isOptional, bytes }) => !isOptional || bytes > 0);
   const disks = capacity.diskCount === 1 ? "1 disk" : `${formatCount(capacity.diskCount)} disks, each counted once`;
   return (
-    <Section title="Capacity" note={sizeBytes === 0 ? "no disk reports" : `${formatBytes(sizeBytes)}, ${disks}`}>
+    <Section title="Capacity" note={sizeBytes === 0 ? "no disks are online" : `${formatBytes(sizeBytes)}, ${disks}`}>
       <div className={styles["bar"]} aria-hidden>
         {shown.map(({ part, bytes }) => bytes > 0 && <i key={part} data-part={part} style={{ flexGrow: bytes }} />)}
         {silentNames.length > 0 && <i data-part="unknown" style={{ flexGrow: Math.max(silentBytes, 1) }} />}
@@ -74,27 +83,31 @@ function CapacityFigure({ capacity }: { readonly capacity: Capacity }): ReactNod
         {silentNames.length > 0 && (
           <li>
             <i data-part="unknown" />
-            {silentNames.length > 2 ? formatItems(silentNames.length, "node") : listWords(silentNames)}: not known{" "}
+            {silentNames.length > 2 ? formatItems(silentNames.length, "node") : listWords(silentNames)} (not reporting){" "}
             {silentBytes > 0 && <span>{formatBytes(silentBytes)}</span>}
           </li>
         )}
       </ul>
-      <Room capacity={capacity} />
+      <FreeSpace capacity={capacity} />
     </Section>
   );
 }
 
-function Room({ capacity: { roomBytes, zoneRoomBytes, firstFullZone } }: { readonly capacity: Capacity }): ReactNode {
+function FreeSpace({
+  capacity: { roomBytes, zoneRoomBytes, firstFullZone },
+}: {
+  readonly capacity: Capacity;
+}): ReactNode {
   const isRepairing = useAdmin().cluster.repair.leftBytes > 0;
-  if (roomBytes === undefined) return <p className={styles["room"]}>The room for files is not known yet.</p>;
+  if (roomBytes === undefined) return <p className={styles["room"]}>The free space for files is not known yet.</p>;
   const isMoreOtherwise = zoneRoomBytes !== undefined && Number(roomBytes) > notableRoomFactor * Number(zoneRoomBytes);
   return (
     <p className={styles["room"]}>
-      <b>Room for {formatBytes(Number(zoneRoomBytes ?? roomBytes))} more files</b>
+      <b>{formatBytes(Number(zoneRoomBytes ?? roomBytes))} is available for new files</b>
       {isRepairing ? " after repair." : "."}
       {zoneRoomBytes !== undefined &&
-        ` ${firstFullZone === "" ? "The unnamed zone" : `Zone ${firstFullZone}`} fills first.`}
-      {isMoreOtherwise && ` Then replicas share zones, up to ${formatBytes(Number(roomBytes))}.`}
+        ` ${firstFullZone === "" ? "The unnamed zone" : `Zone ${firstFullZone}`} will fill up first.`}
+      {isMoreOtherwise && ` If replicas share a zone, ${formatBytes(Number(roomBytes))} is available.`}
     </p>
   );
 }
@@ -102,7 +115,7 @@ function Room({ capacity: { roomBytes, zoneRoomBytes, firstFullZone } }: { reado
 function Replicas(): ReactNode {
   const { chunks } = useAdmin().cluster;
   return (
-    <Section title="Replicas" note={formatItems(chunks.total, "chunk")}>
+    <Section title="Replicas per chunk" note={formatItems(chunks.total, "chunk")}>
       {chunks.byReplicas.length === 0 && "Not known."}
       <dl className={styles["rows"]}>
         <ReplicaRows byReplicas={chunks.byReplicas} hasMore={chunks.over > 0} />
@@ -154,7 +167,7 @@ function Upkeep(): ReactNode {
     ["Masters", masters, "/admin/masters"],
   ] as const;
   return (
-    <Section title="Upkeep">
+    <Section title="Maintenance">
       <dl className={styles["rows"]}>
         {rows.map(([title, text, to]) => (
           <div key={title}>

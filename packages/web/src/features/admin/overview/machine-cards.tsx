@@ -14,9 +14,9 @@ import { StateMark } from "../parts/state-mark.tsx";
 import { TaskLine } from "../task-line.tsx";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./machines.module.css";
-import { holdingsText, MustStay, NodeMenu, NodeNotes } from "./node-parts.tsx";
+import { holdingsText, SinglePointOfFailure, NodeMenu, NodeNotes } from "./node-parts.tsx";
 
-/** A card for each machine, with a column for each zone. Dead machines come first. */
+/** Shows a card for each machine, in a column for each zone. Offline machines come first. */
 export function MachineCards(): ReactNode {
   const view = useAdmin();
   const deadFirst = new Set([
@@ -47,7 +47,7 @@ export function MachineCards(): ReactNode {
   );
 }
 
-/** A machine with one node shows that node's figures as its own; one with several has a line for each. */
+/** A machine with one node shows that node's figures directly. A machine with several nodes has a row for each node. */
 function MachineCard({ machine }: { readonly machine: Machine }): ReactNode {
   const view = useAdmin();
   const nodes = nodesOf(view, machine);
@@ -65,11 +65,11 @@ function MachineCard({ machine }: { readonly machine: Machine }): ReactNode {
       <div className={styles["title"]}>
         <StateMark state={state} isWordHidden />
         <MachineLink name={machine.name} />
-        <MustStay machine={machine} />
         <small>{!view.isStale && stateText(state, times, nowMs())}</small>
         {only !== undefined && <NodeMenu node={only} />}
       </div>
       <Roles machine={machine}>
+        <SinglePointOfFailure machine={machine} />
         {only !== undefined && only.liveness !== state && <NodeState node={only} />}
         {only !== undefined && <NodeNotes node={only} />}
       </Roles>

@@ -16,7 +16,9 @@ import { ZoneTable } from "./zone-table.tsx";
 const overviewRowsMax = 8;
 const pageRowsAtOnce = 100;
 
-/** The machines on the overview: cards by zone, or the worst rows of a table if they are many. */
+/**
+ * Shows the machines on the overview as cards. A large cluster gets a table of the nodes in the worst state instead.
+ */
 export function MachinesSection(): ReactNode {
   const view = useAdmin();
   const { cluster, overview, localNodes, isStale } = view;
@@ -26,7 +28,7 @@ export function MachinesSection(): ReactNode {
   );
   const states = statesText(overview.machines.map((machine) => stateOf(view, machine)));
   return (
-    <Section title="Machines" note={isStale ? "as last seen" : states} end={<MachineActions />}>
+    <Section title="Machines" note={isStale ? "last known state" : states} end={<MachineActions />}>
       {zones === undefined ? (
         <MachineCards />
       ) : (
@@ -44,7 +46,7 @@ export function MachinesSection(): ReactNode {
   );
 }
 
-/** `/admin/machines`: every node with its machine, by zone and worst first. */
+/** `/admin/machines`: lists every node with its machine, grouped by zone, with problems first. */
 export function MachinesPage(): ReactNode {
   const view = useAdmin();
   const [text, setText] = useState("");
@@ -63,7 +65,7 @@ export function MachinesPage(): ReactNode {
         <span role="status">
           {text.trim() === ""
             ? `${formatItems(view.overview.machines.length, "machine")}, ${formatItems(view.cluster.nodes.length, "node")}`
-            : `${foundCount === 0 ? "Nothing" : foundCount} found`}
+            : formatItems(foundCount, "result")}
         </span>
       </div>
       {foundCount > 0 && <ZoneTable zones={zones} />}
@@ -91,7 +93,7 @@ function MachineActions(): ReactNode {
           className={parts["textButton"]}
           onClick={(event) => openAdminDialog({ kind: "whatIf", nodeIds: [], zone: "" }, event.currentTarget)}
         >
-          What if…
+          Simulate a failure…
         </button>
       </span>
     </Actions>

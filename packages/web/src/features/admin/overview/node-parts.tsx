@@ -11,7 +11,7 @@ import { notesOf } from "../model/zones.ts";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./machines.module.css";
 
-/** The button with a node's actions. */
+/** Shows the button that opens a node's menu of actions. */
 export function NodeMenu({ node }: { readonly node: ClusterNode }): ReactNode {
   const view = useAdmin();
   const label = `Actions on ${node.name}`;
@@ -28,7 +28,7 @@ export function NodeMenu({ node }: { readonly node: ClusterNode }): ReactNode {
   );
 }
 
-/** Such as "draining" or "drill". */
+/** Shows labels such as "draining" or "drill". */
 export function NodeNotes({ node }: { readonly node: ClusterNode }): ReactNode {
   return notesOf(node).map((note) => (
     <span key={note} className={styles["tag"]}>
@@ -37,19 +37,19 @@ export function NodeNotes({ node }: { readonly node: ClusterNode }): ReactNode {
   ));
 }
 
-/** Marks a machine that may not fail now, unless it is the only one. */
-export function MustStay({ machine: { mustStayReason } }: { readonly machine: Machine }): ReactNode {
+/** Labels a machine that is a single point of failure, unless it is the only machine. */
+export function SinglePointOfFailure({ machine: { mustStayReason } }: { readonly machine: Machine }): ReactNode {
   const { machines } = useAdmin().overview;
   if (mustStayReason === "" || machines.length === 1) return null;
   return (
-    <span className={styles["tag"]} data-tip={`It must not fail now: ${mustStayReason}.`}>
+    <span className={styles["tag"]} data-tip={`If this machine failed, ${mustStayReason}.`}>
       <Anchor size={12} aria-hidden />
-      must stay<span className="visually-hidden">: {mustStayReason}</span>
+      single point of failure<span className="visually-hidden">: {mustStayReason}</span>
     </span>
   );
 }
 
-/** "12 chunks, 24 MB". */
+/** Describes what a node stores, such as "12 chunks, 24 MB". */
 export function holdingsText({ isSilent, chunkCount, usedBytes }: ClusterNode): string {
   return isSilent ? "chunks not known" : `${formatItems(chunkCount, "chunk")}, ${formatBytes(usedBytes)}`;
 }

@@ -26,7 +26,7 @@ export function OverviewPage(): ReactNode {
       <RepairBar>
         {cluster.repair.stoppedReason === "" ? (
           <Link to="/admin/settings" className={parts["textButton"]}>
-            Change the pace
+            Change repair speed
           </Link>
         ) : (
           <Button onClick={(event) => openAdminDialog({ kind: "housekeeping", change }, event.currentTarget)}>

@@ -8,12 +8,12 @@ import { DiskBar } from "../parts/disk-bar.tsx";
 import { MachineLink, NodeLink } from "../parts/links.tsx";
 import { StateMark } from "../parts/state-mark.tsx";
 import styles from "./machines.module.css";
-import { MustStay, NodeMenu, NodeNotes } from "./node-parts.tsx";
+import { SinglePointOfFailure, NodeMenu, NodeNotes } from "./node-parts.tsx";
 
-/** Zones with their sums, each followed by some of its nodes. */
+/** Shows the totals of each zone, followed by some of its nodes. */
 export function ZoneTable({ zones }: { readonly zones: readonly ZoneGroup[] }): ReactNode {
   return (
-    <table className={styles["table"]} aria-label="Nodes by zone, worst first">
+    <table className={styles["table"]} aria-label="Nodes by zone, problems first">
       <thead>
         <tr>
           <th scope="col">Machine and node</th>
@@ -53,7 +53,7 @@ function Row({ machine, node, state, fill }: TableRow): ReactNode {
         <span className={styles["name"]}>
           <MachineLink name={machine.name} />
           {node && <NodeLink name={node.name} className={styles["second"]} />}
-          <MustStay machine={machine} />
+          <SinglePointOfFailure machine={machine} />
           {node && <NodeNotes node={node} />}
         </span>
       </th>

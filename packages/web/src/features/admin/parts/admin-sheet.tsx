@@ -11,12 +11,12 @@ interface AdminSheetProps {
   readonly title: string;
   /** Replaces the heading. With `null` the page has no header, and must itself say when its data is stale. */
   readonly lead?: ReactNode;
-  /** Buttons beside the heading. They are withheld while the cluster does not answer. */
+  /** Buttons beside the heading. They are hidden while the cluster is not responding. */
   readonly actions?: ReactNode;
   readonly children: ReactNode;
 }
 
-/** The main area of an Admin page. It scrolls, and turns grey while the cluster does not answer. */
+/** The main area of an Admin page. It scrolls, and turns grey while the cluster is not responding. */
 export function AdminSheet({ title, lead, actions, children }: AdminSheetProps): ReactNode {
   const staleSinceMs = useClusterStore((state) => (state.isStale ? state.seenAtMs : undefined));
   return (
@@ -35,7 +35,7 @@ export function AdminSheet({ title, lead, actions, children }: AdminSheetProps):
           )}
           {lead !== null && staleSinceMs !== undefined && (
             <p className={styles["stale"]} role="status">
-              The cluster does not answer. This is how it was at {formatClock(staleSinceMs)}.
+              The cluster is not responding. This page shows its last known state, at {formatClock(staleSinceMs)}.
             </p>
           )}
           {children}
@@ -45,7 +45,7 @@ export function AdminSheet({ title, lead, actions, children }: AdminSheetProps):
   );
 }
 
-/** Wraps buttons that change the cluster. They are withheld while it does not answer. */
+/** Wraps buttons that change the cluster, and hides them while the cluster is not responding. */
 export function Actions({ children }: { readonly children: ReactNode }): ReactNode {
   return useClusterStore((state) => state.isStale) ? null : children;
 }

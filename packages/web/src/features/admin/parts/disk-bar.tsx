@@ -2,7 +2,7 @@ import { formatBytes } from "@holdfast/base";
 import type { ReactNode } from "react";
 import styles from "./parts.module.css";
 
-/** How full a disk is; `measureDisks` of the base package gives this for the nodes of a machine, or for one node. */
+/** The usage of a disk, as `measureDisks` returns it. */
 export interface DiskFill {
   readonly sizeBytes: number;
   /** The space used by replicas. */
@@ -25,7 +25,7 @@ export function DiskBar({ fill, label }: { readonly fill: DiskFill | undefined; 
     return (
       <span className={styles["disk"]}>
         {label}
-        <span className={styles["unknown"]} role="img" aria-label="Disk use is not known" />
+        <span className={styles["unknown"]} role="img" aria-label="Disk usage is not known" />
         <b aria-hidden>?</b>
       </span>
     );
@@ -33,7 +33,7 @@ export function DiskBar({ fill, label }: { readonly fill: DiskFill | undefined; 
   const otherBytes = fill.otherBytes + (fill.waitingBytes ?? 0);
   const share = (usedBytes + otherBytes) / sizeBytes;
   const other = otherBytes === 0 ? "" : ` and ${formatBytes(otherBytes)} of other data`;
-  const text = `${formatBytes(usedBytes)} of replicas${other} on ${formatBytes(sizeBytes)}`;
+  const text = `${formatBytes(usedBytes)} of replicas${other} on a ${formatBytes(sizeBytes)} disk`;
   return (
     <span className={styles["disk"]} data-tip={text} data-full={share > fullShare}>
       {label}
@@ -41,7 +41,7 @@ export function DiskBar({ fill, label }: { readonly fill: DiskFill | undefined; 
         {usedBytes > 0 && <i style={{ width: `${(100 * usedBytes) / sizeBytes}%` }} />}
         {otherBytes > 0 && <i className={styles["other"]} style={{ width: `${(100 * otherBytes) / sizeBytes}%` }} />}
       </span>
-      <b>{share > 0 && share < 0.01 ? "< 1" : Math.floor(share * 100)} %</b>
+      <b>{share > 0 && share < 0.01 ? "< 1" : Math.floor(share * 100)} % full</b>
     </span>
   );
 }

@@ -1,13 +1,13 @@
 import type { ReactNode } from "react";
 import styles from "./pages.module.css";
 
-/** A name and its value; `false` leaves the line out. */
+/** A name and its value. A line that is `false` is skipped. */
 export type Property = readonly [name: string, value: ReactNode] | false;
 
-/** Stands for a value that was not reported. */
+/** The placeholder for a value that was not reported. */
 export const notKnown = <span className={styles["muted"]}>not known</span>;
 
-/** Names with their values, one a line. */
+/** Shows a list of names and values. */
 export function Properties({ lines }: { readonly lines: readonly Property[] }): ReactNode {
   return (
     <dl className={styles["properties"]}>

@@ -18,7 +18,7 @@ export function RepairBar({ children }: { readonly children?: ReactNode }): Reac
   const totalBytes = doneBytes + leftBytes;
   const percent = Math.floor((100 * doneBytes) / Math.max(1, totalBytes));
   const isTimed = remainingMs > 0 && stoppedReason === "";
-  const stateWord = stoppedReason !== "" ? "Repair stopped" : activeChunks > 0 ? "Repairing" : "Repair waits";
+  const stateWord = stoppedReason !== "" ? "Repair stopped" : activeChunks > 0 ? "Repairing" : "Repair is waiting";
   return (
     <section className={styles["repair"]} aria-label="Repair" data-stopped={stoppedReason !== ""}>
       <b>{isTimed ? `${formatDuration(remainingMs)} left` : stateWord}</b>
@@ -33,7 +33,9 @@ export function RepairBar({ children }: { readonly children?: ReactNode }): Reac
             </span>
           )}
           {isTimed && <span>{formatRate(bytesPerSecond)}</span>}
-          {isTimed && remainingMs > minuteMs && <span>done at about {momentText(nowMs() + remainingMs, nowMs())}</span>}
+          {isTimed && remainingMs > minuteMs && (
+            <span>finishing at about {momentText(nowMs() + remainingMs, nowMs())}</span>
+          )}
           <span className={styles["limit"]}>{stoppedReason || repair.limit}</span>
         </p>
       </div>

@@ -2,7 +2,7 @@ import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { HardDrive, LogIn, Network, Star, type LucideIcon } from "lucide-react";
 import { formatItems } from "../../../lib/format.ts";
 
-/** An icon, its words, and a tooltip. */
+/** The icon, label and tooltip of a role. */
 export type Role = readonly [icon: LucideIcon, words: string, tip?: string];
 
 const masterWords: Readonly<Record<string, string>> = {
@@ -10,10 +10,10 @@ const masterWords: Readonly<Record<string, string>> = {
   standby: "Master, standby",
   joining: "Master, joining",
   leaving: "Master, leaving",
-  away: "Master, away",
+  away: "Master, offline",
 };
 
-/** What a machine runs. */
+/** Returns the roles that a machine runs. */
 export function rolesOf({ masterRole, masterIds, nodeIds, hasGateway, gatewayUrl }: Machine): readonly Role[] {
   const master = masterIds.length > 1 ? `${masterIds.length} masters` : (masterWords[masterRole] ?? "Master");
   const roles: readonly (Role | false)[] = [

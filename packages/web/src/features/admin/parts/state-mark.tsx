@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { useClusterStore } from "../frame/cluster-store.ts";
 import type { Tone } from "../model/headline.ts";
 import type { State } from "../model/snapshot.ts";
+import { stateNames } from "../model/state-words.ts";
 import styles from "./parts.module.css";
 
 const shapes: Readonly<Record<Tone, ReactNode>> = {
@@ -29,20 +30,22 @@ export function Shape({ tone, size = 12, label }: { tone: Tone; size?: number; l
 
 interface StateMarkProps {
   readonly state: State;
-  /** Replaces the state's word, such as "dead since 07:10". */
+  /** Replaces the state's name, for example with "offline since 07:10". */
   readonly children?: ReactNode;
-  /** Only screen readers get the word. */
+  /** Shows the name only to screen readers. */
   readonly isWordHidden?: boolean;
   readonly size?: number;
 }
 
-/** The state of a machine or node as shape and word. While the cluster does not answer, it is unknown. */
+/** Shows the state of a machine or node as a shape and a name. It is unknown while the cluster is not responding. */
 export function StateMark({ state, children, isWordHidden = false, size = 12 }: StateMarkProps): ReactNode {
   const isStale = useClusterStore((store) => store.isStale);
   return (
     <span className={styles["mark"]} data-state={isStale ? "unknown" : state}>
       <Shape tone={isStale ? "unknown" : tones[state]} size={size} />
-      <span className={isWordHidden ? "visually-hidden" : undefined}>{isStale ? "unknown" : (children ?? state)}</span>
+      <span className={isWordHidden ? "visually-hidden" : undefined}>
+        {isStale ? "unknown" : (children ?? stateNames[state])}
+      </span>
     </span>
   );
 }

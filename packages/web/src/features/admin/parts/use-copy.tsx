@@ -4,7 +4,7 @@ import { copyText } from "../../../lib/copy-text.ts";
 import { after } from "../../../lib/time.ts";
 
 const resultShownMs = 2000;
-const messages = { copied: "Copied", failed: "Click the text and press Ctrl+C" } as const;
+const messages = { copied: "Copied", failed: "Select the text and press Ctrl+C" } as const;
 
 /** Returns the click handler and the icon of a button that copies `text`, and a message that briefly reports the result. */
 export function useCopy(text: string) {

@@ -1,4 +1,4 @@
-/** What others would miss without an account, shown before it is disabled or removed. */
+/** Shows what an account shares with others, before the account is disabled or deleted. */
 import { listWords } from "@holdfast/base";
 import type { ReactNode } from "react";
 import { formatCount, formatItems } from "../../../lib/format.ts";
@@ -6,7 +6,7 @@ import { nameOf } from "../../../lib/profile-words.ts";
 import { useQuery } from "../../../lib/query.ts";
 import form from "../actions/form.module.css";
 import { admin, teamAdmin } from "../admin-client.ts";
-import { FormDialog } from "../teams/parts.tsx";
+import { FormDialog } from "../parts/form-dialog.tsx";
 import styles from "../teams/teams.module.css";
 import { closePeopleDialog } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
@@ -20,22 +20,25 @@ export function AccountShares({ person, keeping }: { readonly person: Person; re
     queryKey: ["account shares", person.userId],
     queryFn: async () => (await teamAdmin.getAccountShares({ userId: BigInt(person.userId) })).shares ?? null,
   });
-  if (!shares) return <p className={form["muted"]}>{isError ? "What they share is unknown. It is kept." : "…"}</p>;
+  if (!shares)
+    return (
+      <p className={form["muted"]}>{isError ? "This user’s shares could not be loaded. They will be kept." : "…"}</p>
+    );
   const { entryCount, linkCount, grantees, granteeCount, soleTeamFolders } = shares;
   const names = grantees.map(nameOf);
   if (granteeCount > names.length) names.push(`${formatCount(granteeCount - names.length)} more`);
   const ways = [
     granteeCount > 0 && `with ${listWords(names)}`,
-    linkCount > 0 && `by ${formatItems(linkCount, "link")}`,
+    linkCount > 0 && `through ${formatItems(linkCount, "public link")}`,
   ];
   return (
     <>
       {entryCount === 0 ? (
-        <p className={form["muted"]}>They share none of their files.</p>
+        <p className={form["muted"]}>This user hasn’t shared any files.</p>
       ) : (
         <fieldset className={form["group"]}>
           <legend>
-            They share {formatItems(entryCount, "item")} {ways.filter(Boolean).join(" or ")}
+            This user shares {formatItems(entryCount, "item")} {ways.filter(Boolean).join(" or ")}
           </legend>
           <label className={form["choice"]}>
             <input type="radio" name="shares" value="keep" defaultChecked />
@@ -46,15 +49,15 @@ export function AccountShares({ person, keeping }: { readonly person: Person; re
           <label className={form["choice"]}>
             <input type="radio" name="shares" value="end" />
             <span>
-              End them all. <span>This cannot be undone.</span>
+              Revoke all shares and links. <span>This cannot be undone.</span>
             </span>
           </label>
         </fieldset>
       )}
       {soleTeamFolders.length > 0 && (
         <p className={styles["warning"]}>
-          Nobody else manages {listWords(soleTeamFolders.map(nameOf))}. Afterwards, appoint a manager under Team
-          folders.
+          This user is the only manager of {listWords(soleTeamFolders.map(nameOf))}. Afterwards, assign a new manager on
+          the Team folders page.
         </p>
       )}
     </>
@@ -68,9 +71,10 @@ export function DisableDialog({ person }: { readonly person: Person }): ReactNod
   const save = async (field: (name: string) => string) => {
     await admin.changeUser({ userId, isDisabled: true });
     if (field("shares") === "end") await teamAdmin.endAccountShares({ userId });
-    return `${name} can't sign in any more`;
+    return `${name} can no longer sign in`;
   };
-  const text = "They are signed out everywhere. Their files, their groups and what is shared with them stay.";
+  const text =
+    "The user is signed out on all devices. Their files, their group memberships and the items shared with them are kept.";
   return (
     <FormDialog
       title={`Disable ${name}?`}
@@ -80,7 +84,10 @@ export function DisableDialog({ person }: { readonly person: Person }): ReactNod
       save={save}
       onClose={closePeopleDialog}
     >
-      <AccountShares person={person} keeping="Shares go on working; links pause until the account is enabled." />
+      <AccountShares
+        person={person}
+        keeping="Shares keep working. Public links are paused until you enable the account again."
+      />
     </FormDialog>
   );
 }

@@ -15,16 +15,16 @@ export function personActions(person: Person, isSelf: boolean): readonly MenuIte
   const open = (kind: "change" | "codes" | "groups" | "disable" | "remove") => () =>
     void after(0, () => openPeopleDialog({ kind, person }));
   const items = {
-    change: { label: "Name, role and space…", onSelect: open("change") },
-    codes: { label: "Codes for signing in…", onSelect: open("codes") },
+    change: { label: "Edit account…", onSelect: open("change") },
+    codes: { label: "Two-factor authentication…", onSelect: open("codes") },
     groups: { label: "Groups…", onSelect: open("groups") },
-    remove: { label: "Remove…", isDangerous: true, onSelect: open("remove") },
+    remove: { label: "Delete…", isDangerous: true, onSelect: open("remove") },
     invite: {
-      label: "New invitation link",
+      label: "Create new invitation link",
       onSelect: () => void carryOut({ work: () => invite(person), done: `${name} has a new invitation` }),
     },
     password: {
-      label: "Link for a new password",
+      label: "Create password reset link",
       onSelect: () => void carryOut({ work: () => issuePasswordLink(person), done: `The link for ${name} is ready` }),
     },
     signOut: {

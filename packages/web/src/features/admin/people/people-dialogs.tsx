@@ -17,7 +17,7 @@ import { RemoveDialog } from "./remove-dialog.tsx";
 import { closePeopleDialog, invite, reloadPeople, usePeopleDialog, type IssuedLink } from "./people-store.ts";
 import { quotaFromText, quotaToText, shownName, type Person } from "./person.ts";
 
-/** The open dialog of the page, if any. */
+/** Shows the dialog that is open on the People page, if any. */
 export function PeopleDialogs(): ReactNode {
   const dialog = usePeopleDialog((state) => state.dialog);
   if (dialog === undefined) return null;
@@ -32,8 +32,8 @@ export function PeopleDialogs(): ReactNode {
 function InviteDialog(): ReactNode {
   return (
     <PersonForm
-      title="Invite somebody"
-      text="They get a link, with which they choose their own password."
+      title="Invite a user"
+      text="The user receives a link where they can choose a password."
       verb="Invite"
       onSave={invite}
     />
@@ -51,7 +51,7 @@ function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
       uploadsMax: BigInt(uploadsMax),
     });
     closePeopleDialog();
-    showToast(`${shownName({ ...person, name })} was changed`);
+    showToast(`The changes to ${shownName({ ...person, name })} were saved`);
     await reloadPeople();
   };
   return <PersonForm title={shownName(person)} person={person} verb="Save" onSave={save} />;
@@ -63,7 +63,7 @@ interface PersonFormProps {
   readonly title: string;
   readonly text?: string;
   readonly verb: string;
-  /** Undefined for somebody new. */
+  /** Undefined when a new user is invited. */
   readonly person?: Person;
   readonly onSave: (settings: PersonSettings) => Promise<void>;
 }
@@ -71,8 +71,8 @@ interface PersonFormProps {
 function LimitFields({ person }: { readonly person: Person }): ReactNode {
   const { limits } = person;
   const fields = [
-    { name: "entriesMax", label: "Most files and folders", count: limits?.entryCount, max: limits?.entriesMax },
-    { name: "uploadsMax", label: "Most unfinished uploads", count: limits?.uploadCount, max: limits?.uploadsMax },
+    { name: "entriesMax", label: "Maximum files and folders", count: limits?.entryCount, max: limits?.entriesMax },
+    { name: "uploadsMax", label: "Maximum unfinished uploads", count: limits?.uploadCount, max: limits?.uploadsMax },
   ] as const;
   return fields.map(({ name, label, count, max }) => (
     <label key={name} className={styles["field"]}>
@@ -88,7 +88,9 @@ function LimitFields({ person }: { readonly person: Person }): ReactNode {
         autoComplete="off"
       />
       {count !== undefined && max !== undefined && (
-        <span className={styles["muted"]}>{`Now ${formatCount(Number(count))} of ${formatCount(Number(max))}.`}</span>
+        <span
+          className={styles["muted"]}
+        >{`Currently ${formatCount(Number(count))} of ${formatCount(Number(max))}.`}</span>
       )}
     </label>
   ));
@@ -104,7 +106,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     const quotaBytes = quotaFromText(formText(form, "quota"));
-    setQuotaProblem(quotaBytes === undefined ? "This is not a number of GB, such as 50." : undefined);
+    setQuotaProblem(quotaBytes === undefined ? "Enter the quota as a number of GB, such as 50." : undefined);
     if (quotaBytes === undefined) return;
     const email = person?.email ?? formText(form, "email");
     const isAdmin = isSelf || formText(form, "admin") === "on";
@@ -147,7 +149,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
           />
         </label>
         <label className={styles["field"]}>
-          Space in GB
+          Storage quota (GB)
           <input
             className={styles["input"]}
             name="quota"
@@ -159,14 +161,14 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
             aria-describedby={hintId}
           />
           <span id={hintId} className={quotaProblem === undefined ? styles["muted"] : styles["problem"]} role="status">
-            {quotaProblem ?? "For files, their older versions and the trash."}
+            {quotaProblem ?? "Includes files, older versions and the trash."}
           </span>
         </label>
         {person !== undefined && <LimitFields person={person} />}
         {!isSelf && (
           <label className={styles["check"]}>
             <input type="checkbox" name="admin" defaultChecked={person?.isAdmin ?? false} />
-            Administrator: can change the cluster and all accounts
+            Administrator (can manage the cluster and all accounts)
           </label>
         )}
         <Problem text={problemOf(error)} />
@@ -181,8 +183,8 @@ function LinkDialog({ issued }: { readonly issued: IssuedLink }): ReactNode {
   const first = useRef<HTMLButtonElement>(null);
   return (
     <Modal
-      title={isInvitation ? `${email} is invited` : `A new password for ${email}`}
-      text={`${isSent ? "An e-mail with this link is on its way." : "Send them this link."} It works once, until ${formatDate(expiresAtMs)}, and is not shown again.`}
+      title={isInvitation ? `Invitation for ${email}` : `Password reset link for ${email}`}
+      text={`${isSent ? "This link was sent to the user by e-mail." : "Send this link to the user."} It works once and expires on ${formatDate(expiresAtMs)}. It won’t be shown again.`}
       onClose={closePeopleDialog}
       initialFocus={first}
       footer={
@@ -193,7 +195,7 @@ function LinkDialog({ issued }: { readonly issued: IssuedLink }): ReactNode {
           <Button onClick={closePeopleDialog}>Done</Button>
           <Button ref={first} look="primary" onClick={copy.onClick}>
             {copy.icon}
-            Copy the link
+            Copy link
           </Button>
         </>
       }

@@ -12,10 +12,10 @@ import { PeopleTable } from "./people-table.tsx";
 import { matching, type Person } from "./person.ts";
 
 const shownAtOnce = 200;
-/** The search field appears from this number of accounts on. Fewer fit on one screen. */
-const findFrom = 12;
+/** The search field is shown once there are this many accounts. A shorter list fits on one screen. */
+const searchFromCount = 12;
 
-/** `/admin/people`: all accounts, and what an administrator can do with them. */
+/** `/admin/people`: lists all accounts with their actions. */
 export function PeoplePage(): ReactNode {
   const { data: people, error } = usePeople();
   useEffect(() => closePeopleDialog, []);
@@ -46,11 +46,11 @@ function FoundPeople({ people }: { readonly people: readonly Person[] }): ReactN
   const found = matching(people, wanted);
   return (
     <>
-      {people.length >= findFrom && (
+      {people.length >= searchFromCount && (
         <div className={styles["find"]}>
           <input
             type="search"
-            aria-label="Find somebody"
+            aria-label="Find a user"
             placeholder="Name or e-mail"
             value={wanted}
             onChange={(event) => setWanted(event.target.value)}

@@ -13,7 +13,7 @@ export interface IssuedLink {
   readonly expiresAtMs: number;
   readonly email: string;
   readonly isInvitation: boolean;
-  /** It was sent by e-mail as well. */
+  /** Whether the link was also sent by e-mail. */
   readonly isSent: boolean;
 }
 
@@ -27,7 +27,7 @@ export const usePeopleDialog = create<{ readonly dialog: PeopleDialog | undefine
 const queryKey = ["admin", "people"];
 const refreshMs = 30_000;
 
-/** All accounts. */
+/** Polls the list of all accounts. */
 export function usePeople(): UseQueryResult<readonly Person[]> {
   return useQuery({
     queryKey,
@@ -59,7 +59,7 @@ export async function carryOut({ work, done }: { work: () => Promise<unknown>; d
   }
 }
 
-/** Address of the page, for links. */
+/** Returns the base URL of the web app, from which the server builds links. */
 function pageUrl(): string {
   return `${location.origin}${basePath}`;
 }
@@ -72,7 +72,7 @@ export async function invite(invitation: Pick<Person, "email" | "name" | "isAdmi
   await reloadPeople();
 }
 
-/** Makes a link for a new password and shows it. Errors: those of the server. */
+/** Creates a password reset link and shows it. Errors: those of the server. */
 export async function issuePasswordLink({ userId, email }: Pick<Person, "userId" | "email">): Promise<void> {
   const issued = await admin.createPasswordLink({ userId: BigInt(userId), pageUrl: pageUrl() });
   showLink({ ...issued, email, isInvitation: false, isSent: false });

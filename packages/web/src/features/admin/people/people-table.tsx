@@ -10,14 +10,14 @@ import { personActions } from "./people-actions.ts";
 import styles from "./people-page.module.css";
 import { shownName, type Person } from "./person.ts";
 
-/** One row for each account; on a narrow screen one card. */
+/** Shows a row for each account. On a narrow screen, each row becomes a card. */
 export function PeopleTable({ people }: { readonly people: readonly Person[] }): ReactNode {
   return (
     <div className={styles["frame"]}>
       <table className={styles["table"]} role="table" aria-label="Accounts">
         <thead role="rowgroup">
           <tr role="row">
-            {["Name", "Role", "Two-factor", "Stored", "Signed in"].map((title) => (
+            {["Name", "Role", "Two-factor", "Storage used", "Last sign-in"].map((title) => (
               <th key={title} role="columnheader" scope="col">
                 {title}
               </th>
@@ -70,10 +70,10 @@ function PersonRow({ person }: { readonly person: Person }): ReactNode {
       <td role="cell" data-title="Two-factor">
         {factorsOf(person) || <span className={styles["quiet"]}>none</span>}
       </td>
-      <td role="cell" data-title="Stored">
+      <td role="cell" data-title="Storage used">
         <Stored {...person} />
       </td>
-      <td role="cell" data-title="Signed in">
+      <td role="cell" data-title="Last sign-in">
         <SignedIn person={person} />
       </td>
       <td role="cell" className={styles["actions"]}>
@@ -85,7 +85,7 @@ function PersonRow({ person }: { readonly person: Person }): ReactNode {
   );
 }
 
-/** What is asked for after the password. */
+/** Lists the second factors that the user is asked for after the password. */
 function factorsOf({ hasAuthenticator, channels }: Person): string {
   const codes = [channels.includes("email") && "e-mail", channels.includes("sms") && "SMS"].filter(Boolean);
   const factors = [...(hasAuthenticator ? ["app"] : []), ...codes].join(", ");
@@ -96,11 +96,20 @@ function Standing({ person }: { readonly person: Person }): ReactNode {
   const leftMs = person.invitedUntilMs - useNow();
   if (person.standing === "active") return null;
   if (person.standing === "disabled") return <span className={styles["disabled"]}>✕ disabled</span>;
+  if (person.standing === "suspended")
+    return (
+      <span
+        className={styles["over"]}
+        data-tip="Suspended after a restore. Confirm this account on your Security page."
+      >
+        ◐ suspended
+      </span>
+    );
   if (leftMs <= 0) return <span className={styles["over"]}>◐ invitation expired</span>;
-  return <span className={styles["sub"]}>○ invited, {formatDuration(leftMs)} left</span>;
+  return <span className={styles["sub"]}>○ invited, expires in {formatDuration(leftMs)}</span>;
 }
 
-/** What an account or a team folder stores; with a quota also as a bar. */
+/** Shows the storage that an account or a team folder uses. If it has a quota, a bar is shown too. */
 export function Stored({ usedBytes, quotaBytes }: Pick<Person, "usedBytes" | "quotaBytes">): ReactNode {
   if (quotaBytes === 0) return formatBytes(usedBytes);
   const percent = Math.min(100, (usedBytes / quotaBytes) * 100);
@@ -121,7 +130,7 @@ function SignedIn({ person: { lastSignInAtMs, sessionCount } }: { readonly perso
   return (
     <>
       <span data-tip={formatMoment(lastSignInAtMs)}>{formatWhen(lastSignInAtMs, nowMs)}</span>
-      {sessionCount > 0 && <span className={styles["sub"]}>{formatItems(sessionCount, "open session")}</span>}
+      {sessionCount > 0 && <span className={styles["sub"]}>{formatItems(sessionCount, "active session")}</span>}
     </>
   );
 }

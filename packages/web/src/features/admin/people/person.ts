@@ -9,7 +9,7 @@ export interface Person {
   /** Can be empty. */
   readonly name: string;
   readonly isAdmin: boolean;
-  readonly standing: "active" | "invited" | "disabled";
+  readonly standing: "active" | "invited" | "suspended" | "disabled";
   readonly usedBytes: number;
   /** 0 = no limit. */
   readonly quotaBytes: number;
@@ -39,7 +39,7 @@ export function peopleFromWire({ users, activities }: Pick<ListUsersResponse, "u
       email: user.email,
       name: user.name,
       isAdmin: user.isAdmin,
-      standing: user.isDisabled ? "disabled" : user.isInvited ? "invited" : "active",
+      standing: standingOf(user, activity?.isSuspended === true),
       usedBytes: safeInteger(activity?.usedBytes ?? 0n),
       quotaBytes: safeInteger(user.quotaBytes),
       entriesMax: safeInteger(user.entriesMax),
@@ -56,12 +56,18 @@ export function peopleFromWire({ users, activities }: Pick<ListUsersResponse, "u
   return people.toSorted((one, other) => shownName(one).localeCompare(shownName(other), "en"));
 }
 
-/** The name, or the address of somebody without one. */
+function standingOf(user: ListUsersResponse["users"][number], isSuspended: boolean): Person["standing"] {
+  if (user.isDisabled) return "disabled";
+  if (user.isInvited) return "invited";
+  return isSuspended ? "suspended" : "active";
+}
+
+/** Returns the user's name, or their e-mail address if they have no name. */
 export function shownName({ name, email }: Pick<Person, "name" | "email">): string {
   return name === "" ? email : name;
 }
 
-/** People whose name or address contains every word of a text. */
+/** Returns the users whose name or e-mail address contains every word of `text`. */
 export function matching(people: readonly Person[], text: string): readonly Person[] {
   const words = folded(text).split(/\s+/);
   return people.filter((person) => {
@@ -77,14 +83,14 @@ export function folded(text: string): string {
 
 const gigabyte = 1e9;
 
-/** Parses a quota in GB to bytes. An empty text gives 0, which means no limit, and an invalid one gives undefined. */
+/** Converts a quota in GB to bytes. Returns 0 (no limit) for an empty text, and undefined for an invalid text. */
 export function quotaFromText(text: string): number | undefined {
   if (text.trim() === "") return 0;
   const quotaBytes = Math.round(Number(text.trim().replace(",", ".")) * gigabyte);
   return Number.isSafeInteger(quotaBytes) && quotaBytes > 0 ? quotaBytes : undefined;
 }
 
-/** The text that `quotaFromText` reads. */
+/** Formats a quota so that `quotaFromText` can parse it. */
 export function quotaToText(quotaBytes: number): string {
   return quotaBytes === 0 ? "" : String(quotaBytes / gigabyte);
 }

@@ -1,4 +1,4 @@
-/** The settings that are kept in the log, and so can be changed while the cluster runs. */
+/** The settings that are stored in the cluster's log and can be changed without a restart. */
 import { retentionDaysMax, secondMs } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
 import { formatDuration, formatItems, formatRate } from "../../../lib/format.ts";
@@ -23,11 +23,11 @@ export function ReplicationSetting(): ReactNode {
   return (
     <Setting
       title="Replicas"
-      text="Each chunk is kept on this many nodes. More replicas outlast more failures, and take more space."
+      text="Each chunk of a file is stored on this many nodes. More replicas survive more failures, but use more space."
     >
       <div className={styles["fields"]}>
         <label className={form["field"]}>
-          Replicas of every chunk
+          Replicas per chunk
           <select
             className={form["input"]}
             value={replication}
@@ -45,12 +45,12 @@ export function ReplicationSetting(): ReactNode {
             title="Replicas"
             text={
               replication < cluster.replication
-                ? `Extra replicas are deleted once the others are verified. From then on, losing ${formatItems(replication, "node")} can lose files.`
-                : "The files that exist get further replicas too."
+                ? `Surplus replicas are deleted once the remaining ones are verified. After that, you can lose files if ${formatItems(replication, "node fails", "nodes fail")}.`
+                : "Existing files also get the additional replicas."
             }
             verb={`Keep ${words}`}
             command={{ case: "setReplication", value: { replication } }}
-            done={`Every chunk is to have ${words}`}
+            done={`Every chunk will have ${words}`}
           />
         </InlineForm>
       )}
@@ -61,9 +61,9 @@ export function ReplicationSetting(): ReactNode {
 type Tuning = NonNullable<Fleet["tuning"]>;
 
 const tuningFields = [
-  { name: "repairDelayMs", label: "Seconds before repair", scale: secondMs, format: formatDuration },
-  { name: "repairBytesPerSecond", label: "Repair, MB/s a node", scale: 1e6, format: formatRate },
-  { name: "balanceBytesPerSecond", label: "Balancing, MB/s a node", scale: 1e6, format: formatRate },
+  { name: "repairDelayMs", label: "Repair delay (seconds)", scale: secondMs, format: formatDuration },
+  { name: "repairBytesPerSecond", label: "Repair speed (MB/s per node)", scale: 1e6, format: formatRate },
+  { name: "balanceBytesPerSecond", label: "Balancing speed (MB/s per node)", scale: 1e6, format: formatRate },
 ] as const;
 
 /**
@@ -80,7 +80,7 @@ export function TuningSetting({ tuning, preset }: { readonly tuning: Tuning; rea
   return (
     <Setting
       title="Repair and balancing"
-      text="A wait spares the copying when a machine only restarts. Higher rates heal sooner, and leave less for people."
+      text="Delay repair so that a reboot doesn’t cause data to be copied. Higher speeds finish sooner, but leave less bandwidth for users."
     >
       <div className={styles["fields"]}>
         {fields.map(({ name, label, text, amount, scale, format }) => (
@@ -90,7 +90,9 @@ export function TuningSetting({ tuning, preset }: { readonly tuning: Tuning; rea
             text={text}
             placeholder={String(Math.round(preset[name] / scale))}
             hint={
-              amount === undefined ? "A number above 0, or nothing." : `Empty: the preset’s ${format(preset[name])}.`
+              amount === undefined
+                ? "Enter a number above 0, or leave this blank."
+                : `Leave blank to use the default of ${format(preset[name])}.`
             }
             isValid={amount !== undefined}
             onChange={(next) => setTyped({ ...typed, [name]: next })}
@@ -101,7 +103,7 @@ export function TuningSetting({ tuning, preset }: { readonly tuning: Tuning; rea
         <InlineForm value={() => setTyped({})}>
           <CommandForm
             title="Repair and balancing"
-            text={`Repair waits ${formatDuration(delayMs || preset.repairDelayMs)} for a dead node, unless a chunk has only one replica left. A node fetches 100 GB in ${hundredGbTime(repairRate || preset.repairBytesPerSecond)} for repair, and in ${hundredGbTime(balanceRate || preset.balanceBytesPerSecond)} for balancing.`}
+            text={`Repair starts ${formatDuration(delayMs || preset.repairDelayMs)} after a node goes offline, or immediately if a chunk has only one replica left. A node copies 100 GB in ${hundredGbTime(repairRate || preset.repairBytesPerSecond)} for repair, and in ${hundredGbTime(balanceRate || preset.balanceBytesPerSecond)} for balancing.`}
             verb="Save"
             command={{
               case: "setTuning",
@@ -112,7 +114,7 @@ export function TuningSetting({ tuning, preset }: { readonly tuning: Tuning; rea
               },
             }}
             leavesReplicas
-            done="Repair and balancing follow the new settings"
+            done="The repair and balancing settings were saved"
           />
         </InlineForm>
       )}
@@ -130,15 +132,16 @@ export function TrashSetting({ days }: { readonly days: number }): ReactNode {
   const text = typed ?? formatAmount(days, 1);
   const wanted = /^\s*\d*\s*$/.test(text) ? parseAmount(text, 1) : undefined;
   return (
-    <Setting
-      title="Trash"
-      text="What people delete stays in their trash for this long, and is then deleted permanently."
-    >
+    <Setting title="Trash" text="Items stay in the trash for this long, and are then deleted permanently.">
       <div className={styles["fields"]}>
         <NumberField
           label="Days in the trash"
           text={text}
-          hint={wanted === undefined ? "A whole number above 0, or nothing." : "Empty: until it is emptied."}
+          hint={
+            wanted === undefined
+              ? "Enter a whole number above 0, or leave this blank."
+              : "Leave blank to keep items in the trash indefinitely."
+          }
           isValid={wanted !== undefined}
           onChange={setTyped}
         />
@@ -149,13 +152,13 @@ export function TrashSetting({ days }: { readonly days: number }): ReactNode {
             title="Trash"
             text={
               wanted === 0
-                ? "Nothing leaves the trash until its owner deletes it."
-                : `Everybody’s trash keeps things for ${formatItems(wanted, "day")}.${days === 0 || wanted < days ? " For what is there already, they count from now." : ""}`
+                ? "Items will stay in the trash until their owner deletes them."
+                : `Items will stay in the trash for ${formatItems(wanted, "day")}.${days === 0 || wanted < days ? " For items that are already in the trash, this period starts now." : ""}`
             }
             verb="Save"
             command={{ case: "setTrashRetention", value: { days: wanted } }}
             leavesReplicas
-            done="The trash follows the new setting"
+            done="The trash setting was saved"
           />
         </InlineForm>
       )}

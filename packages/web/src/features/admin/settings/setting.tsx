@@ -3,7 +3,7 @@ import form from "../actions/form.module.css";
 import pages from "../parts/pages.module.css";
 import styles from "./settings.module.css";
 
-/** A part of the settings page: what it is about on the left, its values on the right. */
+/** A section of the Settings page, with its explanation on the left and its values on the right. */
 export function Setting({ title, text, children }: { title: string; text: ReactNode; children: ReactNode }): ReactNode {
   const id = useId();
   return (
@@ -20,14 +20,14 @@ export function Setting({ title, text, children }: { title: string; text: ReactN
 interface NumberFieldProps {
   readonly label: string;
   readonly text: string;
-  /** Below the field. */
+  /** The text below the field. */
   readonly hint: string;
   readonly placeholder?: string;
   readonly isValid: boolean;
   readonly onChange: (text: string) => void;
 }
 
-/** A field for a number, which its owner parses. */
+/** A text field for a number. The caller parses the text. */
 export function NumberField({ label, text, hint, placeholder, isValid, onChange }: NumberFieldProps): ReactNode {
   const id = useId();
   return (

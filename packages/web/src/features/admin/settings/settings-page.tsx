@@ -3,6 +3,7 @@ import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { ReactNode } from "react";
 import { formatDuration, formatItems } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
+import { HelpLink } from "../../../ui/help-link.tsx";
 import { scrubOf } from "../model/scrub.ts";
 import { backupText } from "../model/state-words.ts";
 import { AdminSheet } from "../parts/admin-sheet.tsx";
@@ -15,7 +16,7 @@ import { Setting } from "./setting.tsx";
 
 const machinesShownMax = 12;
 
-/** `/admin/settings`: what can be changed while the cluster runs, and what its machines were started with. */
+/** `/admin/settings`: shows the settings that can be changed at any time, and those that are set at startup. */
 export function SettingsPage(): ReactNode {
   const { fleet, overview } = useAdmin();
   const supervised = overview.machines.filter(({ machineId }) => machineId !== 0);
@@ -31,8 +32,9 @@ export function SettingsPage(): ReactNode {
         title="Backups"
         text={
           <>
-            Each machine keeps encrypted backups of the masters’ tables. Start it with{" "}
-            <code>--backup-interval-seconds</code> to change how often.
+            Each machine keeps encrypted backups of the metadata. To change how often they are created, start the
+            machine with <code>--backup-interval-seconds</code>.{" "}
+            <HelpLink page="administration/back-up-and-restore">Learn more</HelpLink>
           </>
         }
       >
@@ -43,8 +45,9 @@ export function SettingsPage(): ReactNode {
         title="Gateway startup flags"
         text={
           <>
-            Given to each gateway at its start, such as <code>--smtp-host</code>. See
-            docs/administration/set-up-email.md and single-sign-on.md.
+            Each gateway reads these settings at startup. Learn how to set up{" "}
+            <HelpLink page="administration/set-up-email">e-mail</HelpLink> and{" "}
+            <HelpLink page="administration/set-up-single-sign-on">single sign-on</HelpLink>.
           </>
         }
       >
@@ -67,7 +70,8 @@ interface ByMachineProps {
 }
 
 function ByMachine({ machines, textOf }: ByMachineProps): ReactNode {
-  if (machines.length === 0) return <p className={pages["small"]}>Not known: the processes were started one by one.</p>;
+  if (machines.length === 0)
+    return <p className={pages["small"]}>Not available, because the processes were started individually.</p>;
   const lines = machines
     .slice(0, machinesShownMax)
     .map(({ name, liveness, condition }): Property => [
@@ -77,7 +81,10 @@ function ByMachine({ machines, textOf }: ByMachineProps): ReactNode {
   const moreCount = machines.length - lines.length;
   return (
     <Properties
-      lines={[...lines, moreCount > 0 && [`${formatItems(moreCount, "more machine")}`, "See their pages."]]}
+      lines={[
+        ...lines,
+        moreCount > 0 && [`${formatItems(moreCount, "more machine")}`, "Open each machine for details."],
+      ]}
     />
   );
 }
@@ -86,26 +93,29 @@ function StartSettings(): ReactNode {
   const { cluster, fleet } = useAdmin();
   const time = (durationMs: number | undefined, words: (text: string) => string) =>
     durationMs === undefined || durationMs === 0 ? notKnown : words(formatDuration(durationMs));
-  const chosen = fleet?.isPresetChosen === true ? "as chosen" : "demo for one machine, production for more";
+  const chosen =
+    fleet?.isPresetChosen === true
+      ? "set explicitly"
+      : "chosen automatically: demo for one machine, production for several";
   return (
     <Setting
-      title="Set at the start"
+      title="Startup settings"
       text={
         <>
-          Start the machines with <code>--preset production</code> for longer waits and quieter copying. See
-          docs/reference/settings.md.
+          For longer timeouts and slower background copying, start the machines with <code>--preset production</code>.{" "}
+          <HelpLink page="reference/settings">See all settings</HelpLink>
         </>
       }
     >
       <Properties
         lines={[
           ["Preset", fleet === undefined ? notKnown : `${fleet.preset} (${chosen})`],
-          ["A node is suspect", time(fleet?.suspectAfterMs, (text) => `after ${text} without a heartbeat`)],
-          ["A node is dead", time(fleet?.deadAfterMs, (text) => `after ${text} without a heartbeat`)],
-          ["Trimmed replicas", time(fleet?.trashRetentionMs, (text) => `stay on their disk for ${text}`)],
-          ["Scrub", time(scrubOf(cluster.nodes)?.periodMs, (text) => `every replica once in ${text}`)],
-          ["An upload is safe", `with ${formatItems(cluster.writeCopiesMin, "replica")} on disk`],
-          ["Chunks", `up to ${formatBytes(cluster.chunkSizeBytes)}, fixed by the first start`],
+          ["Node not responding", time(fleet?.suspectAfterMs, (text) => `after ${text} without a heartbeat`)],
+          ["Node offline", time(fleet?.deadAfterMs, (text) => `after ${text} without a heartbeat`)],
+          ["Deleted replicas", time(fleet?.trashRetentionMs, (text) => `stay on disk for ${text}`)],
+          ["Scrub", time(scrubOf(cluster.nodes)?.periodMs, (text) => `verifies each replica every ${text}`)],
+          ["Uploads", `succeed once ${formatItems(cluster.writeCopiesMin, "replica is", "replicas are")} on disk`],
+          ["Chunk size", `up to ${formatBytes(cluster.chunkSizeBytes)}, fixed when the cluster was created`],
         ]}
       />
     </Setting>
@@ -123,13 +133,18 @@ function Version(): ReactNode {
   return (
     <Setting
       title="Version"
-      text="New features begin once every machine knows them. See docs/administration/upgrade.md."
+      text={
+        <>
+          After an upgrade, new features are enabled once every master and gateway runs the new version. The feature
+          level shows which set of features is enabled. <HelpLink page="administration/upgrade">Learn more</HelpLink>
+        </>
+      }
     >
       <Properties
         lines={[
           ["Holdfast", versions],
           ["Features", overview.featureLevel?.sentence ?? notKnown],
-          ["Cluster id", cluster.clusterId],
+          ["Cluster ID", cluster.clusterId],
         ]}
       />
     </Setting>

@@ -6,8 +6,9 @@ import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { teamAdmin } from "../admin-client.ts";
 import { AdminSheet } from "../parts/admin-sheet.tsx";
+import { Field, FormDialog } from "../parts/form-dialog.tsx";
 import { MembersDialog, useGroups } from "./memberships.tsx";
-import { Field, FormDialog, NamedTable, type NamedRow } from "./parts.tsx";
+import { NamedTable, type NamedRow } from "./named-table.tsx";
 
 /** `/admin/groups`: the groups that people can share with. */
 export function GroupsPage(): ReactNode {
@@ -19,14 +20,14 @@ export function GroupsPage(): ReactNode {
     cells: [
       formatCount(group.memberCount),
       formatCount(group.shareCount),
-      group.isFromProvider ? "Sign-in provider" : "Administrators",
+      group.isFromProvider ? "Single sign-on provider" : "Administrators",
     ],
     actions: [
       { label: "Members…", onSelect: () => show(<MembersDialog group={group} onClose={close} />) },
       ...(group.isFromProvider
         ? []
         : [{ label: "Rename…", onSelect: () => show(<NameDialog group={group} onClose={close} />) }]),
-      { label: "Remove…", isDangerous: true, onSelect: () => show(<RemoveDialog group={group} onClose={close} />) },
+      { label: "Delete…", isDangerous: true, onSelect: () => show(<RemoveDialog group={group} onClose={close} />) },
     ],
   });
   return (
@@ -41,10 +42,10 @@ export function GroupsPage(): ReactNode {
     >
       <NamedTable
         label="Groups"
-        titles={["Members", "Shares", "Kept by"]}
+        titles={["Members", "Shares", "Managed by"]}
         rows={groups?.map(rowOf)}
         error={error}
-        empty="No groups yet. With a group, people share with many at once, and also with those who join later."
+        empty="No groups yet. Share with a group to give access to all its members, including those who join later."
       />
       {dialog}
     </AdminSheet>
@@ -56,7 +57,9 @@ function NameDialog({ group, onClose }: { readonly group?: Group; readonly onClo
     const name = field("name");
     if (group === undefined) await teamAdmin.createGroup({ requestId: randomHex(), name });
     else await teamAdmin.renameGroup({ groupId: group.groupId, name });
-    return group === undefined ? `${name} was made. Its menu adds members` : `${group.name} is named ${name} now`;
+    return group === undefined
+      ? `${name} was created. Open its menu to add members`
+      : `${group.name} was renamed to ${name}`;
   };
   const [title, verb] = group === undefined ? ["New group", "Create group"] : [`Rename ${group.name}`, "Rename"];
   return (
@@ -67,7 +70,7 @@ function NameDialog({ group, onClose }: { readonly group?: Group; readonly onClo
         defaultValue={group?.name}
         maxLength={100}
         required
-        hint="Everybody with an account can see it."
+        hint="All users can see this name."
       />
     </FormDialog>
   );
@@ -77,12 +80,12 @@ function RemoveDialog({ group, onClose }: { readonly group: Group; readonly onCl
   const { groupId, name, shareCount, isFromProvider } = group;
   const save = async () => {
     await teamAdmin.removeGroup({ groupId });
-    return `${name} was removed`;
+    return `${name} was deleted`;
   };
   const loss =
     shareCount === 0
-      ? "Nothing is shared with it."
-      : `This ends its ${formatItems(shareCount, "share")}, and cannot be undone. No file is deleted.`;
-  const text = `${loss}${isFromProvider ? " It comes back, without shares, when a member signs in." : ""}`;
-  return <FormDialog title={`Remove ${name}?`} text={text} verb="Remove" isDangerous save={save} onClose={onClose} />;
+      ? "Nothing is shared with this group."
+      : `This removes the group’s ${formatItems(shareCount, "share")} and can’t be undone. No files are deleted.`;
+  const text = `${loss}${isFromProvider ? " The group is created again, without its shares, when a member signs in." : ""}`;
+  return <FormDialog title={`Delete ${name}?`} text={text} verb="Delete" isDangerous save={save} onClose={onClose} />;
 }

@@ -1,4 +1,4 @@
-/** Who is in which group, from the side of a group and from that of a person. */
+/** Dialogs that edit the members of a group and the groups of a user. */
 import type { Group } from "@holdfast/proto/master/v1/teams";
 import { useState, type ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
@@ -8,19 +8,20 @@ import { Problem } from "../actions/problem.tsx";
 import { teamAdmin } from "../admin-client.ts";
 import { usePeople } from "../people/people-store.ts";
 import { folded, shownName, type Person } from "../people/person.ts";
-import { Field, FormDialog } from "./parts.tsx";
+import { Field, FormDialog } from "../parts/form-dialog.tsx";
 import styles from "./teams.module.css";
 
 /** The server accepts at most this many members in one change. */
 const changedAtOnceMax = 250;
 const shownMax = 200;
-const findFrom = 8;
+/** The search field is shown once there are this many choices. */
+const searchFromCount = 8;
 
-/** Loads the groups of one person, or all groups for the user id 0. */
-export function useGroups(userId = 0) {
+/** Loads the groups of one user, or all groups if no user is given. */
+export function useGroups(userId?: number) {
   return useQuery({
     queryKey: ["admin", "groups", userId],
-    queryFn: async () => (await teamAdmin.listGroups({ userId: BigInt(userId) })).groups,
+    queryFn: async () => (await teamAdmin.listGroups(userId === undefined ? {} : { userId: BigInt(userId) })).groups,
   });
 }
 
@@ -36,14 +37,14 @@ export function MembersDialog({ group, onClose }: { readonly group: Group; reado
     const all = [...changes];
     for (let start = 0; start < all.length; start += changedAtOnceMax) {
       const some = all.slice(start, start + changedAtOnceMax);
-      const idsOf = (isAdded: boolean) => some.flatMap(([id, isIn]) => (isIn === isAdded ? id : []));
+      const idsOf = (isAdded: boolean) => some.flatMap(([id, isMember]) => (isMember === isAdded ? id : []));
       await teamAdmin.changeGroupMembers({ groupId, addedIds: idsOf(true), removedIds: idsOf(false) });
     }
     return `The members of ${name} were saved`;
   };
   const text = isFromProvider
-    ? "The sign-in provider fills this group. Whom you take out is back at their next sign-in if it still names them."
-    : "Members get what is shared with the group. Whoever leaves loses that at once.";
+    ? "The single sign-on provider manages this group. If you remove a member that the provider still lists, they rejoin at their next sign-in."
+    : "Members can access everything that is shared with the group. If you remove a member, they lose that access immediately.";
   const choices = people.data?.map(({ userId, email, name: label }) => ({
     id: BigInt(userId),
     label: label || email,
@@ -59,20 +60,20 @@ export function GroupsDialog({ person, onClose }: { person: Person; onClose: () 
   const [all, own] = [useGroups(), useGroups(person.userId)];
   const name = shownName(person);
   const save = async (changes: ReadonlyMap<bigint, boolean>) => {
-    for (const [groupId, isIn] of changes)
-      await teamAdmin.changeGroupMembers({ groupId, [isIn ? "addedIds" : "removedIds"]: [BigInt(person.userId)] });
+    for (const [groupId, isMember] of changes)
+      await teamAdmin.changeGroupMembers({ groupId, [isMember ? "addedIds" : "removedIds"]: [BigInt(person.userId)] });
     return `The groups of ${name} were saved`;
   };
   const choices = all.data?.map(({ groupId, name: label, isFromProvider }) => ({
     id: groupId,
     label,
-    note: isFromProvider ? "from the sign-in provider" : "",
+    note: isFromProvider ? "managed by single sign-on" : "",
     isRemoveOnly: isFromProvider,
   }));
   const text =
     choices?.length === 0
-      ? "There are no groups yet. Make one under Groups."
-      : "They get what is shared with these groups.";
+      ? "There are no groups yet. Create one on the Groups page."
+      : "The user can access everything that is shared with these groups.";
   const checks = { choices, presentIds: own.data?.map(({ groupId }) => groupId), error: all.error ?? own.error };
   return <ChecksDialog title={`Groups of ${name}`} text={text} {...checks} save={save} onClose={onClose} />;
 }
@@ -102,7 +103,7 @@ function ChecksDialog({ choices, presentIds, error, save, ...dialog }: ChecksDia
   const found = listed.filter(({ label, note }) => folded(`${label} ${note}`).includes(folded(wanted.trim())));
   return (
     <FormDialog {...dialog} verb="Save" isDisabled={changes.size === 0} save={() => save(changes)}>
-      {listed.length >= findFrom && (
+      {listed.length >= searchFromCount && (
         <Field label="Find" type="search" value={wanted} onChange={({ target }) => setWanted(target.value)} />
       )}
       <div className={styles["checks"]}>
@@ -119,7 +120,7 @@ function ChecksDialog({ choices, presentIds, error, save, ...dialog }: ChecksDia
           </label>
         ))}
         {found.length > shownMax && <p className={form["muted"]}>and {formatCount(found.length - shownMax)} more</p>}
-        {found.length === 0 && wanted !== "" && <p className={form["muted"]}>Nothing has such a name.</p>}
+        {found.length === 0 && wanted !== "" && <p className={form["muted"]}>No matches.</p>}
       </div>
       {error !== null && <Problem text={problemOf(error)} />}
     </FormDialog>

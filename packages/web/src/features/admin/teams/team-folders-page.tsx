@@ -9,16 +9,17 @@ import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { teamAdmin } from "../admin-client.ts";
 import { AdminSheet } from "../parts/admin-sheet.tsx";
+import { Field, FormDialog } from "../parts/form-dialog.tsx";
 import { usePeople } from "../people/people-store.ts";
 import { Stored } from "../people/people-table.tsx";
 import { quotaFromText, quotaToText } from "../people/person.ts";
 import { useGroups } from "./memberships.tsx";
-import { Field, FormDialog, NamedTable, type NamedRow } from "./parts.tsx";
+import { NamedTable, type NamedRow } from "./named-table.tsx";
 import styles from "./teams.module.css";
 
 const refreshMs = 30_000;
 
-/** `/admin/teams`: the folders that belong to no person. */
+/** `/admin/teams`: lists and manages team folders. */
 export function TeamFoldersPage(): ReactNode {
   const { data: teamFolders, error } = useQuery({
     queryKey: ["admin", "team folders"],
@@ -29,18 +30,18 @@ export function TeamFoldersPage(): ReactNode {
   const close = () => show(undefined);
   const rowOf = (team: TeamFolder): NamedRow => {
     const props = { team, onClose: close };
-    const appoint = { label: "Appoint a manager…", onSelect: () => show(<AppointDialog {...props} />) };
+    const appoint = { label: "Assign a manager…", onSelect: () => show(<AppointDialog {...props} />) };
     return {
       name: team.name,
       cells: [
-        listWords(team.managers.map(nameOf)) || <span className={styles["warning"]}>◐ none is left</span>,
+        listWords(team.managers.map(nameOf)) || <span className={styles["warning"]}>◐ no manager</span>,
         formatCount(team.memberCount),
         <Stored key="stored" usedBytes={Number(team.usedBytes)} quotaBytes={Number(team.quotaBytes)} />,
       ],
       actions: [
         ...(team.managers.length === 0 ? [appoint] : []),
-        { label: "Name and space…", onSelect: () => show(<SettingsDialog {...props} />) },
-        { label: "Remove…", isDangerous: true, onSelect: () => show(<RemoveDialog {...props} />) },
+        { label: "Edit…", onSelect: () => show(<SettingsDialog {...props} />) },
+        { label: "Delete…", isDangerous: true, onSelect: () => show(<RemoveDialog {...props} />) },
       ],
     };
   };
@@ -56,10 +57,10 @@ export function TeamFoldersPage(): ReactNode {
     >
       <NamedTable
         label="Team folders"
-        titles={["Managers", "Members", "Stored"]}
+        titles={["Managers", "Members", "Storage used"]}
         rows={teamFolders?.map(rowOf)}
         error={error}
-        empty="No team folders yet. A team folder belongs to no person: it has its own space and trash, and stays when people leave."
+        empty="No team folders yet. A team folder belongs to the team rather than to one user. It has its own quota and trash, and remains when people leave."
       />
       {dialog}
     </AdminSheet>
@@ -75,25 +76,28 @@ interface TeamDialogProps {
 function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamDialogProps, "onClose">): ReactNode {
   const save = async (field: (name: string) => string) => {
     const quota = quotaFromText(field("quota"));
-    if (quota === undefined) throw new HoldfastError("invalidArgument", "The space is not a number of GB, such as 50.");
+    if (quota === undefined)
+      throw new HoldfastError("invalidArgument", "Enter the quota as a number of GB, such as 50.");
     const settings = { name: field("name"), quotaBytes: BigInt(quota) };
     if (team !== undefined) await teamAdmin.changeTeamFolder({ teamId: team.teamId, ...settings });
     else await teamAdmin.createTeamFolder({ requestId: randomHex(), ...settings, managerName: field("manager") });
-    return `${settings.name} was ${team === undefined ? "made" : "changed"}`;
+    return `${settings.name} was ${team === undefined ? "created" : "saved"}`;
   };
   const [title, verb] = team === undefined ? ["New team folder", "Create team folder"] : [team.name, "Save"];
   return (
     <FormDialog title={title} verb={verb} save={save} onClose={onClose}>
       <Field label="Name" name="name" defaultValue={team?.name} maxLength={100} required />
       <Field
-        label="Space in GB"
+        label="Storage quota (GB)"
         name="quota"
         inputMode="decimal"
         placeholder="No limit"
         defaultValue={quotaToText(Number(team?.quotaBytes ?? 0))}
-        hint="For files, their older versions and the trash."
+        hint="Includes files, older versions and the trash."
       />
-      {team === undefined && <ManagerField hint="They add the members. You get no access by making it." />}
+      {team === undefined && (
+        <ManagerField hint="The manager adds the members. Creating the folder doesn’t give you access to it." />
+      )}
     </FormDialog>
   );
 }
@@ -117,11 +121,11 @@ function ManagerField({ hint }: { readonly hint: string }): ReactNode {
 function AppointDialog({ team: { teamId, name }, onClose }: TeamDialogProps): ReactNode {
   const save = async (field: (name: string) => string) => {
     await teamAdmin.appointManager({ teamId, managerName: field("manager") });
-    return `${field("manager")} manages ${name} now`;
+    return `${field("manager")} is now a manager of ${name}`;
   };
   return (
-    <FormDialog title={`Appoint a manager of ${name}`} verb="Appoint" save={save} onClose={onClose}>
-      <ManagerField hint="They get all of its files. Its members see that you appointed them." />
+    <FormDialog title={`Assign a manager to ${name}`} verb="Assign" save={save} onClose={onClose}>
+      <ManagerField hint="The manager can access all files in the folder. Its members can see that you assigned the manager." />
     </FormDialog>
   );
 }
@@ -131,25 +135,27 @@ function RemoveDialog({ team, onClose }: TeamDialogProps): ReactNode {
   const isEmpty = team.entryCount === 0n;
   const save = async (field: (name: string) => string) => {
     const { folderName } = await teamAdmin.removeTeamFolder({ teamId, heirEmail: field("heir") });
-    return isEmpty ? `${name} was removed` : `${field("heir")} has the files in “${folderName}”`;
+    return isEmpty ? `${name} was deleted` : `${field("heir")} now has the files in “${folderName}”`;
   };
   const suggestions = managers.flatMap(({ email, name: label }) => (email === "" ? [] : { value: email, label }));
   const held = `${formatItems(Number(team.entryCount), "item")}, ${formatBytes(Number(team.usedBytes))}`;
   const text = isEmpty
-    ? "It and its trash are empty."
-    : "Nothing is deleted. It becomes a folder of one of its managers, who also gets its trash. Members and links keep their access.";
+    ? "This team folder and its trash are empty."
+    : "No files are deleted. The files and the trash are transferred to one of the managers. Members and public links keep their access.";
   return (
-    <FormDialog title={`Remove ${name}?`} text={text} verb="Remove" isDangerous save={save} onClose={onClose}>
+    <FormDialog title={`Delete ${name}?`} text={text} verb="Delete" isDangerous save={save} onClose={onClose}>
       {!isEmpty && (
         <Field
-          label={`The manager who gets it (${held})`}
+          label={`Manager who receives the files (${held})`}
           name="heir"
           type="email"
           required
           defaultValue={suggestions[0]?.value}
           suggestions={suggestions}
           hint={
-            managers.length === 0 ? "It has no manager. Appoint one first." : "It counts for their space from then on."
+            managers.length === 0
+              ? "This team folder has no manager. Assign one first."
+              : "The files will count towards this user’s storage quota."
           }
         />
       )}

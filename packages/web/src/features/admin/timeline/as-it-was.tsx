@@ -25,7 +25,7 @@ interface AsItWasProps {
 
 const unknownHeadline = {
   tone: "unknown",
-  text: "Nothing was recorded at this moment.",
+  text: "Nothing was recorded at this time.",
   basis: "The cluster was not running, had no leader, or its nodes had not reported yet.",
 } as const;
 
@@ -39,7 +39,7 @@ export function AsItWas({ atMs, sample, isLoaded, masterName, onNow }: AsItWasPr
       <header>
         <h2 id={id}>
           <HistoryIcon size={16} aria-hidden />
-          {shownMs === undefined ? "Now" : `As it was on ${formatExactDate(shownMs)}`}
+          {shownMs === undefined ? "Now" : `State on ${formatExactDate(shownMs)}`}
         </h2>
         {atMs !== undefined && (
           <button type="button" className={parts["textButton"]} onClick={onNow}>
@@ -64,11 +64,11 @@ export function AsItWas({ atMs, sample, isLoaded, masterName, onNow }: AsItWasPr
               ["Repair", pastRepairOf(sample)],
               [
                 "Nodes",
-                `${formatCount(sample.nodesLive)} of ${formatCount(sample.nodesTotal)} live, ${formatBytes(sample.usedBytes)} stored`,
+                `${formatCount(sample.nodesLive)} of ${formatCount(sample.nodesTotal)} online, ${formatBytes(sample.usedBytes)} stored`,
               ],
               [
                 "Masters",
-                `${sample.mastersLive} of ${sample.mastersTotal}, ${masterName(sample.leaderId)} led, term ${sample.term}`,
+                `${sample.mastersLive} of ${sample.mastersTotal} online, leader ${masterName(sample.leaderId)}, term ${sample.term}`,
               ],
             ].map(([title, value]) => (
               <div key={title}>
@@ -79,8 +79,8 @@ export function AsItWas({ atMs, sample, isLoaded, masterName, onNow }: AsItWasPr
           </dl>
           {sample.atMs - sample.fromMs > singleSampleMsMax && (
             <p className={styles["basis"]}>
-              Of the time from {formatClock(sample.fromMs)} to {formatClock(sample.atMs)}, only the worst moment is
-              kept. These are the figures of {formatClock(sample.countedAtMs)}.
+              For the period from {formatClock(sample.fromMs)} to {formatClock(sample.atMs)}, Holdfast keeps only the
+              worst state. These figures were recorded at {formatClock(sample.countedAtMs)}.
             </p>
           )}
         </>

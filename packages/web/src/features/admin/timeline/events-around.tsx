@@ -3,7 +3,7 @@ import { formatClock } from "../../../lib/format.ts";
 import { Button } from "../../../ui/button.tsx";
 import list from "../events/event-list.module.css";
 import { EventLine } from "../events/event-list.tsx";
-import { useEvents, type Events } from "../events/use-events.ts";
+import { useEvents, type ClusterEvent, type Events } from "../events/use-events.ts";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./timeline.module.css";
 import { useDraft, useTimelineSearch } from "./use-timeline-search.ts";
@@ -13,8 +13,8 @@ const eventsPerPage = 100;
 const listed = { later: 4, earlier: 12, step: 50 };
 
 const kindChoices = {
-  cluster: { label: "All but accounts", kinds: ["failure", "election", "repair", "change"] },
-  all: { label: "All kinds", kinds: [] },
+  cluster: { label: "Cluster events", kinds: ["failure", "election", "repair", "change"] },
+  all: { label: "All events", kinds: [] },
   failure: { label: "Failures", kinds: ["failure"] },
   election: { label: "Elections", kinds: ["election"] },
   repair: { label: "Repairs", kinds: ["repair"] },
@@ -37,8 +37,14 @@ export function useEventsAround(): Events {
   const { machine, node, q: text, at: atMs } = search;
   const filter = { machine, node, text, kinds: kindChoices[kindOf(search)].kinds };
   const newest = useEvents(filter, eventsPerPage);
-  const isBeyond = newest.loadOlder !== undefined && (newest.events?.at(-1)?.atMs ?? 0) > (atMs ?? Infinity);
+  const oldestLoaded = newest.events?.at(-1);
+  const isBeyond = newest.loadOlder !== undefined && oldestLoaded !== undefined && isAfter(oldestLoaded, atMs);
   return useEvents({ ...filter, untilMs: isBeyond ? atMs : undefined }, eventsPerPage);
+}
+
+/** Returns whether an event happened after the chosen time. If no time is chosen, the present is meant. */
+export function isAfter(event: ClusterEvent, chosenMs: number | undefined): boolean {
+  return chosenMs !== undefined && event.atMs > chosenMs;
 }
 
 function Filters(): ReactNode {
@@ -51,6 +57,7 @@ function Filters(): ReactNode {
   const machines = new Set([...overview.machines.map(({ name }) => name), ...(machine === undefined ? [] : [machine])]);
   const ownNames = cluster.nodes.map(({ name }) => name).filter((name) => !machines.has(name));
   const nodes = new Set([...ownNames, ...(node === undefined ? [] : [node])]);
+  const machineValue = machine === undefined ? "" : `machine ${machine}`;
   const chooseSubject = (value: string) => {
     const [what, name] = value.split(" ");
     void change({ machine: what === "machine" ? name : undefined, node: what === "node" ? name : undefined });
@@ -65,7 +72,7 @@ function Filters(): ReactNode {
         value={text}
         onChange={(event) => setText(event.target.value)}
       />
-      <select aria-label="Kind of events" value={kind} onChange={(event) => void change({ kind: event.target.value })}>
+      <select aria-label="Event type" value={kind} onChange={(event) => void change({ kind: event.target.value })}>
         {Object.entries(kindChoices).map(([value, { label }]) => (
           <option key={value} value={value}>
             {label}
@@ -74,10 +81,10 @@ function Filters(): ReactNode {
       </select>
       <select
         aria-label="Machine or node"
-        value={node === undefined ? (machine === undefined ? "" : `machine ${machine}`) : `node ${node}`}
+        value={node === undefined ? machineValue : `node ${node}`}
         onChange={(event) => chooseSubject(event.target.value)}
       >
-        <option value="">Everywhere</option>
+        <option value="">All machines</option>
         {(
           [
             ["machine", "Machines", machines],
@@ -100,7 +107,7 @@ function Filters(): ReactNode {
   );
 }
 
-/** The filters, and the events before and just after a moment, newest first. */
+/** Shows the filters, and the events before and just after the chosen time, newest first. */
 export function EventsAround(props: {
   readonly events: Events;
   readonly atMs: number | undefined;
@@ -110,13 +117,13 @@ export function EventsAround(props: {
   const { events = [], problem, loadOlder } = loaded;
   const id = useId();
   const [earlierCount, setEarlierCount] = useState(listed.earlier);
-  const later = events.filter((event) => event.atMs > (atMs ?? Infinity));
-  const earlier = events.filter((event) => event.atMs <= (atMs ?? Infinity));
+  const later = events.filter((event) => isAfter(event, atMs));
+  const earlier = events.filter((event) => !isAfter(event, atMs));
   const showOlder = () => {
     setEarlierCount(earlierCount + listed.step);
     if (earlier.length < earlierCount + listed.step) loadOlder?.();
   };
-  const line = (event: (typeof events)[number]) => <EventLine key={event.key} event={event} onChoose={onChoose} />;
+  const line = (event: ClusterEvent) => <EventLine key={event.key} event={event} onChoose={onChoose} />;
   const marker = atMs !== undefined && (
     <li key="moment" className={styles["marker"]}>
       {formatClock(atMs)}
@@ -124,7 +131,7 @@ export function EventsAround(props: {
   );
   return (
     <section aria-labelledby={id} className={styles["around"]}>
-      <h2 id={id}>{atMs === undefined ? "Events" : "Events around it"}</h2>
+      <h2 id={id}>{atMs === undefined ? "Events" : "Events around this time"}</h2>
       <Filters />
       {problem === "" && (
         <ol className={list["events"]}>
@@ -132,7 +139,7 @@ export function EventsAround(props: {
         </ol>
       )}
       <p className={list["none"]} role="status">
-        {problem || (loaded.events?.length === 0 && "No event matches.")}
+        {problem || (loaded.events?.length === 0 && "No matching events.")}
       </p>
       {(earlier.length > earlierCount || loadOlder !== undefined) && (
         <Button onClick={showOlder}>Show older events</Button>

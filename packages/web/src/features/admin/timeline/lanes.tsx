@@ -2,16 +2,17 @@ import type { ReactNode } from "react";
 import { formatDuration } from "../../../lib/format.ts";
 import { formatMomentIn, placeIn, runsOf, type History, type Run, type Sample } from "../charts/history.ts";
 import type { Tone } from "../model/headline.ts";
+import { modeNames, stateNames } from "../model/state-words.ts";
 import { Shape } from "../parts/state-mark.tsx";
 import { nodeStateIn, type LaneState } from "./past.ts";
 import styles from "./timeline.module.css";
 
 const looks: Readonly<Record<LaneState, { readonly words: string; readonly tone: Tone }>> = {
-  live: { words: "live", tone: "ok" },
-  fetching: { words: "fetching replicas", tone: "ok" },
-  suspect: { words: "suspect", tone: "warn" },
-  dead: { words: "dead", tone: "crit" },
-  failed: { words: "declared failed", tone: "crit" },
+  live: { words: stateNames.live, tone: "ok" },
+  fetching: { words: "receiving replicas", tone: "ok" },
+  suspect: { words: stateNames.suspect, tone: "warn" },
+  dead: { words: stateNames.dead, tone: "crit" },
+  failed: { words: modeNames.failed, tone: "crit" },
   maintenance: { words: "in maintenance", tone: "warn" },
   draining: { words: "draining", tone: "warn" },
   absent: { words: "not a member", tone: "unknown" },
@@ -49,13 +50,13 @@ export function NodeLane({ history, sample, node: { nodeId, name, zone, isAsked 
         runs={runs}
         lookOf={(value) => value}
         describe={describe}
-        otherwise="No trouble recorded"
+        otherwise="No problems recorded"
       />
     </div>
   );
 }
 
-/** Which master led when. */
+/** Shows which master was the leader over time. */
 export function LeaderLane({
   history,
   nameOf,
@@ -76,9 +77,9 @@ function Runs<Value>(props: {
   readonly history: History;
   readonly runs: readonly Run<Value>[];
   readonly lookOf: (value: Value) => string;
-  /** Empty for a run that needs no words. */
+  /** Returns the label of a run, or an empty string if it needs none. */
   readonly describe: (run: Run<Value>) => string;
-  /** For screen readers, if no run has words. */
+  /** The text for screen readers if no run has a label. */
   readonly otherwise: string;
 }): ReactNode {
   const { history, runs, lookOf, describe, otherwise } = props;
@@ -101,13 +102,13 @@ function Runs<Value>(props: {
   );
 }
 
-/** What the looks of the lanes mean. */
+/** Explains the colours of the lanes. */
 export function LaneLegend(): ReactNode {
   const entries = [
-    ["live", "live"],
-    ["fetching", "fetching replicas"],
-    ["suspect", "suspect, draining, maintenance"],
-    ["dead", "dead"],
+    ["live", looks.live.words],
+    ["fetching", looks.fetching.words],
+    ["suspect", "not responding, draining or in maintenance"],
+    ["dead", looks.dead.words],
     ["unknown", "nothing recorded"],
   ];
   return (

@@ -13,24 +13,24 @@ function sample(fields: Omit<MessageInitShape<typeof HistorySampleSchema>, "$typ
 }
 
 test.each([
-  [{}, "ok", "All 12 files had 3 replicas.", "Any one machine could fail."],
+  [{}, "ok", "All files had 3 replicas.", "The cluster could have survived the loss of any one machine."],
   [
     { nodes: [slip], nodesLive: 2, chunksUnder: 5n, mustStay: ["cellar", "desk"] },
     "warn",
-    "slip was dead. All 12 files could be read. 5 chunks lacked a replica.",
-    "cellar and desk had to stay.",
+    "slip was offline. All files could be read. 5 chunks had too few replicas.",
+    "cellar and desk were single points of failure.",
   ],
   [
     { nodes: [slip], nodesLive: 0, chunksMissing: 9n, mustStay: ["box"], machinesTotal: 1 },
     "crit",
-    "3 nodes did not answer. Some files could not be read.",
+    "3 nodes could not be reached. Some files could not be read.",
     "Everything depended on one machine, box.",
   ],
-])("the past in words: %#", (fields, tone, text, basis) => {
+])("describes a past state: %#", (fields, tone, text, basis) => {
   expect(pastHeadlineOf(sample(fields))).toEqual({ tone, text, basis });
 });
 
-test("a node that a sample does not list is only live if the sample lists all that were not", () => {
+test("a node that a sample omits counts as online only if the sample lists every node that was not", () => {
   expect(nodeStateIn(sample({ nodes: [slip], nodesLive: 2 }), 3, false)).toBe("dead");
   expect(nodeStateIn(sample({ nodes: [slip], nodesLive: 2 }), 1, false)).toBe("live");
   expect(nodeStateIn(sample({ nodes: [slip], nodesLive: 1 }), 1, false)).toBeUndefined();

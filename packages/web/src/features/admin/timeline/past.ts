@@ -1,12 +1,12 @@
 import { formatBytes, listFewWords } from "@holdfast/base";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { formatCount, formatItems, formatRate } from "../../../lib/format.ts";
+import { formatItems, formatRate } from "../../../lib/format.ts";
 import type { History, Sample } from "../charts/history.ts";
 import type { Headline } from "../model/headline.ts";
 
 type NodeSample = Sample["nodes"][number];
 
-/** What a lane shows of a node. "absent": it was not a member. */
+/** The state that a lane shows for a node. "absent" means that the node was not a member of the cluster. */
 export type LaneState = "live" | "fetching" | "suspect" | "dead" | "maintenance" | "draining" | "failed" | "absent";
 
 const intentStates = new Map<number, LaneState>([
@@ -26,25 +26,25 @@ function stateOf({ liveness, intent, isFetching }: NodeSample): LaneState {
 
 /**
  * Returns a node's state in a sample, or undefined if the sample does not say. `isAsked` means that the history was
- * requested for this node. Other nodes are only listed in a sample while they are in trouble.
+ * requested for this node. Other nodes are listed in a sample only while they have a problem.
  */
 export function nodeStateIn(sample: Sample, nodeId: number, isAsked: boolean): LaneState | undefined {
   const node = sample.nodes.find((each) => each.nodeId === nodeId);
   if (node !== undefined) return stateOf(node);
   if (isAsked && sample.hasAllNodes) return "absent";
-  // If the sample lists every node that was not live, then a node that it omits was live.
+  // If the sample lists every node that was not online, then a node that it omits was online.
   const silentCount = sample.nodes.filter(({ liveness }) => liveness !== Number(Liveness.LIVE)).length;
   return silentCount === sample.nodesTotal - sample.nodesLive ? "live" : undefined;
 }
 
-/** The names of the nodes that were in trouble in a history, by id; the most recent first. */
+/** Returns the names of the nodes that had problems during a history, by id, the most recent first. */
 export function troubledIn({ samples }: History): ReadonlyMap<number, string> {
   // A sample stores the name of a node only while that node is in trouble.
   const troubled = samples.toReversed().flatMap(({ nodes }) => nodes.filter(({ name }) => name !== ""));
   return new Map(troubled.map(({ nodeId, name }) => [nodeId, name]));
 }
 
-/** The headline of the overview (`headlineOf`) and its second sentence, in the past tense. */
+/** Returns the headline that the overview would have shown for a sample, in the past tense. */
 export function pastHeadlineOf(sample: Sample): Headline {
   const data = describeData(sample);
   const lead = describeSilence(sample);
@@ -60,31 +60,33 @@ function describeSilence({ nodes, nodesLive, nodesTotal, mastersLive, mastersTot
   const [dead, suspect] = [namesOf(Liveness.DEAD), namesOf(Liveness.SUSPECT)];
   const were = (names: readonly string[]) => `${listFewWords(names)} ${names.length === 1 ? "was" : "were"}`;
   if (dead.length + suspect.length < nodesTotal - nodesLive)
-    return `${formatItems(nodesTotal - nodesLive, "node")} did not answer.`;
-  if (dead.length > 0) return `${were(dead)} dead.`;
-  if (suspect.length > 0) return `${were(suspect)} suspect.`;
-  return mastersLive < mastersTotal ? `${formatItems(mastersTotal - mastersLive, "master")} did not answer.` : "";
+    return `${formatItems(nodesTotal - nodesLive, "node")} could not be reached.`;
+  if (dead.length > 0) return `${were(dead)} offline.`;
+  if (suspect.length > 0) return `${were(suspect)} not responding.`;
+  return mastersLive < mastersTotal
+    ? `${formatItems(mastersTotal - mastersLive, "master was", "masters were")} offline.`
+    : "";
 }
 
 function describeData({ fileCount, chunksMissing, chunksUnder, chunksByReplicas }: Sample): Omit<Headline, "basis"> {
   if (chunksMissing > 0) return { tone: "crit", text: "Some files could not be read." };
-  const allFiles = fileCount === 1 ? "The only file" : `All ${formatCount(fileCount)} files`;
-  const readable = fileCount === 0 ? "" : `${allFiles} could be read. `;
+  // The sample's file count includes the trash, so showing it would contradict the overview.
+  const readable = fileCount === 0 ? "" : "All files could be read. ";
   if (chunksUnder > 0)
-    return { tone: "warn", text: `${readable}${formatItems(chunksUnder, "chunk")} lacked a replica.` };
+    return { tone: "warn", text: `${readable}${formatItems(chunksUnder, "chunk")} had too few replicas.` };
   if (fileCount === 0) return { tone: "ok", text: "There were no files." };
-  return { tone: "ok", text: `${allFiles} had ${formatItems(chunksByReplicas.length - 1, "replica")}.` };
+  return { tone: "ok", text: `All files had ${formatItems(chunksByReplicas.length - 1, "replica")}.` };
 }
 
 function describeTolerance({ mustStay, machinesTotal }: Sample): string {
-  if (mustStay.length === 0) return "Any one machine could fail.";
+  if (mustStay.length === 0) return "The cluster could have survived the loss of any one machine.";
   if (machinesTotal === 1) return `Everything depended on one machine, ${mustStay[0]}.`;
-  return `${listFewWords(mustStay)} had to stay.`;
+  return `${listFewWords(mustStay)} ${mustStay.length === 1 ? "was a single point" : "were single points"} of failure.`;
 }
 
-/** "2.2 GB left, 200 MB/s". */
+/** Describes the repair in a sample, such as "2.2 GB left, 200 MB/s". */
 export function pastRepairOf({ repairWaiting, repairActive, repairLeftBytes, repairBytesPerSecond }: Sample): string {
   const rate = repairBytesPerSecond === 0 ? "waiting" : formatRate(repairBytesPerSecond);
   if (repairWaiting + repairActive > 0) return `${formatBytes(repairLeftBytes)} left, ${rate}`;
-  return repairBytesPerSecond === 0 ? "nothing to do" : "just ended";
+  return repairBytesPerSecond === 0 ? "nothing to repair" : "just finished";
 }

@@ -8,20 +8,24 @@ import { latency, shortChunks } from "../charts/series.ts";
 import strips from "../charts/strips.module.css";
 import { Strip, TimeAxis, type Moment } from "../charts/strips.tsx";
 import { useHistory } from "../charts/use-history.ts";
+import type { ClusterEvent } from "../events/use-events.ts";
+import type { ClusterNode } from "../model/cluster.ts";
 import { AdminSheet } from "../parts/admin-sheet.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { AsItWas } from "./as-it-was.tsx";
-import { EventsAround, useEventsAround } from "./events-around.tsx";
+import { EventsAround, isAfter, useEventsAround } from "./events-around.tsx";
 import { LaneLegend, LeaderLane, NodeLane } from "./lanes.tsx";
 import { pastHeadlineOf, troubledIn } from "./past.ts";
 import styles from "./timeline.module.css";
 import { useDraft, useTimelineSearch } from "./use-timeline-search.ts";
 
 const offeredRanges = ["5min", "1h", "6h", "24h", "7d", "30d"] as const satisfies readonly Range[];
-/** With more nodes, only those that were in trouble get a lane. */
+/** In a cluster with more nodes than this, only the nodes that had problems get a lane. */
 const lanesMax = 12;
 
-/** `/admin/timeline`: what happened, and the cluster as it was at a chosen moment. All choices are in the address. */
+/**
+ * `/admin/timeline`: shows past events, and the cluster's state at a chosen time. All choices are stored in the URL.
+ */
 export function TimelinePage(): ReactNode {
   const { cluster, overview } = useAdmin();
   const { search, change } = useTimelineSearch();
@@ -38,8 +42,8 @@ export function TimelinePage(): ReactNode {
   const { history, problem } = useHistory(range, nodeIds);
   const ageMs = history === undefined || chosenMs === undefined ? 0 : history.toMs - chosenMs;
   // The figures come from the shortest range that includes the moment, because shorter ranges have finer samples.
-  const { history: closer } = useHistory(rangeFor(ageMs, Object.keys(ranges) as Range[]), nodeIds);
-  const sample = closer && (chosenMs === undefined ? closer.current : sampleAt(closer, chosenMs));
+  const { history: detailed } = useHistory(rangeFor(ageMs, Object.keys(ranges) as Range[]), nodeIds);
+  const sample = detailed && (chosenMs === undefined ? detailed.current : sampleAt(detailed, chosenMs));
   const moment = history && { atMs: chosenMs ?? history.toMs, sample };
 
   const events = useEventsAround();
@@ -47,8 +51,7 @@ export function TimelinePage(): ReactNode {
     const needed = rangeFor((history?.toMs ?? at) - at, offeredRanges);
     void change({ at, ...(ranges[needed].lengthMs > ranges[range].lengthMs ? { range: needed } : {}) });
   };
-  const earlier = events.events?.find(({ atMs }) => atMs < (chosenMs ?? Infinity));
-  const later = events.events?.findLast(({ atMs }) => atMs > (chosenMs ?? Infinity));
+  const showNow = () => void change({ at: undefined });
   const masterName = (masterId: number): string => {
     const owner =
       overview.machines.length > 1 && overview.machines.find(({ masterIds }) => masterIds.includes(masterId));
@@ -58,39 +61,18 @@ export function TimelinePage(): ReactNode {
     <div className={styles["head"]}>
       <h1>Timeline</h1>
       <Switch<Range>
-        label="Range of the timeline"
+        label="Time range"
         value={range}
         options={offeredRanges.map((value) => ({ value, label: ranges[value].label.replace(" days", " d") }))}
         onChange={(chosen) =>
           void change({ range: chosen, ...(ageMs > ranges[chosen].lengthMs ? { at: undefined } : {}) })
         }
       />
-      <div>
-        <IconButton
-          label="Previous event"
-          disabled={earlier === undefined}
-          onClick={() => earlier && showMoment(earlier.atMs)}
-        >
-          <ChevronLeft size={18} />
-        </IconButton>
-        <IconButton
-          label="Next event"
-          disabled={chosenMs === undefined}
-          onClick={() => (later === undefined ? void change({ at: undefined }) : showMoment(later.atMs))}
-        >
-          <ChevronRight size={18} />
-        </IconButton>
-      </div>
+      <EventStepper events={events.events ?? []} chosenMs={chosenMs} onChoose={showMoment} onNow={showNow} />
     </div>
   );
-  const troubled = history === undefined || machine !== undefined || node !== undefined ? [] : [...troubledIn(history)];
-  const lanes = [
-    ...asked.map(({ nodeId, name, zone }) => ({ nodeId, name, zone, isAsked: true })),
-    ...troubled
-      .filter(([nodeId]) => !nodeIds.includes(nodeId))
-      .map(([nodeId, name]) => ({ nodeId, name, zone: "", isAsked: false }))
-      .slice(0, lanesMax),
-  ].sort((left, right) => left.zone.localeCompare(right.zone));
+  const isFiltered = machine !== undefined || node !== undefined;
+  const lanes = lanesOf(asked, history === undefined || isFiltered ? new Map() : troubledIn(history));
   return (
     <AdminSheet title="Timeline" lead={head}>
       {history === undefined || moment === undefined ? (
@@ -104,7 +86,7 @@ export function TimelinePage(): ReactNode {
           ))}
           {wanted.length > lanesMax && (
             <p className={styles["more"]}>
-              Of {formatCount(wanted.length)} nodes, up to {lanesMax} that were in trouble have a lane.
+              Only nodes that had problems are shown (at most {lanesMax} of {formatCount(wanted.length)}).
             </p>
           )}
           <Strip series={shortChunks} history={history} moment={moment} />
@@ -117,13 +99,55 @@ export function TimelinePage(): ReactNode {
         <AsItWas
           atMs={chosenMs}
           sample={sample}
-          isLoaded={closer !== undefined}
+          isLoaded={detailed !== undefined}
           masterName={masterName}
-          onNow={() => void change({ at: undefined })}
+          onNow={showNow}
         />
         <EventsAround events={events} atMs={chosenMs} onChoose={showMoment} />
       </div>
     </AdminSheet>
+  );
+}
+
+/** Returns a lane for each node that the history was requested for, and for a few other nodes that had problems. */
+function lanesOf(asked: readonly ClusterNode[], troubledNames: ReadonlyMap<number, string>) {
+  const others = [...troubledNames].filter(([nodeId]) => !asked.some((node) => node.nodeId === nodeId));
+  return [
+    ...asked.map(({ nodeId, name, zone }) => ({ nodeId, name, zone, isAsked: true })),
+    ...others.slice(0, lanesMax).map(([nodeId, name]) => ({ nodeId, name, zone: "", isAsked: false })),
+  ].sort((left, right) => left.zone.localeCompare(right.zone));
+}
+
+interface EventStepperProps {
+  /** Newest first. */
+  readonly events: readonly ClusterEvent[];
+  /** The chosen time, or undefined for the present. */
+  readonly chosenMs: number | undefined;
+  readonly onChoose: (atMs: number) => void;
+  readonly onNow: () => void;
+}
+
+/** Shows buttons that jump to the previous or the next event. The step after the newest event is the present. */
+function EventStepper({ events, chosenMs, onChoose, onNow }: EventStepperProps): ReactNode {
+  const previous = events.find(({ atMs }) => chosenMs === undefined || atMs < chosenMs);
+  const next = events.findLast((event) => isAfter(event, chosenMs));
+  return (
+    <div>
+      <IconButton
+        label="Previous event"
+        disabled={previous === undefined}
+        onClick={() => previous && onChoose(previous.atMs)}
+      >
+        <ChevronLeft size={18} />
+      </IconButton>
+      <IconButton
+        label="Next event"
+        disabled={chosenMs === undefined}
+        onClick={() => (next === undefined ? onNow() : onChoose(next.atMs))}
+      >
+        <ChevronRight size={18} />
+      </IconButton>
+    </div>
   );
 }
 
@@ -151,7 +175,7 @@ function Slider(props: {
         <b aria-hidden>{words}</b>
         <input
           type="range"
-          aria-label="Moment"
+          aria-label="Time"
           aria-valuetext={`${words}. ${past}`}
           min={-stepCount}
           max={0}

@@ -2,6 +2,7 @@ import { formatBytes, listFewWords, measureDisks, sumDisks } from "@holdfast/bas
 import { useState, type ReactNode } from "react";
 import { isUnreachable } from "../model/reach.ts";
 import { Section } from "../parts/admin-sheet.tsx";
+import { CommandBlock } from "../parts/command-block.tsx";
 import { DiskBar } from "../parts/disk-bar.tsx";
 import pages from "../parts/pages.module.css";
 import { useAdmin } from "../use-admin.ts";
@@ -10,34 +11,37 @@ import styles from "./add-machine.module.css";
 const zonesShownMax = 8;
 
 /** Lists the requirements for the new machine, and what to check if it does not join. */
-export function Needs(): ReactNode {
+export function Requirements(): ReactNode {
   const { cluster, overview } = useAdmin();
   const version = overview.machines.find(({ masterRole }) => masterRole === "leader")?.condition?.version;
   const addresses = cluster.masters.map(({ address }) => address);
   return (
     <section className={styles["card"]} aria-labelledby="needs">
-      <h2 id="needs">What the new machine needs</h2>
+      <h2 id="needs">Requirements for the new machine</h2>
       <ol className={styles["needs"]}>
-        <li>git, and Node.js 20 or newer. Or Docker.</li>
+        <li>Install Git and Node.js 20 or newer, or Docker.</li>
         <li>
-          A clone of Holdfast’s repository, in {version === undefined ? "the cluster’s version" : `version ${version}`}.
+          Clone the Holdfast repository and check out{" "}
+          {version === undefined ? "the cluster’s version" : `version ${version}`}.
         </li>
         <li>
-          <code>npm run build</code> in that folder, once. The line is typed there too.
+          Build Holdfast once, then run the join command in the same folder.
+          <CommandBlock command="npm run build" />
         </li>
       </ol>
       <details className={pages["small"]}>
-        <summary>Nothing happens?</summary>
-        The new machine prints why. Most often a firewall is in the way. It must reach all ports of Holdfast on the
-        others
-        {!isUnreachable(cluster) && `, first ${listFewWords(addresses)}`}, and they its TCP ports 7300 to 7399.
+        <summary>If the machine doesn’t join</summary>
+        Check the output on the new machine for errors. The most common cause is a firewall. The new machine must be
+        able to reach all Holdfast ports on the other machines
+        {!isUnreachable(cluster) && `, starting with ${listFewWords(addresses)}`}. The other machines must be able to
+        reach TCP ports 7300 to 7399 on the new machine.
       </details>
     </section>
   );
 }
 
 /** Shows how full each zone is, and how much space for files was gained since the page was opened. */
-export function Room(): ReactNode {
+export function FreeSpace(): ReactNode {
   const { cluster, overview } = useAdmin();
   const roomBytes = overview.capacity?.roomBytes;
   const [before] = useState({ roomBytes, machineCount: overview.machines.length });
@@ -45,10 +49,13 @@ export function Room(): ReactNode {
   const zones = [...Map.groupBy(cluster.nodes, ({ zone }) => zone)].slice(0, zonesShownMax);
   const room =
     roomBytes === undefined
-      ? "The room for more files is not known yet"
-      : `Room for ${formatBytes(Number(roomBytes))} more files`;
+      ? "The free space for files is not known yet"
+      : `${formatBytes(Number(roomBytes))} is available for files`;
   return (
-    <Section title="Space" note={`${room}${isGrown ? `, ${formatBytes(Number(before.roomBytes))} before` : ""}.`}>
+    <Section
+      title="Free space"
+      note={`${room}${isGrown ? ` (previously ${formatBytes(Number(before.roomBytes))})` : ""}.`}
+    >
       <ul className={styles["room"]}>
         {zones.map(([zone, nodes]) => {
           const fill = sumDisks(measureDisks(nodes));

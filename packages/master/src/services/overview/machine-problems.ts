@@ -1,0 +1,256 @@
+import { dayMs, describeOpenKeyFiles, formatBytes, spanText } from "@holdfast/base";
+import type { Machine, MachineCondition } from "@holdfast/proto/machines/v1/machines";
+import { Intent, Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
+import { clockWarning } from "../../clocks/plan.ts";
+import { incidentShownMs, recoveryHelpPage, type Finding } from "./finding.ts";
+import type { OverviewInput } from "./machines.ts";
+
+const diskShareMax = 0.85;
+const certificateWarningMs = 14 * dayMs;
+/** The other masters' reports are up to a second old, so a busy leader always appears to be somewhat ahead of them. */
+const behindEntriesMax = 10_000n;
+const nodesHelpPage = "administration/manage-nodes-and-disks";
+const backupHelpPage = "administration/back-up-and-restore";
+
+/** Finds the problems of each machine and of the masters, nodes and disks on it. */
+export function* checkMachines(view: OverviewInput): Generator<Finding> {
+  const nodesById = new Map(view.status.nodes.map((node) => [node.nodeId, node]));
+  for (const machine of view.machines) {
+    const nodes = machine.nodeIds.flatMap((nodeId) => nodesById.get(nodeId) ?? []);
+    if (machine.liveness === "away") {
+      yield describeOfflineMachine(machine, nodes);
+      continue;
+    }
+    const masters = view.status.masters.filter(({ masterId }) => machine.masterIds.includes(masterId));
+    for (const master of masters) yield* checkMaster(master, machine, view);
+    for (const master of masters) yield* checkMasterMetadata(master, machine, view);
+    for (const node of nodes) yield* checkNode(node, machine);
+    yield* checkClock([...masters, ...nodes], machine);
+    yield* checkSupervisorReport(machine, view);
+  }
+}
+
+/** Returns whether a reachable master is too far behind the leader's log `index` to take over. */
+export function isBehind(
+  { standing, appliedIndex }: Pick<Master, "standing" | "appliedIndex">,
+  index: bigint,
+): boolean {
+  return standing !== "member" || index - appliedIndex > behindEntriesMax;
+}
+
+function describeOfflineMachine(machine: Machine, nodes: readonly Node[]): Finding {
+  const { name, host, masterIds, hasGateway, deadSinceMs } = machine;
+  const isInMaintenance = nodes.length > 0 && nodes.every(({ intent }) => intent === Intent.MAINTENANCE);
+  return {
+    kind: "machine_away",
+    severity: isInMaintenance && masterIds.length === 0 && !hasGateway ? "notice" : "warning",
+    subject: name,
+    sinceMs: deadSinceMs,
+    title: `${name} is offline${isInMaintenance ? " for maintenance" : ""}`,
+    cause: `The machine at ${host} has stopped reporting.`,
+    action: "Restart it. If the machine is gone for good, remove it and add a new one.",
+    helpPage: "administration/replace-a-failed-machine",
+  };
+}
+
+function* checkMaster(master: Master, machine: Machine, { status }: OverviewInput): Generator<Finding> {
+  const { name, role, address } = master;
+  const common = { severity: "warning", subject: name, helpPage: recoveryHelpPage } as const;
+  if (role === "unreachable")
+    yield {
+      ...common,
+      kind: "master_away",
+      title: `${name} is offline`,
+      cause: `The leader can't reach this master at ${address}.`,
+      action: `If it is still offline after a minute, check the firewall on ${machine.name} and read \`run/${name}.log\` in its data folder.`,
+    };
+  else if (isBehind(master, status.index))
+    yield {
+      ...common,
+      kind: "master_behind",
+      title: `${name} is catching up`,
+      cause: "This master is still copying metadata from the leader.",
+      action: `If this persists, check the disk and the network connection of ${machine.name}.`,
+    };
+}
+
+function* checkMasterMetadata(master: Master, machine: Machine, { nowMs }: OverviewInput): Generator<Finding> {
+  const { name, repairedAtMs, repairedDamage, isStateDisputed } = master;
+  if (isStateDisputed)
+    yield {
+      kind: "tables_differ",
+      severity: "critical",
+      subject: name,
+      title: `The metadata on ${name} differs from another master's`,
+      cause: "No majority of masters agrees on which metadata is correct, so users may see wrong data.",
+      action: "Start all masters so that they can reach a majority. If the problem persists, recover the cluster.",
+      helpPage: recoveryHelpPage,
+    };
+  const ageMs = nowMs - Number(repairedAtMs);
+  if (repairedAtMs > 0n && ageMs < incidentShownMs)
+    yield {
+      kind: "master_repaired",
+      severity: "notice",
+      subject: name,
+      title: `${name} found damage and rebuilt itself ${spanText(Math.max(0, ageMs))} ago`,
+      cause: `Details: ${repairedDamage}.`,
+      action: `Unless ${machine.name} lost power at that time, check its disk and memory for faults.`,
+      helpPage: recoveryHelpPage,
+    };
+}
+
+function* checkNode(node: Node, machine: Machine): Generator<Finding> {
+  const { name, liveness, intent, disks, deadSinceMs, drillIds } = node;
+  if (intent !== Intent.ACTIVE) return;
+  if (liveness === Liveness.DEAD) {
+    yield {
+      kind: "node_away",
+      severity: "notice",
+      subject: name,
+      sinceMs: deadSinceMs,
+      title: `${name} is offline`,
+      cause: `The replicas on this node are unavailable, although its machine, ${machine.name}, is online.`,
+      action:
+        drillIds.length > 0
+          ? "A failure drill is running on this node and will end automatically."
+          : "Restart the node, or replace it.",
+      helpPage: nodesHelpPage,
+    };
+    return;
+  }
+  // If the supervisor reports a nearly full disk, that problem already covers the disks of the machine's nodes.
+  const isCovered = isNearlyFull(machine.condition?.diskUsedBytes ?? 0n, machine.condition?.diskFreeBytes ?? 0n);
+  for (const { path, state, capacityBytes, sizeBytes, freeBytes } of disks) {
+    const subject = `${name}:${path}`;
+    if (state === "failed")
+      yield {
+        kind: "disk_failed",
+        severity: "warning",
+        subject,
+        title: `A disk on ${name} has failed`,
+        cause: `The node can't write to ${path}.`,
+        action: "Replace the disk.",
+        helpPage: nodesHelpPage,
+      };
+    else if (!isCovered) yield* checkDiskSpace(subject, (sizeBytes || capacityBytes) - freeBytes, freeBytes);
+  }
+}
+
+function isNearlyFull(usedBytes: bigint, freeBytes: bigint): boolean {
+  return Number(usedBytes) > diskShareMax * Number(usedBytes + freeBytes);
+}
+
+function* checkDiskSpace(subject: string, usedBytes: bigint, freeBytes: bigint): Generator<Finding> {
+  if (!isNearlyFull(usedBytes, freeBytes)) return;
+  yield {
+    kind: "disk_filling",
+    severity: "warning",
+    subject,
+    title: `The disk of ${subject} is ${(100n * usedBytes) / (usedBytes + freeBytes)} % full`,
+    cause: `It has ${formatBytes(Number(freeBytes))} of free space left. A full disk can't store new replicas.`,
+    action: "Free up space on the disk, or add a machine.",
+    helpPage: nodesHelpPage,
+  };
+}
+
+function* checkClock(processes: readonly (Master | Node)[], { name }: Machine): Generator<Finding> {
+  const warning = processes
+    .map(({ clockAheadMs }) => clockWarning(Number(clockAheadMs)))
+    .find((text) => text !== undefined);
+  if (warning === undefined) return;
+  yield {
+    kind: "clock_off",
+    severity: "warning",
+    subject: name,
+    title: `${name}: ${warning}`,
+    cause: "Certificates and one-time codes can be rejected when a clock is wrong.",
+    action: `To turn on time synchronisation, run this command on ${name}:`,
+    command: "timedatectl set-ntp true",
+  };
+}
+
+function* checkSupervisorReport(machine: Machine, { nowMs }: OverviewInput): Generator<Finding> {
+  const { name: subject, liveness, condition, isSupervisorSilent } = machine;
+  if (isSupervisorSilent)
+    yield {
+      kind: "supervisor_silent",
+      severity: "notice",
+      subject,
+      title: `The status report from ${subject} is overdue`,
+      cause: "The machine is online, but the details about its disk, backups and gateway may be out of date.",
+      action: `If this persists, check whether ${subject} is overloaded, or restart Holdfast on it.`,
+      helpPage: "administration/monitor-the-cluster",
+    };
+  if (liveness !== "live" || condition === undefined) return;
+  yield* checkDiskSpace(subject, condition.diskUsedBytes, condition.diskFreeBytes);
+  for (const { name, reason } of condition.failing)
+    yield {
+      kind: "process_failing",
+      severity: "warning",
+      subject: `${subject}:${name}`,
+      title: `${name} on ${subject} keeps failing`,
+      cause: reason,
+      action: `To find the cause, read \`run/${name}.log\` in the machine's data folder.`,
+      helpPage: recoveryHelpPage,
+    };
+  if (condition.openKeyFiles.length > 0)
+    yield { kind: "keys_readable", severity: "warning", subject, ...describeOpenKeyFiles(condition.openKeyFiles) };
+  yield* checkCertificate(subject, condition, nowMs);
+  yield* checkBackupAge(subject, condition, nowMs);
+  yield* checkBackupKey(subject, condition);
+}
+
+function* checkCertificate(subject: string, condition: MachineCondition, nowMs: number): Generator<Finding> {
+  const leftMs = Number(condition.certificateEndsAtMs) - nowMs;
+  if (condition.certificateEndsAtMs === 0n || leftMs >= certificateWarningMs) return;
+  yield {
+    kind: "certificate_ending",
+    severity: leftMs > 0 ? "warning" : "critical",
+    subject,
+    title: `The certificate of ${subject} ${leftMs > 0 ? `expires in ${spanText(leftMs)}` : "has expired"}`,
+    cause: "Browsers refuse to open the web app once its certificate has expired.",
+    action:
+      "Replace the certificate files. If the certificate should renew automatically, look for errors in `run/gateway-1.log` in the machine's data folder.",
+    helpPage: "administration/set-up-https",
+  };
+}
+
+function* checkBackupAge(subject: string, condition: MachineCondition, nowMs: number): Generator<Finding> {
+  const { backupAtMs, backupIntervalMs, backupFailure } = condition;
+  const ageMs = backupAtMs === 0n ? undefined : nowMs - Number(backupAtMs);
+  const isOverdue = ageMs !== undefined && backupIntervalMs > 0n && ageMs > 2 * Number(backupIntervalMs);
+  if (!isOverdue && backupFailure === "") return;
+  yield {
+    kind: "backup_old",
+    severity: "warning",
+    subject,
+    title: ageMs === undefined ? `${subject} has no backup` : `The last backup on ${subject} is ${spanText(ageMs)} old`,
+    cause: backupFailure || "The machine was offline when a backup was due.",
+    action: "Holdfast retries every minute. Check that the machine's `backups` folder has enough free space.",
+    helpPage: backupHelpPage,
+  };
+}
+
+function* checkBackupKey(subject: string, { isBackupKeyDamaged, backupKeyFile }: MachineCondition): Generator<Finding> {
+  if (isBackupKeyDamaged)
+    yield {
+      kind: "backup_key_damaged",
+      severity: "warning",
+      subject,
+      title: "The backup key is damaged",
+      cause: `${backupKeyFile} on ${subject} can't decrypt any backup.`,
+      action:
+        "Delete the file. If you have no intact copy of the key, start that machine once with `--new-backup-key`.",
+      helpPage: backupHelpPage,
+    };
+  else if (backupKeyFile !== "")
+    yield {
+      kind: "backup_key",
+      severity: "notice",
+      subject,
+      title: "Save your backup key",
+      cause: `You need this key to restore a backup, and it would be lost if ${subject} failed.`,
+      action: `Copy ${backupKeyFile} into your password manager, then delete the file.`,
+      helpPage: backupHelpPage,
+    };
+}

@@ -1,0 +1,91 @@
+import type { Problem } from "@holdfast/proto/machines/v1/machines";
+import { Link } from "@tanstack/react-router";
+import { Info } from "lucide-react";
+import { useState, type ReactNode } from "react";
+import { formatCount } from "../../../lib/format.ts";
+import { nowMs } from "../../../lib/time.ts";
+import type { Tone } from "../model/headline.ts";
+import { momentText } from "../model/state-words.ts";
+import { MachineLink, NodeLink } from "../parts/links.tsx";
+import parts from "../parts/parts.module.css";
+import { ProblemDetails } from "../parts/problem-details.tsx";
+import { Shape } from "../parts/state-mark.tsx";
+import { useAdmin } from "../use-admin.ts";
+import styles from "./overview.module.css";
+
+const problemsAtFirst = 3;
+const problemsPerClick = 20;
+
+/** Lists the cluster's problems, the most urgent first. */
+export function NeedsAttention({ problems }: { readonly problems: readonly Problem[] }): ReactNode {
+  const [shownMax, setShownMax] = useState(problemsAtFirst);
+  const restCount = problems.length - shownMax;
+  return (
+    <section className={styles["needs"]} aria-labelledby="needs">
+      <h2 id="needs">
+        Needs attention <span>{formatCount(problems.length)}</span>
+      </h2>
+      {problems.length === 0 && <p className={styles["calm"]}>No problems found.</p>}
+      <ul>
+        {problems.slice(0, shownMax).map((problem) => (
+          <ProblemItem key={`${problem.kind} ${problem.subject}`} problem={problem} />
+        ))}
+      </ul>
+      {problems.length > problemsAtFirst && (
+        <button
+          type="button"
+          className={parts["textButton"]}
+          onClick={() => setShownMax(restCount > 0 ? shownMax + problemsPerClick : problemsAtFirst)}
+        >
+          {restCount > 0 ? `Show ${Math.min(restCount, problemsPerClick)} more` : "Show fewer"}
+        </button>
+      )}
+    </section>
+  );
+}
+
+/** Returns undefined for a notice. Outages are shown in red even if they are not critical. */
+function toneOf({ kind, severity }: Problem): Tone | undefined {
+  const isOutage = kind === "node_away" || (kind === "machine_away" && severity !== "notice");
+  if (severity === "critical" || isOutage) return "crit";
+  return severity === "warning" ? "warn" : undefined;
+}
+
+function ProblemItem({ problem }: { readonly problem: Problem }): ReactNode {
+  const { kind, severity, title, sinceMs } = problem;
+  const tone = toneOf(problem);
+  return (
+    <li data-problem={kind}>
+      {tone === undefined ? (
+        <Info size={14} role="img" aria-label={severity} />
+      ) : (
+        <Shape tone={tone} size={14} label={severity} />
+      )}
+      <div>
+        <h3>
+          {title}
+          {sinceMs > 0n && <span> since {momentText(Number(sinceMs), nowMs())}</span>}
+        </h3>
+        <ProblemDetails problem={problem}>
+          <ProblemLink problem={problem} />
+        </ProblemDetails>
+      </div>
+    </li>
+  );
+}
+
+/**
+ * Links to the page on which a problem can be fixed. A subject such as "attic:node-1" starts with the name of the
+ * machine or node that it belongs to.
+ */
+function ProblemLink({ problem: { kind, subject } }: { readonly problem: Problem }): ReactNode {
+  const { cluster, overview } = useAdmin();
+  const isOwner = ({ name }: { readonly name: string }) => `${subject}:`.startsWith(`${name}:`);
+  if (kind === "chunks_missing" || kind === "copies_short") return <Link to="/admin/data">Show affected files</Link>;
+  if (cluster.masters.some(isOwner)) return <Link to="/admin/masters">Open Masters</Link>;
+  if (kind === "backup_key") return null;
+  const machine = kind === "node_away" ? undefined : overview.machines.find(isOwner);
+  const { name } = machine ?? cluster.nodes.find(isOwner) ?? {};
+  const OwnerLink = machine === undefined ? NodeLink : MachineLink;
+  return name !== undefined && <OwnerLink name={name}>Open {name}</OwnerLink>;
+}

@@ -1,0 +1,31 @@
+import type { Problem } from "@holdfast/proto/machines/v1/machines";
+import type { ReactNode } from "react";
+import { HelpLink } from "../../../ui/help-link.tsx";
+import { CommandBlock } from "./command-block.tsx";
+import styles from "./parts.module.css";
+
+interface ProblemDetailsProps {
+  readonly problem: Problem;
+  /** Additional links, shown before the link to the documentation. */
+  readonly children?: ReactNode;
+}
+
+/** Shows a problem's cause and remedy, with its command and a link to its documentation. */
+export function ProblemDetails({ problem, children }: ProblemDetailsProps): ReactNode {
+  const { cause, action, command, helpPage } = problem;
+  return (
+    <>
+      <p className={styles["advice"]}>{withInlineCode(`${cause} ${action}`)}</p>
+      {command !== "" && <CommandBlock command={command} />}
+      <div className={styles["adviceLinks"]}>
+        {children}
+        {helpPage !== "" && <HelpLink page={helpPage}>Learn more</HelpLink>}
+      </div>
+    </>
+  );
+}
+
+/** The server puts backticks around flags and file names. */
+function withInlineCode(text: string): ReactNode {
+  return text.split("`").map((part, position) => (position % 2 === 0 ? part : <code key={position}>{part}</code>));
+}
