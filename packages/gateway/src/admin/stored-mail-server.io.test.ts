@@ -1,4 +1,7 @@
+import { create } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
 import { AdminService } from "@holdfast/proto/drive/v1/drive";
+import { SetMailServerSchema, type MailServer } from "@holdfast/proto/master/v1/mail";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clientOf } from "../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
@@ -46,3 +49,21 @@ test.each([{ host: "mail.example.org:25" }, { port: 0 }, { sender: "Bcc: a\r\n <
     await expect(adminClient().setMailSettings(request)).rejects.toThrow("Nothing was changed.");
   },
 );
+
+test("re-encrypting the password does not undo a change that was made in the meantime", async () => {
+  const { masters, storedMailServer } = edge.gateway;
+  const read = async () => must(await storedMailServer.read(edge.scope().signal), "a server is stored");
+  const reencrypt = (server: MailServer) => {
+    const replacement = { ...server, sealedPassword: Uint8Array.of(1) };
+    const value = create(SetMailServerSchema, { server: replacement, formerSealedPassword: server.sealedPassword });
+    return masters.execute({ case: "setMailServer", value }, { ...edge.scope(), actor: "sealing" });
+  };
+  await adminClient().setMailSettings({ settings, password: "old" });
+  const outdated = await read();
+  await adminClient().setMailSettings({ settings, password: "new" });
+  const current = await read();
+  await reencrypt(outdated);
+  expect(await read()).toEqual(current);
+  await reencrypt(current);
+  expect([...(await read()).sealedPassword]).toEqual([1]);
+});
