@@ -107,7 +107,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
     },
   );
 
-  test.each(["%s plays with its video track", "clip.webm"])("%s, with its picture", async (name) => {
+  test.each(["film.mp4", "clip.webm"])("%s plays with its video track", async (name) => {
     const film = (await open(name, await bytesOf(name))).locator("video");
     await expect.poll(() => film.evaluate((video: HTMLVideoElement) => video.videoWidth), limits).toBeGreaterThan(0);
   });

@@ -110,7 +110,7 @@ describe.skipIf(mustSkipBrowser("preview"))("the file viewer", () => {
   test("Back closes the viewer, the arrow keys move through the folder, and a URL opens a file", async () => {
     const { page } = visitor;
     await open(page, "archive.7z");
-    await page.getByText("other files packed into one").waitFor();
+    await page.getByText("This type of archive can’t be previewed").waitFor();
     await page.keyboard.press("ArrowRight");
     await page.getByRole("dialog", { name: "drawing.svg" }).waitFor();
     const address = page.url();

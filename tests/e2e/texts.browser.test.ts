@@ -191,7 +191,7 @@ describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () =
     const { userId = 0n } = (await edge.admin.listUsers({})).users.find(({ email }) => email === edge.email) ?? {};
     await edge.admin.changeUser({ userId, quotaBytes: 1n });
     await press("Try again");
-    await told("There is no room");
+    await told("There is not enough space");
     await edge.admin.changeUser({ userId, quotaBytes: 0n });
     await press("Try again");
     await close();
