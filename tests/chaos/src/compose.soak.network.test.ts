@@ -43,7 +43,7 @@ function isAllWell(overview: GetOverviewResponse): boolean {
 }
 
 function isDead(name: string, { problems }: GetOverviewResponse): boolean {
-  return problems.some(({ title }) => title === `${name} is dead`);
+  return problems.some(({ title }) => title === `${name} is offline`);
 }
 
 test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 900_000 }, async () => {

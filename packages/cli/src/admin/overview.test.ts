@@ -1,8 +1,9 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { GetOverviewResponseSchema } from "@holdfast/proto/machines/v1/machines";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { describe, expect, test } from "vitest";
 import type { Session } from "../session.ts";
-import { readCompleteSnapshot } from "./overview.ts";
+import { filesSentence, readCompleteSnapshot } from "./overview.ts";
 
 /** Creates a session whose leader returns these answers, one for each call. */
 function answering(...answers: MessageInitShape<typeof GetOverviewResponseSchema>[]): Session {
@@ -25,4 +26,10 @@ describe("health right after an election", () => {
   test("reports an incomplete result after the timeout", async () => {
     expect(await readCompleteSnapshot(answering(pending), 0)).toMatchObject({ isComplete: false, overview: pending });
   });
+});
+
+test("files in the trash are counted separately", () => {
+  const status = create(GetClusterStatusResponseSchema, { files: { total: 72n, bytes: 19_000_000n } });
+  const overview = create(GetOverviewResponseSchema, { capacity: { trashedFileCount: 30n } });
+  expect(filesSentence(status, overview)).toBe("42 files, and 30 files in the trash: 19 MB in total.");
 });

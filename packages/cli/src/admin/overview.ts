@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { adviceText, formatBytes, HoldfastError, listFewWords, must } from "@holdfast/base";
+import { adviceText, counted, formatBytes, HoldfastError, listFewWords, must } from "@holdfast/base";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { formatTable, formatTime } from "../output.ts";
@@ -48,6 +48,14 @@ export function offlineSentence({ problems }: GetOverviewResponse): string {
   const offline = problems.filter(({ kind }) => kind === "machine_away" || kind === "node_away");
   if (offline.length < 2) return offline.map(({ title }) => `${title}. `).join("");
   return `${listFewWords(offline.map(({ subject }) => subject))} are offline. `;
+}
+
+/** Counts the files inside and outside the trash. The count of trashed files can be a few seconds out of date. */
+export function filesSentence({ files }: GetClusterStatusResponse, { capacity }: GetOverviewResponse): string {
+  const totalCount = Number(files?.total ?? 0n);
+  const trashedCount = Math.min(totalCount, Number(capacity?.trashedFileCount ?? 0n));
+  const trash = trashedCount === 0 ? "" : `, and ${counted(trashedCount, "file")} in the trash`;
+  return `${counted(totalCount - trashedCount, "file")}${trash}: ${formatBytes(Number(files?.bytes ?? 0n))} in total.`;
 }
 
 /** Says how much space is left for files. The result is empty while that is not known. */

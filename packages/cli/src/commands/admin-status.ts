@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { formatBytes } from "@holdfast/base";
 import { fleetDocument, fleetSentences, readFleet } from "../admin/fleet-view.ts";
 import {
+  filesSentence,
   offlineSentence,
   overviewDocument,
   problemLines,
@@ -50,7 +50,7 @@ export const adminStatus = defineCommand({
     output.line(`${sentences.filter((line) => line !== "").join("\n")}\n`);
     output.line(`${mastersTable(status)}\n`);
     output.line(nodesTable(status));
-    output.line(`\n${Number(status.files?.total ?? 0)} files, ${formatBytes(Number(status.files?.bytes ?? 0))}`);
+    output.line(`\n${filesSentence(status, overview)}`);
   },
 });
 

@@ -81,10 +81,10 @@ export function createLocalNodes(deps: LocalNodesDeps | undefined): LocalNodes {
   };
 }
 
-/** Returns the error for a cluster that was started without a supervisor. */
+/** Returns the error for a gateway that has no local nodes to control, such as the gateway of a joined machine. */
 export function noLocalNodes(): HoldfastError {
   return new HoldfastError(
     "precondition",
-    "Nodes can't be started or stopped from here, because this cluster was not started with npm start. Nothing was changed. To add a node, generate a join command instead.",
+    "This gateway cannot start or stop nodes. Nothing was changed. Use the gateway of the machine that created the cluster with npm start, or add a node with a join command.",
   );
 }
