@@ -84,7 +84,7 @@ test.skipIf(mustSkipBrowser("machines"))(
     await says("The cluster can survive the loss of any one machine.");
     await page
       .locator("[data-upkeep=Masters]")
-      .getByText(/commit median .+ ms, max \d/)
+      .getByText(/commits in .+ ms, max \d/)
       .waitFor();
     await page.getByRole("link", { name: "Masters", exact: true }).first().click();
     for (const name of ["slip", "cellar"]) {

@@ -27,7 +27,7 @@ function mastersText(masters: Snapshot["cluster"]["masters"], latency: Snapshot[
   const answeringCount = masters.filter(({ role }) => role !== "unreachable").length;
   if (latency === undefined || answeringCount < masters.length) return `${answeringCount} of ${masters.length} online`;
   const text = (tenthMs: number) => formatCount(Math.max(1, Math.round(tenthMs / 10)));
-  return `commit median ${text(latency.medianTenthMs)} ms, max ${text(latency.worstTenthMs)} ms`;
+  return `commits in ${text(latency.medianTenthMs)} ms, max ${text(latency.worstTenthMs)} ms`;
 }
 
 function balancingText({ isPaused, plannedMoves, activeMoves }: Fleet["balance"], shortCount: number): string {
