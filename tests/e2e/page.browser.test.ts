@@ -304,11 +304,16 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await leave();
   });
 
-  test("a German browser gets German text, and loads no other language", async () => {
+  test("a German browser gets German text and number formats, and loads no other language", async () => {
     const { page, problems, leave } = await shown.enter({ locale: "de-DE" });
     const trash = readTranslations("de", "web").get("Trash") ?? "Trash";
     await page.getByRole("link", { name: trash, exact: true }).waitFor();
-    await page.locator("html[lang=de]").waitFor();
+    await page
+      .getByRole("grid")
+      .getByText(/\d,\d [kM]B/)
+      .filter({ visible: true })
+      .first()
+      .waitFor();
     const urls = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
     expect(urls.filter((url) => /\/assets\/(?!de\/)/.test(url))).toEqual([]);
     expect(problems).toEqual([]);

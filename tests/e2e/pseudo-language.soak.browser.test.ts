@@ -12,8 +12,12 @@ import { findTextFaults } from "./src/text-faults.ts";
 
 const phone = { width: 390, height: 844 };
 
-/** Product names, key names and the names of the sample accounts. */
-const names = "Holdfast WebDAV PDF URL Chrome Linux Windows macOS Android iPhone iPad Ctrl Shift Alt Ada";
+/** Product names, key names, and sample data that is not listed in a folder. */
+const names = [
+  "Holdfast WebDAV PDF URL Chrome Linux Windows macOS Android iPhone iPad Finder",
+  "Ctrl Shift Alt Enter Del Esc",
+  "Ada test Old drafts",
+];
 /** The browser formats dates and lists in English, because the pseudo-language replaces only the messages. */
 const calendarWords = Array.from({ length: 366 }, (_, day) => new Date(2028, 0, day)).flatMap((date) =>
   (["full", "medium"] as const).map((dateStyle) => date.toLocaleDateString("en-GB", { dateStyle })),
@@ -43,7 +47,7 @@ describe.skipIf(mustSkipBrowser("pseudo-language"))(
       webDirectory = await mkdtemp(join(tmpdir(), "holdfast-pseudo-"));
       await buildPage(["--outDir", webDirectory], { HOLDFAST_PSEUDO_LANGUAGE: "1" });
       shown = await startClusterPage({ webDirectory });
-      const texts = [names, "and", ...calendarWords, ...(await namesBelow(""))];
+      const texts = [...names, "and", ...calendarWords, ...(await namesBelow(""))];
       allowedWords = [
         ...new Set(
           texts
@@ -101,7 +105,7 @@ describe.skipIf(mustSkipBrowser("pseudo-language"))(
       await expectNoFaults();
     });
 
-    test.for(["Rename", "Move", "Copy", "Share", "Details"])("the action %s on a folder", async (action) => {
+    test.for(["Rename", "Move", "Copy", "Share", "Show details"])("the action %s on a folder", async (action) => {
       await openMenuOf("Design");
       await expectNoFaults();
       await choose(action);

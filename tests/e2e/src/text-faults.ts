@@ -14,7 +14,9 @@ export function findTextFaults(page: Page, allowedWords: readonly string[]): Pro
     const isOutside = (inner: DOMRect, outer: DOMRect) => inner.left < outer.left - 1 || inner.right > outer.right + 1;
     const isClipped = (box: DOMRect, element: Element | null): boolean => {
       if (element === null) return isOutside(box, new DOMRect(0, 0, document.documentElement.clientWidth));
-      const { overflowX, overflowY, position, flexWrap, display } = getComputedStyle(element);
+      const { overflowX, overflowY, position, flexWrap, display, clipPath } = getComputedStyle(element);
+      // Text that is only for screen readers is clipped on purpose.
+      if (clipPath !== "none") return false;
       // A row of filters or tabs can be scrolled sideways by design.
       const isRow = display === "flex" && flexWrap === "nowrap" && element.clientHeight < 80;
       if (overflowX === "auto" && isRow) return false;
@@ -32,7 +34,7 @@ export function findTextFaults(page: Page, allowedWords: readonly string[]): Pro
       const { parentElement: parent, textContent: text } = walker.currentNode;
       if (parent === null || text === null || !isChecked(parent)) continue;
       checkWords(text);
-      // File names and other user data may be shortened. Text for screen readers is clipped on purpose.
+      // File names and other user data may be shortened. The skip link stays off screen until it has the focus.
       if (!text.includes("á") || parent.closest(".visually-hidden, a[href='#view']") !== null) continue;
       const range = document.createRange();
       range.selectNode(walker.currentNode);

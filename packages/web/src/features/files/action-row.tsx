@@ -121,12 +121,13 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
       </span>
       <span className={styles["bytes"]}>{sizeBytes === 0 ? "" : formatSize(sizeBytes)}</span>
       {actionsFor(source, judgedIds).map(
-        ({ label, toggle, barWord, icon: Icon, run }) =>
+        ({ label, toggle, barWord, isSecondary, icon: Icon, run }) =>
           barWord !== undefined && (
             <button
               key={toggle ?? label}
               type="button"
               className={styles["action"]}
+              data-secondary={isSecondary}
               aria-label={label}
               title={label}
               onClick={() => void withSelected(source, (selected) => run(selected, list, "pointer"))}

@@ -118,6 +118,7 @@ export const entryActions: readonly EntryAction[] = [
     icon: PencilLine,
     shortcut: "F2",
     barWord: t("Rename"),
+    isSecondary: true,
     appliesTo: isOneEntry,
     run: ([id], list) => list.rename(id),
   },
@@ -125,6 +126,7 @@ export const entryActions: readonly EntryAction[] = [
     label: t("Move to…"),
     icon: FolderInput,
     barWord: t("Move to…"),
+    isSecondary: true,
     needs: "change",
     run: (ids) => {
       const fromId = parentOf(ids[0]);
@@ -136,6 +138,7 @@ export const entryActions: readonly EntryAction[] = [
     label: t("Star"),
     icon: Star,
     barWord: t("Star"),
+    isSecondary: true,
     toggle: "star",
     appliesTo: (_single, _source, ids) => !areStarred(ids),
     run: async (ids) => (await import("./stars.ts")).setStars(ids, true),
@@ -144,6 +147,7 @@ export const entryActions: readonly EntryAction[] = [
     label: t("Remove star"),
     icon: StarOff,
     barWord: t("Remove star"),
+    isSecondary: true,
     toggle: "star",
     appliesTo: (_single, _source, ids) => areStarred(ids),
     run: async (ids) => (await import("./stars.ts")).setStars(ids, false),

@@ -103,6 +103,8 @@ export interface EntryAction {
   readonly isDangerous?: boolean;
   /** The text of the action's button in the selection toolbar. If this is omitted, the action has no button there. */
   readonly barWord?: string;
+  /** A narrow selection bar omits the action, so it is available only in the menu. */
+  readonly isSecondary?: boolean;
   /** Actions with the same value share one toolbar button, so that the button keeps the focus when they alternate. */
   readonly toggle?: string;
   /** Whether visitors of a public link can use the action too. */
