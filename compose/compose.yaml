@@ -1,11 +1,10 @@
-# To try Holdfast out (README.md): a container for each of three masters, four nodes and two gateways.
-# The page is at http://127.0.0.1:8080 and http://127.0.0.1:8081. Kill any container, and watch the Admin page.
-# S3 is at the ports 9000 and 9001.
+# A demonstration cluster with three masters, four nodes and two gateways, each in its own container. See README.md.
+# The web app is at http://127.0.0.1:8080 and http://127.0.0.1:8081, and S3 uses ports 9000 and 9001.
 name: holdfast
 
 x-image: &image
   image: ${HOLDFAST_IMAGE:-holdfast:local}
-  # The service "keys" builds it.
+  # The "keys" service builds the image.
   pull_policy: never
 
 x-role: &role
@@ -13,7 +12,7 @@ x-role: &role
   depends_on:
     keys: { condition: service_completed_successfully }
   networks: [inner]
-  # What crashes is started again. What you kill stays dead until you start it.
+  # Docker restarts a container after a crash, but not after "docker compose kill".
   restart: unless-stopped
   stop_grace_period: 20s
 
@@ -100,7 +99,7 @@ services:
     networks: [inner, default]
     ports: ["127.0.0.1:${HOLDFAST_SECOND_PORT:-8081}:8080", "127.0.0.1:${HOLDFAST_SECOND_S3_PORT:-9001}:9000"]
 
-  # Makes the cluster's keys at the first start, and ends.
+  # Creates the cluster's keys at the first start, and exits.
   keys:
     image: ${HOLDFAST_IMAGE:-holdfast:local}
     build: ..
@@ -109,7 +108,7 @@ services:
     volumes: ["keys:/data"]
     network_mode: none
 
-  # Waits until the cluster is ready, prints the link for the first account, and ends. It can be run again.
+  # Waits until the cluster is ready, prints the setup link, and exits. You can run it again at any time.
   welcome:
     <<: *image
     command: [packages/supervisor/src/try-out.ts, welcome, *first-url, "http://gateway-1:8080"]
@@ -118,7 +117,7 @@ services:
     networks: [inner]
 
 networks:
-  # The name of a dead container then fails at once, instead of being looked up outside.
+  # On an internal network, looking up a stopped container fails immediately instead of querying external DNS.
   inner: { internal: true }
 
 volumes:

@@ -1,11 +1,11 @@
-# One machine of a cluster (README.md). Every flag of npm start is a variable: docs/reference/settings.md.
+# Runs one Holdfast machine. See README.md, and docs/reference/settings.md for the environment variables.
 services:
   machine:
     image: holdfast:local
     build: ..
-    # Other machines reach its processes at the host's own address.
+    # Other machines connect to this container at the host's IP address.
     network_mode: host
-    # Those without a value are taken from your shell, if they are set there.
+    # Variables without a value are taken from your shell, if they are set there.
     environment:
       HOLDFAST_JOIN:
       HOLDFAST_ADVERTISE_HOST:

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Makes an image (holdfast:local, or the name given) from this checkout, without a registry. Its base is the pinned Node
-# binary with the libraries it names and a font, and above it the dependencies; both are kept between runs. On top are our
-# own files.
+# Builds an image from this checkout without a registry. The optional argument is its name (default: holdfast:local).
+# The image has three layers: Node.js with its libraries and fonts, the dependencies, and Holdfast's own files.
+# The first two layers are reused between runs.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -16,8 +16,8 @@ trap 'rm -rf "$stage"' EXIT
 grep '^node_modules/\.pnpm/' "$stage/files" > "$stage/dependencies"
 grep -v '^node_modules/\.pnpm/' "$stage/files" > "$stage/own"
 
-# Every library of the system that the binary and the addons name, at the path where the loader looks for it. `ldd` fails
-# for addons that were built for other kinds of machines.
+# Finds the system libraries that Node.js and the native addons link to. Errors from `ldd` are ignored, because it fails
+# for addons that were built for other platforms.
 addons=$(find $(cat "$stage/dependencies") -name '*.node' -not -path '*musl*')
 libraries=$(for object in "$node_binary" $addons; do ldd "$object" 2>/dev/null || true; done |
   grep -v node_modules | grep -o '/[^ ]*' | sort -u)
@@ -38,14 +38,14 @@ if ! docker image inspect "$base" >/dev/null 2>&1; then
   tar -C "$stage/base" -cf - . | docker import --change 'WORKDIR /app' --change 'ENTRYPOINT ["/bin/node"]' - "$base" >/dev/null
 fi
 
-# add_files LIST FROM TAG [INSTRUCTION...]: makes the image TAG from the image FROM and the files that LIST names.
+# add_files LIST FROM TAG [INSTRUCTION...] builds the image TAG by adding the files in LIST to the image FROM.
 add_files() {
   local list=$1 from=$2 tag=$3
   shift 3
   mkdir "$list.context"
   tar --exclude='*.test.ts' --owner=0 --group=0 -cf "$list.context/files.tar" -T "$list"
   printf '%s\n' "FROM $from" 'ADD files.tar /app/' "$@" > "$list.context/Dockerfile"
-  # The classic builder is part of every engine; what it has to say about its age helps nobody.
+  # Every Docker engine includes the legacy builder. Its deprecation warning is hidden unless the build fails.
   DOCKER_BUILDKIT=0 docker build --quiet --tag "$tag" "$list.context" 2>"$stage/complaints" || { cat "$stage/complaints" >&2; exit 1; }
 }
 

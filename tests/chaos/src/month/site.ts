@@ -24,6 +24,7 @@ const pages = [
   "back-up-and-restore",
   "upgrade",
   "recover-from-a-failure",
+  "replace-a-failed-machine",
 ];
 
 /** The commands on these pages, without those for sudo and git. */
