@@ -101,7 +101,7 @@ export { decodePhrase, encodePhrase, englishOf, formatPhrase, joinSentences, phr
 export { activeLocks, coveringLocks, lockOwnerBytesMax } from "./locks.ts";
 export { isLoopbackUrl } from "./loopback-url.ts";
 export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";
-export { checkName, checkPath, nameBytesMax, normaliseGranteeName, normaliseName } from "./name.ts";
+export { checkName, checkPath, invalidNameMessage, nameBytesMax, normaliseGranteeName, normaliseName } from "./name.ts";
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { describeCheck, describeReplicas, type ReplicaState } from "./replica-words.ts";
 export { ok, refused } from "./result.ts";

@@ -1,3 +1,4 @@
+import { phrase } from "./phrase.ts";
 import { utf8Length } from "./utf8.ts";
 
 /** Maximum length of a name in bytes of UTF-8, as in most file systems. */
@@ -18,6 +19,12 @@ export function checkName(name: string): string | undefined {
   if (name.normalize("NFC") !== name) return "a name must be in Unicode form NFC";
   return undefined;
 }
+
+/** The message that users see for any name that `checkName` rejects. */
+export const invalidNameMessage = phrase(
+  'This name is not allowed. A name must be 1 to {limit} bytes of valid Unicode (NFC), cannot be "." or "..", and cannot contain "/" or control characters.',
+  { limit: nameBytesMax },
+);
 
 function hasControl(name: string): boolean {
   for (let index = 0; index < name.length; index++) {

@@ -2,7 +2,7 @@ import { argon2, randomBytes } from "node:crypto";
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { HoldfastError, ignoringCodes, parseObject } from "@holdfast/base";
+import { HoldfastError, ignoringCodes, joinSentences, parseObject } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 
 export interface NewStoredUser {
@@ -44,7 +44,8 @@ export class UserStore {
     if (user.password.length < passwordMinLength)
       throw new HoldfastError("invalidArgument", `The password must have at least ${passwordMinLength} characters.`);
     const problem = user.isForced ? undefined : checkCommonPassword(user.password, email);
-    if (problem !== undefined) throw new HoldfastError("invalidArgument", `${problem} Nothing was changed.`);
+    if (problem !== undefined)
+      throw new HoldfastError("invalidArgument", joinSentences(problem, "Nothing was changed."));
     const unknown = user.channels.find((channel) => !channelsKnown.includes(channel));
     if (unknown !== undefined)
       throw new HoldfastError(

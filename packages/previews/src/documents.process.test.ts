@@ -30,7 +30,7 @@ const textOf = async (bytes: Uint8Array, wanted: Wanted = "text") =>
   searchableText(parseDocumentText(await made(bytes, wanted)));
 const letter = docxOf(`<w:p>${run("Dear Ada")}</w:p>`);
 
-test("a text is not kept on disk, but a failure is", async () => {
+test("extracted text is not cached on disk, but a failure is", async () => {
   expect(await textOf(letter)).toBe("Dear Ada");
   expect(await readdir(thumbnails.directory)).toEqual([]);
   const cut = sourceOf("cut.docx", letter.subarray(0, 200));
@@ -39,7 +39,7 @@ test("a text is not kept on disk, but a failure is", async () => {
   expect(cut.readBytes()).toBe(200);
 });
 
-test("a failure that a wrong name has caused ends with that name", async () => {
+test("a cached failure that a wrong file name caused no longer applies after a rename", async () => {
   const notes = Buffer.from("Such files begin with %PDF-1.7");
   expect((await thumbnails.ask(sourceOf("notes.pdf", notes), "text")).kind).toBe("failed");
   expect((await thumbnails.ask(sourceOf("notes.txt", notes), "text")).kind).toBe("made");
@@ -73,11 +73,11 @@ test.skipIf(!capabilities.pages)("a converter reaches no file and no network, an
     true`;
   for (const name of ["soffice", "soffice.bin"]) await writeFile(path.join(program, name), converter, { mode: 0o755 });
   vi.stubEnv("PATH", `${program}:${process.env["PATH"]}`);
-  // It returns only when every process has closed its pipes.
+  // The call returns only when every process has closed its pipes.
   expect(String(await convertToPdf(Buffer.from("words"), "doc"))).toBe("%PDF-words");
 });
 
-// The test before shows the way through the sandbox more cheaply.
+// This runs only in the soak, because the previous test covers the sandbox more cheaply.
 if (inject("isSoak"))
   test.skipIf(!capabilities.pages)("LibreOffice gives the pages of documents only", async () => {
     const kept = await readdir(thumbnails.directory, { recursive: true });
@@ -101,11 +101,11 @@ if (inject("isSoak"))
 const words = ["The quick brown fox jumps over", "the lazy dog every morning."];
 const scan = async () => sharp(await decodePdf(fileInMemory("", pdfOf(words)), 900));
 
-test.skipIf(!capabilities.ocr)("OCR reads a scan that stands on its head", async () => {
+test.skipIf(!capabilities.ocr)("OCR reads an upside-down scan", async () => {
   expect(await textOf(await (await scan()).rotate(180).png().toBuffer(), "ocr")).toBe(words.join("\n"));
 });
 
-test("a photo without print is not given to tesseract, and its failure is none of the file", async () => {
+test("a photo without printed text is not passed to tesseract, and a tesseract failure is not blamed on the file", async () => {
   // Without a PATH that has tesseract, each call of it fails.
   vi.stubEnv("PATH", "/nowhere");
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -117,10 +117,10 @@ test("a photo without print is not given to tesseract, and its failure is none o
     await expect(read(page)).rejects.toMatchObject({ reason: "crashed" });
 });
 
-// The first test of OCR shows it more cheaply.
+// This runs only in the soak, because the first OCR test is cheaper.
 if (inject("isSoak"))
   test.skipIf(!capabilities.ocr)("OCR obeys EXIF, and leaves out pages that have text", async () => {
-    // Orientation 2 is a mirror image, which no turn mends.
+    // Orientation 2 is a mirror image, which no rotation can correct.
     const little = await (await scan()).flop().withMetadata({ orientation: 2 }).jpeg().toBuffer();
     const exif = Buffer.from(
       "ffe10022457869660000" + "4d4d002a000000080001011200030000000100020000" + "00000000",
@@ -133,11 +133,14 @@ if (inject("isSoak"))
   });
 
 if (inject("isSoak"))
-  test.skipIf(!capabilities.ocr)("OCR that nobody waits for is stopped, and is no failure of the file", async () => {
-    const source = sourceOf("scan.pdf", pdfOf(["Invoice"]));
-    const gone = new AbortController();
-    const leaving: typeof source = { ...source, read: (range, signal) => (gone.abort(), source.read(range, signal)) };
-    await expect(thumbnails.get(leaving, "ocr", gone.signal)).rejects.toMatchObject({ kind: "cancelled" });
-    expect((await thumbnails.ask(source, "ocr")).kind).toBe("made");
-    expect(source.readBytes()).toBe(2 * source.sizeBytes);
-  });
+  test.skipIf(!capabilities.ocr)(
+    "OCR that nobody is waiting for is stopped, and does not count as a failure of the file",
+    async () => {
+      const source = sourceOf("scan.pdf", pdfOf(["Invoice"]));
+      const gone = new AbortController();
+      const leaving: typeof source = { ...source, read: (range, signal) => (gone.abort(), source.read(range, signal)) };
+      await expect(thumbnails.get(leaving, "ocr", gone.signal)).rejects.toMatchObject({ kind: "cancelled" });
+      expect((await thumbnails.ask(source, "ocr")).kind).toBe("made");
+      expect(source.readBytes()).toBe(2 * source.sizeBytes);
+    },
+  );

@@ -9,15 +9,16 @@ import { openThumbnailsForTest, type ThumbnailsForTest } from "./testing/thumbna
 const toHdr = (transfer: string): string =>
   `-vf format=gbrp,zscale=tin=iec61966-2-1:pin=bt709:min=gbr:rin=pc:t=${transfer}:p=bt2020:m=bt2020nc:r=tv:npl=203,format=yuv420p10le`;
 
-/** Name, ffmpeg's options for two seconds of the test picture, and the size of the thumbnail. */
+/** Name, ffmpeg's options for two seconds of the test image, and the size of the thumbnail. */
 const films: readonly (readonly [string, string, string])[] = [
   ["wide.mp4", "-aspect 2:1 -preset ultrafast", "240x120"],
   ["hlg.mov", `${toHdr("arib-std-b67")} -preset ultrafast`, "160x120"],
   ["fade.avi", "-vf fade=in:st=0.2:d=0.5 -q:v 2", "160x120"],
   ["one frame.mp4", "-frames:v 1 -preset ultrafast", "160x120"],
-  // No film, but only ffmpeg writes it here.
+  // This is not a video, but ffmpeg is the only tool here that writes JPEG 2000.
   ["scan.jp2", "-frames:v 1 -c:v jpeg2000", "160x120"],
-  // Its index is at the end, beyond what ffmpeg can go back over in a pipe, and mediabunny lacks its codec.
+  // The index is at the end of this file, where ffmpeg cannot seek back from in a pipe, and mediabunny does not support
+  // the codec.
   ["old.mov", "-c:v rawvideo -pix_fmt rgb24", "160x120"],
 ];
 const moreFilms: typeof films = [
@@ -62,7 +63,7 @@ describe.runIf(spawnSync("ffmpeg", ["-version"]).status === 0)("with ffmpeg", ()
     expect(await ask("camera", bytes, "tags")).toMatchObject({ videoCodec: "avc", audioCodec: "ac3", durationMs });
   });
 
-  test("a phone's film is upright, and has its date", async () => {
+  test("a phone's video is upright, and has its date", async () => {
     const options = "-an -vf transpose=cclock -preset ultrafast -metadata creation_time=2019-07-14T10:00:00Z";
     const bytes = await film("phone.mp4", options);
     // The track's matrix says: a quarter turn clockwise.
@@ -72,7 +73,7 @@ describe.runIf(spawnSync("ffmpeg", ["-version"]).status === 0)("with ffmpeg", ()
     expect(await ask("phone.mp4", bytes, "tags")).toMatchObject({ widthPx: 160, takenAtMs: 1563098400000 });
   });
 
-  test("locked, unknown and damaged films differ", async () => {
+  test("locked, unknown and damaged videos differ", async () => {
     const key = "00".repeat(16);
     const encryption = `-encryption_scheme cenc-aes-ctr -encryption_key ${key} -encryption_kid ${key}`;
     const locked = await film("locked.mp4", `-an -c:v mpeg4 ${encryption}`);

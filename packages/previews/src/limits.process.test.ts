@@ -19,7 +19,7 @@ const open = async (options?: Partial<ThumbnailsOptions>): Promise<ThumbnailsFor
 
 const photo = async (): Promise<ThumbnailSource> => sourceOf("a.jpg", await quadrants(800, 600).jpeg().toBuffer());
 
-/** A large picture with noise, which takes long to decode. */
+/** A large image with noise, which takes long to decode. */
 async function largePicture(): Promise<Uint8Array> {
   const noise = { type: "gaussian", mean: 128, sigma: 40 } as const;
   const tile = await sharp({ create: { width: 1000, height: 1000, channels: 3, background: "grey", noise } })
@@ -220,7 +220,7 @@ if (inject("isSoak"))
     await started.promise;
     const next = thumbnails.get(sourceOf("c.txt", Buffer.from("c")), "text", signal, { onStart: () => undefined });
     patience.abort();
-    await expect(slow).rejects.toThrow("gave up");
+    await expect(slow).rejects.toThrow("was cancelled");
     expect((await next).kind).toBe("made");
   });
 
@@ -231,7 +231,7 @@ test("a request that is aborted in the queue is dropped", async () => {
   const gone = new AbortController();
   const second = thumbnails.get(waiting, "small", gone.signal);
   gone.abort();
-  await expect(second).rejects.toThrow("gave up");
+  await expect(second).rejects.toThrow("was cancelled");
   expect((await first).kind).toBe("made");
   expect(waiting.readBytes()).toBe(0);
 });

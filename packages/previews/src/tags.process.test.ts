@@ -56,7 +56,7 @@ test("a song has the full name of the band, and the correct length even if the f
   });
 });
 
-test("a film has its codecs", async () => {
+test("a video has its codecs", async () => {
   expect(await tagsOf("film.mp4", await fixture("film.mp4"))).toMatchObject({
     title: "Quarters",
     videoCodec: "avc",

@@ -3,18 +3,26 @@ import type { ByteRange } from "./core/byte-plan.ts";
 import type { DocumentText } from "./core/document-text.ts";
 import type { FailureReason } from "./core/failure.ts";
 
-/** "small" and "large" are WebP pictures of at most 512 or 2048 px; "tags" is a JSON document with metadata. */
+/**
+ * The jobs that produce results which are cached on disk.
+ * - `small`, `large`: a WebP thumbnail of at most 512 or 2048 px.
+ * - `tags`: the file's metadata as JSON, such as its dimensions, duration, camera or artist.
+ */
 export type PictureJob = "small" | "large" | "tags";
 
 /**
- * "text" and "ocr" give JSON for `parseDocumentText`: a document's own text, and what tesseract reads in a picture or on
- * scanned pages. "contents" is JSON that lists a zip, "pages" a PDF by LibreOffice. None of them is written to disk.
+ * The jobs that read a document's content. Their results are never written to disk.
+ * - `text`: the document's text, as JSON for `parseDocumentText`.
+ * - `ocr`: the text that tesseract recognises in an image or on scanned pages, in the same form.
+ * - `contents`: the list of files in a zip, as JSON.
+ * - `pages`: the document converted to PDF by LibreOffice.
  */
 export type DocumentJob = "text" | "ocr" | "contents" | "pages";
 
+/** The job that a caller requests for a file. */
 export type Wanted = PictureJob | DocumentJob;
 
-/** Whether a job belongs to the readers of documents. */
+/** Whether a job reads a document's content. */
 export function isDocumentJob(wanted: Wanted): wanted is DocumentJob {
   return wanted !== "small" && wanted !== "large" && wanted !== "tags";
 }
@@ -24,17 +32,20 @@ export function parseDocumentText(bytes: Uint8Array): DocumentText {
   return JSON.parse(new TextDecoder().decode(bytes)) as DocumentText;
 }
 
-/** Which jobs this machine can run. The others have the outcome "none". */
+/** The jobs that this machine can run. Any other job has the outcome "none". */
 export type Capabilities = Readonly<Record<DocumentJob, boolean>>;
 
-/** The version of a file for which a picture or tags were made. */
+/** The file version from which a thumbnail or tags were created. */
 export interface Origin {
   readonly ownerId: number;
   readonly entryId: number;
   readonly versionId: number;
 }
 
-/** The pictures and tags on a gateway's disk. They show what is in a file, so they must not outlast it. */
+/**
+ * The thumbnails and tags that are cached on a gateway's disk. They reveal a file's content, so they must be deleted
+ * with the file.
+ */
 export interface CachedOrigins {
   /** Returns one origin for each cached item, including the items that earlier processes left on disk. */
   list(): Promise<Origin[]>;
@@ -42,7 +53,7 @@ export interface CachedOrigins {
    * Deletes the items of these origins. They are compared by identity, so they must be objects that `list` returned.
    */
   erase(origins: ReadonlySet<Origin>): Promise<void>;
-  /** Called after an item was added. Its file may have been deleted while it was being made. */
+  /** Called after an item was added. The item's file may have been deleted while the item was being created. */
   onAdded: ((origin: Origin) => void) | undefined;
 }
 
@@ -52,9 +63,12 @@ export interface ThumbnailSource {
   readonly contentKey: string;
   /** The version that the results belong to. If it is undefined, only failures are cached. */
   readonly origin: Origin | undefined;
-  /** A worker process that has read files of one owner never gets those of another. */
+  /**
+   * An opaque key for the file's owner. A worker process that has read one owner's files never receives another owner's
+   * files.
+   */
   readonly owner: string;
-  /** Who asks. Workers are divided between clients. */
+  /** The client that requests the job. Workers are shared fairly between clients. */
   readonly client: ClientId;
   readonly name: string;
   readonly sizeBytes: number;
@@ -62,7 +76,7 @@ export interface ThumbnailSource {
   readonly read: (range: ByteRange, signal: AbortSignal) => AsyncIterable<Uint8Array>;
 }
 
-/** `none`: files of this kind have no thumbnail, no tags, no text, and so on. */
+/** The result of a job. "none" means that the job does not apply to this kind of file. */
 export type Outcome =
   | { readonly kind: "made"; readonly bytes: Uint8Array }
   | { readonly kind: "none" }
@@ -75,13 +89,23 @@ export type Outcome =
 
 /**
  * The priority of a job that no user is waiting for. Such a job starts only while its client has no other job waiting,
- * and has no timeout in the queue. "background" jobs run one at a time. Jobs with `onStart` have a worker of their own,
- * and the caller must keep them brief: `onStart` is called when the worker begins, and aborting the job frees that
- * worker immediately.
+ * and has no timeout in the queue. "background" jobs run one at a time.
  */
-export type Priority = "background" | { readonly onStart: () => void };
+export type Priority = "background" | BriefPriority;
 
-/** Creates thumbnails, tags and document text from files, in sandboxed worker processes. */
+/**
+ * The priority of a background job that its caller aborts if it takes too long. Brief jobs have a worker of their own,
+ * which aborting the job frees immediately.
+ */
+interface BriefPriority {
+  /** Called when the worker begins the job, so that the caller can start timing it. */
+  readonly onStart: () => void;
+}
+
+/**
+ * Creates everything that is derived from a file's content: thumbnails, metadata, text, zip listings and PDF previews.
+ * The work runs in sandboxed worker processes.
+ */
 export interface Thumbnails {
   /** Absent if nothing is kept on disk. */
   readonly cached?: CachedOrigins;
@@ -91,13 +115,13 @@ export interface Thumbnails {
    * thumbnails; dataLoss and unavailable if the file cannot be read.
    */
   get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome>;
-  /** Looks for optional programs at most every five minutes. */
+  /** Returns the jobs that this machine can run. It checks for the optional programs at most every five minutes. */
   capabilities(): Promise<Capabilities>;
   /** Stops all work and the worker processes. */
   stop(): Promise<void>;
 }
 
-/** For machines that cannot create thumbnails: no file has one. */
+/** The implementation for machines that cannot create thumbnails. Every job has the outcome "none". */
 export const noThumbnails: Thumbnails = {
   get: async () => ({ kind: "none" }),
   capabilities: async () => ({ text: false, ocr: false, contents: false, pages: false }),

@@ -1,4 +1,4 @@
-import { HoldfastError, phrase } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 import { checkEmail, checkPassword } from "./policy.ts";
 
@@ -7,13 +7,8 @@ export function requirePassword(
   password: string,
   { email, mayBeCommon = false }: { readonly email: string; readonly mayBeCommon?: boolean },
 ): void {
-  const problem = checkPassword(password);
+  const problem = checkPassword(password) ?? (mayBeCommon ? undefined : checkCommonPassword(password, email));
   if (problem !== undefined) throw new HoldfastError("invalidArgument", problem);
-  if (mayBeCommon || checkCommonPassword(password, email) === undefined) return;
-  throw new HoldfastError(
-    "invalidArgument",
-    phrase("This password is too common or too easy to guess. Try a few unrelated words."),
-  );
 }
 
 /** Checks an e-mail address. Errors: invalidArgument. */

@@ -1,4 +1,4 @@
-import { ByteReader, checkName, checkPath, HoldfastError, nameBytesMax, normaliseName, phrase } from "@holdfast/base";
+import { ByteReader, checkName, checkPath, HoldfastError, invalidNameMessage, normaliseName } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Caller } from "./caller.ts";
 
@@ -127,11 +127,7 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
 export function validName(typed: string): string {
   const name = normaliseName(typed);
   if (checkName(name) === undefined) return name;
-  const message = phrase(
-    'This name is not allowed. A name must be 1 to {limit} bytes of valid Unicode (NFC), cannot be "." or "..", and cannot contain "/" or control characters.',
-    { limit: nameBytesMax },
-  );
-  throw new HoldfastError("invalidArgument", message);
+  throw new HoldfastError("invalidArgument", invalidNameMessage);
 }
 
 /** Returns the path if it is valid. Errors: invalidArgument. */

@@ -1,6 +1,7 @@
 /**
- * Keys that must not reach a bucket try every line of the table of operations on it. Each request is well-formed: the
- * last test shows that the owner's key gets through with it. A new operation that needs a body gets a line in `bodies`.
+ * Tries every operation on a bucket with keys that must not have access to it. Each request is well-formed, which the
+ * last test proves by sending it with the owner's key. When you add an operation that needs a body, add that body to
+ * `bodies`.
  */
 import { hash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -12,7 +13,7 @@ import { operations } from "./operations.ts";
 import type { Operation } from "./request.ts";
 import { isReading } from "./routing.ts";
 
-/** In the victim's contents, tags and the names of its other objects. */
+/** A marker in the victim's file contents, tags and other object names. It must never appear in a response. */
 const canary = "canary";
 const tagging = `<Tagging><TagSet><Tag><Key>${canary}</Key><Value>1</Value></Tag></TagSet></Tagging>`;
 const partBody = `a part of the ${canary}`;
@@ -30,20 +31,20 @@ const bodies: Readonly<Record<string, string>> = {
   CompleteMultipartUpload: `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${hash("md5", partBody)}</ETag></Part></CompleteMultipartUpload>`,
 };
 
-/** What a request names. The ids are the victim's, wherever it is sent. */
+/** The target of a request. The ids always belong to the victim, whichever bucket the request is sent to. */
 interface Aim {
   readonly bucket: string;
   readonly key: string;
   readonly source: string;
   readonly uploadId: string;
-  /** Only for operations that take one. */
+  /** Set only for operations that accept a version id. */
   readonly versionId?: string;
 }
 
 let http: HttpGateway;
 let owner: S3Client;
 let victim: Required<Aim>;
-/** The actors of what was committed, but for the leader's background work. */
+/** The actors of all committed commands, except the leader's background work. */
 const actors: string[] = [];
 
 const operationNamed = (name: string): Operation => operations.filter((one) => one.name === name)[0] as Operation;
@@ -77,7 +78,7 @@ async function fillBucket(bucket: string): Promise<Required<Aim>> {
   return aim;
 }
 
-/** The e-mail about Object Lock would be sent while the tests watch for changes. */
+/** Connects without e-mails, because the e-mail about Object Lock would be sent while the tests watch for changes. */
 const connectWithoutEmails: typeof connectS3 = async (account, ...rest) => {
   const requester = new Requester(account.masters, account.caller, account.scope());
   await requester.execute("setNotificationEmails", { wantsEmails: false });
@@ -125,10 +126,10 @@ function postForm(s3: S3Client, { bucket, key }: Aim): Promise<S3Answer> {
 
 /** A preflight has no key. */
 const signed = operations.filter(({ method }) => method !== "OPTIONS");
-/** The others are about the key's own top folder. */
+/** ListBuckets and CreateBucket are excluded, because they act on the key's own top folder. */
 const onExisting = signed.filter(({ name }) => name !== "ListBuckets" && name !== "CreateBucket");
 
-/** Each request, with and without the version, must be refused, tell nothing and commit nothing. */
+/** Expects each request, with and without the version id, to be refused without revealing or committing anything. */
 async function expectRefused(
   s3: S3Client,
   tried: readonly Operation[],
@@ -148,7 +149,7 @@ async function expectRefused(
   expect(actors.filter((actor) => actor !== "sign-in")).toEqual([]);
 }
 
-/** Keys with a bucket "own" that have no business with the victim's. */
+/** Keys that have their own bucket, named "own", and no access to the victim's bucket. */
 const outsiders: Record<string, () => Promise<S3Client>> = {
   "another account's key": async () =>
     connectWithoutEmails({ ...http, caller: (await newPerson(http)).caller }, owner.origin, {
@@ -168,7 +169,7 @@ const outsiders: Record<string, () => Promise<S3Client>> = {
   },
 };
 
-test.for(Object.entries(outsiders))("%s gets nothing, by name, by path or by id", async ([, connect]) => {
+test.for(Object.entries(outsiders))("%s has no access by name, by path or by id", async ([, connect]) => {
   const s3 = await connect();
   await s3.send("PUT", "/own");
   await s3.send("PUT", "/own/object");
@@ -189,7 +190,7 @@ test.for(Object.entries(outsiders))("%s gets nothing, by name, by path or by id"
   const copies = onExisting.filter(({ isCopy }) => isCopy === true);
   await expectRefused(s3, copies, { ...inOwn, uploadId: await beginUpload(s3, "/own/object") }, [404]);
 
-  // Now its bucket has versions too, and ids count.
+  // Enable versioning on the outsider's bucket too, so that version ids are looked up.
   await send(s3, operationNamed("PutBucketVersioning"), inOwn);
   await send(s3, operationNamed("PutObjectLockConfiguration"), inOwn);
   actors.splice(0);
@@ -211,11 +212,11 @@ test("a read-only key changes nothing", async () => {
   );
 });
 
-test("the id of a key is worth nothing without its secret", async () => {
+test("a key id without its secret gives no access", async () => {
   await expectRefused(new S3Client(owner.origin, { ...owner.key, secretAccessKey: "guessed" }), signed, victim, [403]);
 });
 
-test("the owner's key gets through with the same requests", async () => {
+test("the same requests succeed with the owner's key", async () => {
   const { versionId: _, ...aim } = await fillBucket("control");
   const refused = [];
   for (const operation of signed.toSorted(

@@ -19,8 +19,8 @@ export interface Address {
 const noQuery: ReadonlyMap<string, string> = new Map();
 
 /**
- * Returns the domains whose subdomains name buckets, longest first. `s3.NAME` is included because it is the usual name
- * of a proxy, and "s3" is too short to be a bucket.
+ * Returns the domains under which a subdomain is a bucket name, longest first. `s3.NAME` is included because it is the
+ * usual name of a proxy, and "s3" is too short to be a bucket name.
  */
 export function serviceNamesOf(ownNames: readonly string[]): readonly string[] {
   return [...ownNames, "localhost"].flatMap((name) => [`s3.${name}`, name]).sort((a, b) => b.length - a.length);
@@ -59,14 +59,15 @@ function bucketOfHost(host: string, serviceNames: readonly string[]): string | u
   return undefined;
 }
 
-/** Parses `a=1&b`. Errors: InvalidURI; InvalidArgument for a name that comes twice. */
+/** Parses a query such as `a=1&b`. Errors: InvalidURI, InvalidArgument (a parameter appears twice). */
 export function parseQuery(text: string): ReadonlyMap<string, string> {
   const query = new Map<string, string>();
   for (const pair of text.replaceAll("+", " ").split("&")) {
     if (pair === "") continue;
     const equals = pair.indexOf("=");
     const name = percentDecoded(equals < 0 ? pair : pair.slice(0, equals));
-    if (query.has(name)) throw new S3Error("InvalidArgument", `"${name}" is given twice. Nothing was changed.`);
+    if (query.has(name))
+      throw new S3Error("InvalidArgument", `The parameter "${name}" appears twice. Nothing was changed.`);
     query.set(name, equals < 0 ? "" : percentDecoded(pair.slice(equals + 1)));
   }
   return query;
@@ -97,5 +98,5 @@ function escaped(character: string): string {
 }
 
 function invalidUri(): S3Error {
-  return new S3Error("InvalidURI", "The address is not /bucket/key in percent-encoded UTF-8. Nothing was changed.");
+  return new S3Error("InvalidURI", "The URL path must be /bucket/key in percent-encoded UTF-8. Nothing was changed.");
 }

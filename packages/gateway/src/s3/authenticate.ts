@@ -13,8 +13,8 @@ import { algorithmV4, headerClaimV4, queryClaimV4 } from "./signature-v4.ts";
 import type { Claim, Payload } from "./signature.ts";
 
 /**
- * Reads the signature from a request's headers or query. Errors: AccessDenied (there is none), InvalidArgument (there
- * are several), and those of its signature version.
+ * Reads the signature from a request's headers or query, without verifying it. Errors: AccessDenied (no signature),
+ * InvalidArgument (several signatures), and the errors of the signature version's parser.
  */
 export function claimOf(exchange: S3Exchange): Claim {
   const { query } = exchange.address;
@@ -23,19 +23,22 @@ export function claimOf(exchange: S3Exchange): Claim {
   const isV4InQuery = query.has("X-Amz-Algorithm") || query.has("X-Amz-Signature");
   const isV2InQuery = query.has("AWSAccessKeyId");
   if ([authorization.startsWith("AWS"), isV4InQuery, isV2InQuery].filter(Boolean).length > 1)
-    throw new S3Error("InvalidArgument", "A request has one signature, in its header or in its address.");
+    throw new S3Error("InvalidArgument", "A request must have only one signature, in its header or in its URL.");
   if (authorization.startsWith(`${algorithmV4} `)) return headerClaimV4(exchange, authorization, nowMs);
   if (authorization.startsWith("AWS ")) return headerClaimV2(exchange, authorization, nowMs);
   if (isV4InQuery) return queryClaimV4(exchange, nowMs);
   if (isV2InQuery) return queryClaimV2(exchange, nowMs);
-  throw new S3Error("AccessDenied", "This is Holdfast's S3 address. Sign requests with an S3 key (Signature V4).");
+  throw new S3Error("AccessDenied", "This is Holdfast's S3 endpoint. Sign requests with an S3 key (Signature V4).");
 }
 
 /** Looks up a valid S3 key. Errors: InvalidAccessKeyId, tooBusy, unavailable. */
 export async function findKey({ gateway, ip, scope }: S3Exchange, accessKeyId: string): Promise<S3Key> {
   const key = await gateway.s3Keys.find(accessKeyId, ip, scope);
   if (key !== undefined) return key;
-  throw new S3Error("InvalidAccessKeyId", "There is no such S3 key, or it has ended. Make one on the security page.");
+  throw new S3Error(
+    "InvalidAccessKeyId",
+    "This S3 key does not exist, has expired or was revoked. Create a new key on the Security page of the web app.",
+  );
 }
 
 /** Verifies a signature, and binds the request to the key's files. Errors: SignatureDoesNotMatch, AccessDenied. */
@@ -47,21 +50,21 @@ export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3
   exchange.usage.chargeTo(clientOf(caller));
   const isWrite = !isReading(request.method ?? "");
   if (isWrite && caller.access.isReadOnly)
-    throw new S3Error("AccessDenied", "This S3 key can only read. Nothing was changed.");
+    throw new S3Error("AccessDenied", "This S3 key is read-only. Nothing was changed.");
   const requestId = isWrite ? repeatableIdOf(exchange, accessKeyId, payload) : undefined;
   const files = gateway.files(caller, requestId === undefined ? scope : { ...scope, requestId });
   return { ...exchange, caller, files, payload, checkCallerAgain: () => findKey(exchange, accessKeyId) };
 }
 
 /**
- * Derives a request id from the invocation id that AWS SDKs send with every attempt, so that a retry gets the first
- * outcome from any gateway. Without that header a request is always new: two equal PUTs with a DELETE between them are
- * two writes.
+ * Derives a request id from the invocation id that AWS SDKs send with every attempt, so that a retry gets the result of
+ * the first attempt from any gateway. A request without that header is never treated as a retry, because two identical
+ * PUTs with a DELETE between them must both write.
  */
 function repeatableIdOf(exchange: S3Exchange, accessKeyId: string, payload: Payload): string | undefined {
   const { request, address, headers } = exchange;
   const invocationId = headers["amz-sdk-invocation-id"];
   if (invocationId === undefined || invocationId === "") return undefined;
-  const what = [request.method, address.bucket, request.url, headers["x-amz-copy-source"], payload.contentSha256];
-  return derivedRequestId(JSON.stringify([invocationId, accessKeyId, ...what]));
+  const identity = [request.method, address.bucket, request.url, headers["x-amz-copy-source"], payload.contentSha256];
+  return derivedRequestId(JSON.stringify([invocationId, accessKeyId, ...identity]));
 }

@@ -25,7 +25,10 @@ export class AwsChunkedDecoder {
     this.#chain = chain;
   }
 
-  /** Returns the data within the next piece of the body, as views. Errors: IncompleteBody, SignatureDoesNotMatch. */
+  /**
+   * Decodes the next piece of the body, and returns its data as views into `piece`. Errors: IncompleteBody,
+   * SignatureDoesNotMatch.
+   */
   push(piece: Uint8Array): Uint8Array[] {
     const data: Uint8Array[] = [];
     for (let at = 0; at < piece.length;) {
@@ -56,7 +59,7 @@ export class AwsChunkedDecoder {
     // Clients differ in their line ends and empty lines.
     for (const line of this.#text.match(/[^\r\n]+/g) ?? []) {
       const colon = line.indexOf(":");
-      if (colon < 1) throw new S3Error("MalformedTrailerError", "The trailer is not name:value. Nothing was stored.");
+      if (colon < 1) throw new S3Error("MalformedTrailerError", "The trailer must be name:value. Nothing was stored.");
       trailers.set(line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim());
     }
     const signature = trailers.get("x-amz-trailer-signature") ?? "";
@@ -92,5 +95,5 @@ export class AwsChunkedDecoder {
 }
 
 function badFrames(): S3Error {
-  return new S3Error("IncompleteBody", "The body is not complete aws-chunked encoding. Nothing was stored.");
+  return new S3Error("IncompleteBody", "The aws-chunked body is incomplete or malformed. Nothing was stored.");
 }

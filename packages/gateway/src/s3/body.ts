@@ -32,7 +32,9 @@ export interface VerifiedBody {
   /** Throws instead of ending if a check fails, so a reader that reaches the end may store the data. */
   readonly source: AsyncIterable<Uint8Array>;
   readonly lengthBytes: number | undefined;
-  /** The signed hash. `source` does not verify it: pass it to the `FileSystem`, which hashes the bytes anyway. */
+  /**
+   * The signed hash. `source` does not verify this hash, so pass it to the `FileSystem`, which hashes the bytes anyway.
+   */
   readonly sha256: Uint8Array | undefined;
   /** Call this only after `source` has ended. */
   readonly digests: () => Digests;
@@ -64,7 +66,7 @@ export function openBody(request: S3Request, options: BodyOptions = {}): Verifie
   return { ...verified, sha256: isHashed ? plainBytes(Buffer.from(payload.contentSha256, "hex")) : undefined };
 }
 
-/** Like `openBody`, for the file of a form or of a copy. `headers` state what it is checked against. */
+/** Like `openBody`, but for a file from an upload form or a copy. `headers` contain the checksums to verify. */
 export function verifiedFile(
   file: AsyncIterable<Uint8Array>,
   headers: S3Headers,
@@ -96,8 +98,8 @@ export async function readWholeBody(request: S3Request, bytesMax: number, option
 }
 
 /**
- * Returns a decoder if the body is framed. `Content-Encoding` is no guide, because restic and mc send frames without
- * it.
+ * Returns a decoder if the body uses `aws-chunked` framing. `Content-Encoding` cannot be used to detect that, because
+ * restic and mc send framed bodies without this header.
  */
 function decoderOf({ contentSha256, chain }: Payload): AwsChunkedDecoder | undefined {
   if (contentSha256 === unsignedPayload || /^[\da-f]{64}$/i.test(contentSha256)) return undefined;
@@ -113,7 +115,7 @@ function lengthOf(headers: S3Headers, name: string): number | undefined {
   const text = headers[name];
   if (text === undefined) return undefined;
   if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw new S3Error("InvalidArgument", `${name} is not a length. Nothing was stored.`);
+  throw new S3Error("InvalidArgument", `${name} must be a number of bytes. Nothing was stored.`);
 }
 
 interface Expectations extends BodyOptions {
@@ -157,7 +159,7 @@ function verify(
       const isOfEmptyBody = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
       if (expected.isPresigned !== true || !isOfEmptyBody) throw badDigest(checksum.algorithm);
     }
-    // A sender can delay a body until after their key has been revoked.
+    // The key is checked again, because a sender could delay the body until after the key has been revoked.
     await expected.checkCallerAgain();
     digests = { md5, checksum };
   }
@@ -168,7 +170,7 @@ function statedMd5Of(headers: S3Headers): string | undefined {
   const text = headers["content-md5"];
   if (text === undefined) return undefined;
   if (/^[A-Za-z\d+/]{22}==$/.test(text)) return Buffer.from(text, "base64").toString("hex");
-  throw new S3Error("InvalidDigest", "Content-MD5 is not 16 bytes in base64. Nothing was stored.");
+  throw new S3Error("InvalidDigest", "Content-MD5 must be 16 bytes in base64. Nothing was stored.");
 }
 
 /** The checksum that a request names. */
@@ -189,7 +191,8 @@ export function statedChecksumOf(headers: S3Headers): StatedChecksum | undefined
   // The Java SDK announces a trailer even for a checksum that it sends as a header.
   if (announced !== undefined && announced !== found[0]?.algorithm)
     found.push({ algorithm: announced, isInTrailer: true });
-  if (found.length > 1) throw new S3Error("InvalidRequest", "A request has one checksum at most. Nothing was stored.");
+  if (found.length > 1)
+    throw new S3Error("InvalidRequest", "A request can have only one checksum. Nothing was stored.");
   const named = headers["x-amz-sdk-checksum-algorithm"] ?? headers["x-amz-checksum-algorithm"];
   return found[0] ?? (named === undefined ? undefined : { algorithm: parseAlgorithm(named) });
 }
@@ -206,5 +209,5 @@ function wrongLength(): S3Error {
 }
 
 function badDigest(what: string): S3Error {
-  return new S3Error("BadDigest", `The bytes that arrived do not match their ${what}. Nothing was stored.`);
+  return new S3Error("BadDigest", `The uploaded data does not match its ${what}. Nothing was stored.`);
 }

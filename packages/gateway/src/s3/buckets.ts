@@ -48,7 +48,8 @@ export async function createBucket(request: S3Request): Promise<void> {
     await files.bucket(address.bucket).create({ hasObjectLock });
   } catch (thrown) {
     if (!isHoldfastError(thrown) || thrown.reason !== "BucketAlreadyOwnedByYou") throw thrown;
-    // Success would promise a protection that the bucket lacks.
+    // If Object Lock was requested and the existing bucket lacks it, success would promise protection that is not
+    // there.
     if (hasObjectLock && (await files.bucket(address.bucket).stat()).versioning?.hasObjectLock !== true) throw thrown;
   }
   response.setHeader("Location", `/${encodeURIComponent(address.bucket)}`);

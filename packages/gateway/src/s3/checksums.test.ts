@@ -20,7 +20,7 @@ test.each([
   }
 });
 
-test("the CRCs of parts combine to that of the whole", async () => {
+test("the CRCs of parts combine to the CRC of the whole object", async () => {
   const algorithms = fc.constantFrom("CRC32", "CRC32C", "CRC64NVME");
   const property = fc.asyncProperty(algorithms, fc.array(fc.uint8Array({ maxLength: 300 })), async (algorithm, all) => {
     const parts = all.map(async (bytes) => ({ value: await checksumOf(algorithm, bytes), lengthBytes: bytes.length }));
@@ -29,6 +29,6 @@ test("the CRCs of parts combine to that of the whole", async () => {
   await fc.assert(property, { numRuns: 30 });
 });
 
-test("a composite checksum is that of the parts' checksums, with their number", async () => {
+test("a composite checksum is the checksum of the parts' checksums, followed by the part count", async () => {
   expect(await compositeChecksum("CRC32", [btoa("1234"), btoa("56789")])).toBe("y/Q5Jg==-2");
 });

@@ -50,15 +50,15 @@ export function checksumHeaderOf(algorithm: string): string {
 export function parseAlgorithm(name: string): ChecksumAlgorithm {
   const algorithm = algorithmByHeader.get(checksumHeaderOf(name));
   if (algorithm !== undefined) return algorithm;
-  throw new S3Error("InvalidRequest", `"${name}" is no checksum algorithm of S3. Nothing was stored.`);
+  throw new S3Error("InvalidRequest", `"${name}" is not an S3 checksum algorithm. Nothing was stored.`);
 }
 
-/** Begins a checksum. */
+/** Creates a hasher for one checksum. */
 export function createHasher(algorithm: ChecksumAlgorithm): Hasher | Promise<Hasher> {
   return hashers[algorithm]();
 }
 
-/** The checksum of bytes in one piece, in base64. */
+/** Returns the checksum of a byte array in base64. */
 export async function checksumOf(algorithm: ChecksumAlgorithm, bytes: Uint8Array): Promise<string> {
   const hasher = await createHasher(algorithm);
   hasher.update(bytes);

@@ -19,7 +19,7 @@ import { checksumField, childrenNamed, field, malformedXml, readDocument, sendDo
 const partBytesMin = 5 * 2 ** 20;
 const documentLimits = { bytesMax: 4 * 2 ** 20, elementsMax: 8 * partsMax, ignoresChecksums: true };
 
-/** A part as the client names it. */
+/** A part as the client lists it in the request. */
 interface StatedPart {
   readonly number: number;
   readonly etag: string;
@@ -57,7 +57,8 @@ function statedPartsOf(root: XmlElement): StatedPart[] {
   const parts: StatedPart[] = [];
   for (const part of childrenNamed(root, "Part")) {
     const [numberText, etag] = [textOf(part, "PartNumber"), textOf(part, "ETag")];
-    if (numberText === undefined || etag === undefined) throw malformedXml("a Part has a PartNumber and an ETag.");
+    if (numberText === undefined || etag === undefined)
+      throw malformedXml("each Part must have a PartNumber and an ETag.");
     const number = partNumberOf(numberText.trim());
     const before = parts.at(-1)?.number ?? 0;
     if (number < before)
@@ -70,7 +71,7 @@ function statedPartsOf(root: XmlElement): StatedPart[] {
     });
     parts.push({ number, etag: etag.replace(/["\s]/g, "").toLowerCase(), checksums });
   }
-  if (parts.length === 0) throw malformedXml("it names no Part.");
+  if (parts.length === 0) throw malformedXml("it must list at least one Part.");
   return parts;
 }
 
@@ -84,29 +85,29 @@ async function join(uploaded: UploadedParts, stated: readonly StatedPart[], head
     if (part?.etag === etag && !checksums.some(isMismatch)) return part;
     throw new S3Error(
       "InvalidPart",
-      `Part ${number} is missing, or has another ETag or checksum. Nothing was changed.`,
+      `Part ${number} is missing, or has a different ETag or checksum. Nothing was changed.`,
     );
   });
   const short = parts.slice(0, -1).find(({ lengthBytes }) => lengthBytes < partBytesMin);
   if (short !== undefined)
     throw new S3Error(
       "EntityTooSmall",
-      `Part ${short.number} has less than 5 MiB and is not the last. Nothing was changed.`,
+      `Part ${short.number} is smaller than 5 MiB, which only the last part may be. Nothing was changed.`,
     );
   const sizeBytes = String(parts.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0n));
   const statedBytes = headers["x-amz-mp-object-size"];
   if (statedBytes !== undefined && statedBytes !== sizeBytes)
     throw new S3Error(
       "InvalidRequest",
-      `The parts have ${sizeBytes} bytes, not x-amz-mp-object-size. Nothing was changed.`,
+      `The parts have ${sizeBytes} bytes, which does not match x-amz-mp-object-size. Nothing was changed.`,
     );
   const md5s = Buffer.from(parts.map(({ etag }) => etag).join(""), "hex");
   return { parts, etag: `${hash("md5", md5s)}-${parts.length}`, checksum: await checksumOf(parts, uploaded, headers) };
 }
 
 /**
- * Computes the object's checksum with the algorithm that the upload was created with, or else the one that this request
- * states.
+ * Computes the object's checksum. It uses the algorithm that the upload was created with or, if there is none, the
+ * algorithm in this request.
  */
 async function checksumOf(parts: readonly UploadedPart[], { metadata }: UploadedParts, headers: S3Headers) {
   const stated = statedChecksumOf(headers);
@@ -147,5 +148,5 @@ async function checksumOf(parts: readonly UploadedPart[], { metadata }: Uploaded
 export function checksumTypeOf(algorithm: ChecksumAlgorithm, stated: string | undefined): string {
   const type = stated?.toUpperCase() ?? (algorithm === "CRC64NVME" ? "FULL_OBJECT" : "COMPOSITE");
   if (type === "FULL_OBJECT" ? isCrc(algorithm) : type === "COMPOSITE" && algorithm !== "CRC64NVME") return type;
-  throw new S3Error("InvalidRequest", `A ${algorithm} checksum can't have the type ${type}. Nothing was changed.`);
+  throw new S3Error("InvalidRequest", `A ${algorithm} checksum cannot have the type ${type}. Nothing was changed.`);
 }

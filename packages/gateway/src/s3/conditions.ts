@@ -7,12 +7,12 @@ import type { S3Headers } from "./headers.ts";
 /** The conditional headers that writes support. */
 export const writeConditionHeaders = ["if-match", "if-none-match"];
 
-/** Parses the ETags in a header, with or without quotes. Errors: InvalidArgument (the header names none). */
+/** Parses the ETags in a header, with or without quotes. Errors: InvalidArgument (the header contains no ETag). */
 export function etagsOf(text: string | undefined): string[] {
   if (text === undefined) return [];
   const etags = text.replaceAll("W/", "").match(/[^", ]+/g);
   if (etags !== null) return etags;
-  throw new S3Error("InvalidArgument", "A condition names no ETag. Nothing was changed.");
+  throw new S3Error("InvalidArgument", "A conditional header must contain an ETag. Nothing was changed.");
 }
 
 /** Returns the conditions of a write, or undefined if it has none. */
@@ -22,7 +22,10 @@ export function writeConditionsOf(headers: S3Headers): ObjectConditions | undefi
   return { ifMatch: etagsOf(ifMatch), ifNoneMatch: etagsOf(ifNoneMatch) };
 }
 
-/** The four conditions of a read, or with the prefix "x-amz-copy-source-" those of a copy's source. */
+/**
+ * Parses the four conditional headers of a read. With the prefix "x-amz-copy-source-", parses the conditions on the
+ * source of a copy.
+ */
 export function readConditionsOf(headers: S3Headers, prefix = "") {
   return {
     ifMatch: etagsOf(headers[`${prefix}if-match`]),

@@ -55,7 +55,7 @@ export async function getBucketCors({ address, files, response }: S3Request): Pr
 /** Serves PutBucketCors, which replaces all rules. */
 export async function putBucketCors(request: S3Request): Promise<void> {
   const corsRules = childrenNamed(await readDocument(request, "CORSConfiguration"), "CORSRule").map(ruleOf);
-  if (corsRules.length === 0 || corsRules.length > rulesMax) throw malformedXml(`it has 1 to ${rulesMax} rules.`);
+  if (corsRules.length === 0 || corsRules.length > rulesMax) throw malformedXml(`it must have 1 to ${rulesMax} rules.`);
   await request.files.bucket(request.address.bucket).configure({ corsRules });
   sendEmpty(request.response, 200);
 }
@@ -71,7 +71,7 @@ function ruleOf(rule: XmlElement): Rule {
     const texts = textsOf(rule, name).map((text) => text.trim());
     const wrong = texts.find((text) => !pattern.test(text));
     if (wrong === undefined) return texts;
-    throw new S3Error("InvalidRequest", `"${wrong}" is no valid ${name}. Nothing was changed.`);
+    throw new S3Error("InvalidRequest", `"${wrong}" is not a valid ${name}. Nothing was changed.`);
   };
   const withOneStarAtMost = /^[!-)+-~]*(\*[!-)+-~]*)?$/;
   const allowedOrigins = listed("AllowedOrigin", withOneStarAtMost);
@@ -95,9 +95,9 @@ export async function allowOrigin(request: S3Request): Promise<void> {
 }
 
 /**
- * Answers a browser's preflight request. Bucket names are per account, so only a presigned URL identifies whose rules
- * apply. Any other preflight is granted. That reveals nothing, because the request itself needs a signature, and only
- * its bucket's rules let the page read the answer.
+ * Answers a browser's preflight request. Different accounts can use the same bucket name, so the bucket's rules can be
+ * found only if the URL is presigned. Every other preflight is granted. That reveals nothing, because the actual
+ * request needs a signature, and the web page can read the response only if the bucket's rules allow it.
  */
 export async function preflight(exchange: S3Exchange): Promise<void> {
   const { address, headers, gateway, ip, scope } = exchange;
@@ -122,8 +122,8 @@ async function rulesOf(files: FileSystem, bucket: string): Promise<readonly Rule
 }
 
 /**
- * Sets the headers of the first matching rule, and returns whether there is one. Credentials are never allowed, because
- * S3 does not use cookies.
+ * Sets the headers of the first matching rule, and returns whether any rule matched. Credentials are never allowed,
+ * because S3 does not use cookies.
  */
 function applyRules(
   { headers, response }: S3Exchange,

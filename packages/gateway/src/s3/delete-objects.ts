@@ -34,7 +34,8 @@ export async function deleteObject(request: S3Request): Promise<void> {
 export async function deleteObjects(request: S3Request): Promise<void> {
   const root = await readDocument(request, "Delete", documentLimits);
   const objects = childrenNamed(root, "Object").map(objectOf);
-  if (objects.length === 0 || objects.length > objectsMax) throw malformedXml(`it names 1 to ${objectsMax} objects.`);
+  if (objects.length === 0 || objects.length > objectsMax)
+    throw malformedXml(`it must list 1 to ${objectsMax} objects.`);
   const isQuiet = textOf(root, "Quiet")?.trim().toLowerCase() === "true";
   const deletions = await request.files.bucket(request.address.bucket).deleteMany(objects, bypassOf(request.headers));
   const results = objects.map((object, position) => {
@@ -64,6 +65,6 @@ function conditionsOf(etag?: string, size?: string, time?: string): ObjectCondit
   if (etag === undefined && size === undefined && time === undefined) return undefined;
   const ifModifiedAtMs = timeOf(time);
   if (!/^\d{1,15}$/.test(size ?? "0") || (time !== undefined && ifModifiedAtMs === undefined))
-    throw new S3Error("InvalidArgument", "The size or the time in a condition can't be read. Nothing was changed.");
+    throw new S3Error("InvalidArgument", "The size or the time in a condition is not valid. Nothing was changed.");
   return { ifMatch: etagsOf(etag), ifSizeBytes: size === undefined ? undefined : Number(size), ifModifiedAtMs };
 }

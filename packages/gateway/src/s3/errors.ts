@@ -105,7 +105,7 @@ const codeByKind = {
 /** Without `x-amz-retry-after`, which is in milliseconds, AWS SDKs use up their attempts within 0.1 s. */
 const retryHeaders = { "x-amz-retry-after": "1000", "Retry-After": "1" };
 
-/** Converts anything that was thrown. Unexpected errors become InternalError without details. */
+/** Converts any thrown value to an S3 error. Unexpected errors become InternalError without details. */
 export function s3ErrorOf(thrown: unknown): S3Error {
   if (thrown instanceof S3Error) return thrown;
   const { kind, reason, message } = outsideError(thrown);
@@ -113,7 +113,7 @@ export function s3ErrorOf(thrown: unknown): S3Error {
   return new S3Error(code, message, code === "SlowDown" ? retryHeaders : {});
 }
 
-/** The error for a part of S3 that Holdfast lacks. `what` is the subject of a sentence. */
-export function notImplemented(what: string): S3Error {
-  return new S3Error("NotImplemented", `${what} is not implemented. Nothing was changed.`);
+/** Returns the error for an S3 feature that Holdfast does not support. `feature` becomes the subject of the message. */
+export function notImplemented(feature: string): S3Error {
+  return new S3Error("NotImplemented", `${feature} is not implemented. Nothing was changed.`);
 }

@@ -1,4 +1,7 @@
-/** One folder through the page's API, WebDAV and S3. S3 comes through a second gateway, which has heard of no write. */
+/**
+ * Accesses one folder through the web app's API, WebDAV and S3. S3 uses a second gateway, which has not seen any of the
+ * other writes.
+ */
 import { hash, randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";
@@ -6,7 +9,7 @@ import { DavClient } from "../testing/dav-client.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { connectS3, type S3Client } from "../testing/s3-client.ts";
 
-/** A way to the files of the top folder "team". */
+/** One protocol's access to the files in the top-level folder "team". */
 interface Way {
   write(name: string, content: Buffer): Promise<unknown>;
   /** Undefined if there is no such file. */
@@ -61,7 +64,7 @@ const ways = {
 
 const all: readonly Way[] = Object.values(ways);
 const hashOf = (bytes: Buffer | undefined): string | undefined => bytes && hash("sha256", bytes);
-/** Empty, inline, in a pack, in several chunks. */
+/** These sizes are stored as an empty file, inline, in a pack, and in several chunks. */
 const sizesBytes = [0, 100, 20_000, 600_000];
 
 async function expectEverywhere(name: string, content: Buffer | undefined): Promise<void> {
@@ -71,7 +74,7 @@ async function expectEverywhere(name: string, content: Buffer | undefined): Prom
   expect(seen).toEqual(all.map(() => [hashOf(content), content !== undefined]));
 }
 
-test("each way sees at once what another has written, replaced and deleted, while all three work", async () => {
+test("each protocol immediately sees the writes and deletions of the others, while all three are in use", async () => {
   await Promise.all(
     all.map(async (first, number) => {
       const name = `Grüße 100% #${number} + 日本`;
@@ -86,7 +89,7 @@ test("each way sees at once what another has written, replaced and deleted, whil
   );
 });
 
-test("of three writes to one name at the same time, all ways show the same one, whole", async () => {
+test("after three concurrent writes to one name, all protocols show the same complete file", async () => {
   const contents = all.map(() => randomBytes(300_000));
   await Promise.all(contents.map(async (content, number) => all[number]?.write("contested", content)));
   const winner = await ways.s3.read("contested");
@@ -94,7 +97,7 @@ test("of three writes to one name at the same time, all ways show the same one, 
   await expectEverywhere("contested", winner);
 });
 
-test("an ETag of S3 is out of date after a write by another way, and a WebDAV lock stops S3", async () => {
+test("an S3 ETag no longer matches after a write through another protocol, and a WebDAV lock blocks S3", async () => {
   const { headers } = await s3.send("PUT", "/team/note", { body: "one" });
   await ways.page.write("note", Buffer.from("two"));
   const late = await s3.send("PUT", "/team/note", { body: "three", headers: { "if-match": headers.etag ?? "" } });
@@ -104,7 +107,7 @@ test("an ETag of S3 is out of date after a write by another way, and a WebDAV lo
   await expectEverywhere("note", Buffer.from("two"));
 });
 
-/** What S3 can do to a file without replacing its content. The last request must succeed. */
+/** The S3 requests that change a file without replacing its content. The last request must succeed. */
 const touches: Record<string, (target: string, body: Buffer) => Promise<{ outcome: string }>> = {
   "a copy onto itself": (target) =>
     s3.send("PUT", target, {

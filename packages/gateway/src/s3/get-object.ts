@@ -16,7 +16,10 @@ import type { S3Request } from "./request.ts";
 import { acceptVersion, headVersion, versionIdOf } from "./versions.ts";
 import { checksumField, element, field, sendDocument } from "./xml.ts";
 
-/** Browsers cannot show these types in a sandbox, and their viewers do not run scripts from the file in our origin. */
+/**
+ * These media types are served without the sandbox policy. Browsers cannot show them in a sandbox, and the browsers'
+ * viewers do not run the file's scripts in this origin.
+ */
 const shownWithoutSandbox = /^(application\/pdf|(audio|video)\/[\w.-]+)$/;
 const unbufferedBytesMin = 1024 * 1024;
 const pagePartsMax = 1000;
@@ -49,7 +52,8 @@ export async function getObject(request: S3Request): Promise<void> {
   // Without this header, nginx reads faster than its client does, and buffers the difference on its disk.
   if (range.lengthBytes >= unbufferedBytesMin) response.setHeader("X-Accel-Buffering", "no");
   response.setHeader("Content-Length", range.lengthBytes);
-  // Node corrupts non-ASCII bytes in this one header if it writes the headers together with the whole body.
+  // Node corrupts non-ASCII bytes in `Content-Disposition` if it writes the headers together with the whole body, so
+  // the headers are written first.
   if (/[^ -~]/.test(String(response.getHeader("content-disposition")))) response.writeHead(response.statusCode);
   if (file === undefined || range.lengthBytes === 0) response.end();
   else await sendRange(request, file, range);
@@ -96,7 +100,7 @@ function pieceOf(request: S3Request, object: ObjectInfo): Piece | undefined {
   if (requested.kind === "whole") return undefined;
   if (requested.kind === "part") return { ...requested.range, checksum: "" };
   const headers = { "Content-Range": `bytes */${object.sizeBytes}` };
-  throw new S3Error("InvalidRange", "The range lies outside the object.", headers);
+  throw new S3Error("InvalidRange", "The range is outside the object.", headers);
 }
 
 /** Returns a part of the object. Parts are numbered consecutively from 1, whatever numbers they were uploaded with. */
@@ -123,7 +127,10 @@ export async function getObjectAttributes(request: S3Request): Promise<void> {
   ]);
   const asked = [...new Set((headers["x-amz-object-attributes"] ?? "").split(/ *, */))];
   if (!asked.every((name) => attributes.has(name)))
-    throw new S3Error("InvalidArgument", `x-amz-object-attributes names some of ${[...attributes.keys()].join(", ")}.`);
+    throw new S3Error(
+      "InvalidArgument",
+      `x-amz-object-attributes may list only these attributes: ${[...attributes.keys()].join(", ")}.`,
+    );
   response.setHeader("Last-Modified", httpDateOf(object.storedAtMs));
   sendDocument(response, "GetObjectAttributesResponse", ...asked.map((name) => attributes.get(name) ?? ""));
 }

@@ -1,4 +1,4 @@
-/** The headers of a request, and which of them a write may have. */
+/** Reads the headers of a request, and decides which headers a write may have. */
 import type { IncomingMessage } from "../http/exchange.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 
@@ -10,7 +10,10 @@ export function isHeaderInQuery(name: string): boolean {
   return name.startsWith("x-amz-") || name === "content-type" || name === "content-md5";
 }
 
-/** Merges the request's headers with those in its query, which win because they are signed. Errors: InvalidArgument. */
+/**
+ * Merges the request's headers with the headers in its query. The query takes precedence, because it is signed. Errors:
+ * InvalidArgument.
+ */
 export function headersOf(request: IncomingMessage, query: ReadonlyMap<string, string>): S3Headers {
   // The cast is safe because Node represents only Set-Cookie as a list.
   const sent = request.headers as S3Headers;
@@ -24,11 +27,16 @@ export function headersOf(request: IncomingMessage, query: ReadonlyMap<string, s
   return merged ?? sent;
 }
 
-/** Turns text of a query or a form into the value of a header. Errors: InvalidArgument if HTTP can't carry it. */
+/**
+ * Converts text from a query or a form to a header value. Errors: InvalidArgument (HTTP does not allow its characters).
+ */
 export function headerValueOf(name: string, text: string): string {
   const value = Buffer.from(text).toString("latin1");
   if (/^[\w!#$%&'*+.^`|~-]+$/.test(name) && /^[\t -~\u0080-\u00ff]*$/.test(value)) return value;
-  throw new S3Error("InvalidArgument", `"${name}" has characters that a header can't have. Nothing was changed.`);
+  throw new S3Error(
+    "InvalidArgument",
+    `"${name}" contains characters that are not allowed in a header. Nothing was changed.`,
+  );
 }
 
 /** These headers either only describe the client, or are supported by every operation to which they apply. */
@@ -41,7 +49,7 @@ const alwaysAllowed = new RegExp(
   ].join("|")})$`,
 );
 
-/** With these values a header asks for what Holdfast does anyway. */
+/** These header values are accepted, because they request behaviour that Holdfast has anyway. */
 const allowedValues = new Map([
   ["x-amz-acl", ["", "private", "bucket-owner-read", "bucket-owner-full-control"]],
   ["x-amz-storage-class", ["", "STANDARD"]],
@@ -54,9 +62,9 @@ const allowedValues = new Map([
 const meaningfulInHttp = new Set(["if-match", "if-none-match", "if-unmodified-since", "content-range"]);
 
 /**
- * Refuses a write with a header that could change its meaning, unless the operation supports it. Unknown headers are
- * refused because S3 keeps adding new ones: a server that ignored the header for appending would keep only the last
- * piece. Errors: NotImplemented.
+ * Refuses a write with a header that could change its meaning, unless the operation supports that header. Unknown
+ * headers are refused because Amazon keeps adding headers. For example, a server that ignored the header for appending
+ * would overwrite the object with the appended data. Errors: NotImplemented.
  */
 export function requireObeyed(headers: S3Headers, obeyed: readonly string[] = []): void {
   for (const name in headers) {
@@ -68,7 +76,10 @@ export function requireObeyed(headers: S3Headers, obeyed: readonly string[] = []
   }
 }
 
-/** Refuses a read whose sender believes that the object is encrypted with their key. Errors: NotImplemented. */
+/**
+ * Refuses a read that supplies a customer encryption key, because Holdfast never encrypts objects with such a key.
+ * Errors: NotImplemented.
+ */
 export function requireNoCustomerKey(headers: S3Headers): void {
   if (headers["x-amz-server-side-encryption-customer-algorithm"] !== undefined)
     throw notImplemented("Encryption with a customer's key");

@@ -24,7 +24,7 @@ export function tokenOf(after: string | undefined): string | undefined {
 export function afterOfToken(token: string): string {
   const after = Buffer.from(token, "base64url").toString();
   if (tokenOf(after) === token) return after;
-  throw new S3Error("InvalidArgument", "The continuation token is not one that this server has given.");
+  throw new S3Error("InvalidArgument", "The continuation token was not issued by this server.");
 }
 
 /** Returns the `Owner` element. It contains an e-mail address only if the owner is the caller. */
@@ -32,7 +32,7 @@ export function ownerXml(caller: Caller, ownerId: bigint): string {
   return element("Owner", field("ID", ownerId), field("DisplayName", ownerId === caller.userId ? caller.email : ""));
 }
 
-/** What all listings read from their query. */
+/** The query parameters that all listings share. */
 export interface ListingQuery {
   readonly prefix: string;
   readonly delimiter: string;
@@ -46,7 +46,7 @@ export interface ListingQuery {
 export function listingQueryOf({ address: { query } }: S3Request, limitName = "max-keys"): ListingQuery {
   const encodingType = query.get("encoding-type");
   if (encodingType !== undefined && encodingType !== "url")
-    throw new S3Error("InvalidArgument", 'The only encoding-type is "url".');
+    throw new S3Error("InvalidArgument", 'The only supported encoding-type is "url".');
   return {
     prefix: query.get("prefix") ?? "",
     delimiter: query.get("delimiter") ?? "",
@@ -60,7 +60,10 @@ function pageOf({ address, files }: S3Request, { prefix, delimiter, limit }: Lis
   return files.bucket(address.bucket).list({ prefix, delimiter, limit, after });
 }
 
-/** Returns the XML that both versions have in common. `moreXml` is appended to the element of each object. */
+/**
+ * Returns the XML that ListObjects and ListObjectsV2 have in common. `moreXml` is appended to the element of each
+ * object.
+ */
 function pageXml(page: ObjectPage, asked: ListingQuery, moreXml: string): string {
   const { keyField } = asked;
   let xml =
@@ -83,7 +86,8 @@ export async function listObjects(request: S3Request): Promise<void> {
   const asked = listingQueryOf(request);
   const marker = address.query.get("marker") ?? "";
   const page = await pageOf(request, asked, marker);
-  // Some SDKs decode this one element and boto3 does not, so only what decoding would change is encoded.
+  // Some SDKs percent-decode the `Prefix` element and boto3 does not, so only the characters that decoding would change
+  // are encoded.
   const prefix = asked.encodingType === undefined ? asked.prefix : asked.prefix.replace(/[%+]/g, percentEncoded);
   sendDocument(
     response,

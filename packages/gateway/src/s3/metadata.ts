@@ -26,10 +26,13 @@ export const contentHeaders = [
 /** The header in which rclone and s3fs store a file's modification time, in fractional seconds since 1970. */
 export const mtimeHeader = "x-amz-meta-mtime";
 
-/** This is four times Amazon's limit, and fits into the 16 KiB of headers that clients accept. */
+/**
+ * The limit on an object's stored headers. It is four times Amazon's limit, and fits into the 16 KiB of headers that
+ * clients accept.
+ */
 const keptBytesMax = 8192;
 
-/** The headers of a write that its object keeps. Errors: MetadataTooLarge. */
+/** Returns the request headers that are stored with the object. Errors: MetadataTooLarge. */
 export function keptHeadersOf(headers: S3Headers): NamedText[] {
   const kept: NamedText[] = [];
   let sizeBytes = 0;
@@ -44,7 +47,7 @@ export function keptHeadersOf(headers: S3Headers): NamedText[] {
   if (sizeBytes <= keptBytesMax) return kept;
   throw new S3Error(
     "MetadataTooLarge",
-    `An object keeps ${keptBytesMax} bytes of headers at most. Nothing was stored.`,
+    `An object can have at most ${keptBytesMax} bytes of metadata. Nothing was stored.`,
   );
 }
 

@@ -12,12 +12,14 @@ import { createRouter, isReading } from "./routing.ts";
 import { sendS3Error } from "./xml.ts";
 
 /**
- * Browsers send the web app's cookies to every port of its host, and let pages on this port set them. Nothing that is
- * served here may therefore run a script or submit a form.
+ * Browsers send the web app's cookies to every port of its host, and let pages on the S3 port set those cookies. A file
+ * that is served here must therefore not be able to run a script or submit a form.
  */
 const sandboxPolicy = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:";
 
-/** Serves S3 (ADR 64). `hostNames` are the gateway's own names, whose subdomains name buckets. */
+/**
+ * Serves S3 (ADR 64). `hostNames` are the gateway's own names. A subdomain of one of these names addresses a bucket.
+ */
 export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): PortMount {
   const serviceNames = serviceNamesOf(hostNames);
   const findOperation = createRouter(operations);
@@ -48,7 +50,9 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
   };
 }
 
-/** The host that the client wrote. It is signed, so a proxy need not be trusted for it. */
+/**
+ * Returns the host that the client used. The host is signed, so the proxy that reports it does not have to be trusted.
+ */
 function hostOf(request: IncomingMessage): string {
   return header(request, "x-forwarded-host")?.split(",", 1)[0] ?? header(request, "host") ?? "";
 }

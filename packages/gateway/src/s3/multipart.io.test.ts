@@ -33,7 +33,7 @@ async function begin(key: string, ofObject: Headers = {}) {
   return { uploadId, target, complete, send };
 }
 
-test("parts make an object with the ETag and checksum of S3, and every mistake leaves the upload as it is", async () => {
+test("parts form an object with S3's ETag and checksum, and a refused request leaves the upload unchanged", async () => {
   const ofObject = { "x-amz-checksum-algorithm": "CRC32", "x-amz-checksum-type": "FULL_OBJECT", "x-amz-meta-a": "b" };
   const { target, send, complete } = await begin("whole", ofObject);
   const large = Buffer.alloc(5 * 2 ** 20, "holdfast");
@@ -98,7 +98,7 @@ test("a part is copied from a range, under the conditions of its source", async 
   expect((await s3.send("GET", "/bucket/copy")).text).toBe("234");
 });
 
-test("uploads are listed by key, and a page goes on after one that was aborted", async () => {
+test("uploads are listed by key, and paging continues after an aborted upload", async () => {
   const ids = new Map<string, string>();
   for (const key of ["l/c", "l/b/1", "l/a", "l/b/2", "l/a", "m"])
     ids.set((await begin(key, { "x-amz-checksum-algorithm": "CRC32" })).uploadId, key);

@@ -23,7 +23,8 @@ export function lockOfHeaders(headers: S3Headers): ObjectLock | undefined {
   const retention = parseRetention(retentionMode, date);
   if (retention !== undefined && (hold === "ON" || hold === "OFF"))
     return { ...retention, hasLegalHold: hold === "ON" };
-  const rule = "A retention has the mode GOVERNANCE or COMPLIANCE and a date in ISO 8601; a legal hold is ON or OFF.";
+  const rule =
+    "A retention requires the mode GOVERNANCE or COMPLIANCE and an ISO 8601 date. A legal hold must be ON or OFF.";
   throw new S3Error("InvalidArgument", `${rule} Nothing was changed.`);
 }
 
@@ -54,12 +55,18 @@ function isMode(text: string | undefined): boolean {
   return text === "GOVERNANCE" || text === "COMPLIANCE";
 }
 
-/** Parses an ISO 8601 date. It must have a time zone, because JavaScript would otherwise assume the gateway's. */
+/**
+ * Parses an ISO 8601 date. The date must have a time zone, because JavaScript would otherwise use the gateway's time
+ * zone.
+ */
 function dateOf(text = ""): number | undefined {
   return /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:?\d\d)$/.test(text) ? timeOf(text) : undefined;
 }
 
-/** Refuses unknown elements, which could ask for more protection than they would get. Errors: NotImplemented. */
+/**
+ * Refuses unknown elements, because ignoring them could give the client less protection than it requested. Errors:
+ * NotImplemented.
+ */
 function requireOnly(parent: XmlElement | undefined, ...names: readonly string[]): void {
   for (const child of parent?.content ?? [])
     if (typeof child !== "string" && !names.includes(child.name)) throw notImplemented(`${child.name} in Object Lock`);
@@ -92,11 +99,11 @@ function defaultOf(rule: XmlElement): Versioning {
   requireOnly(retention, "Mode", "Days", "Years");
   const [defaultMode, days, years] = ["Mode", "Days", "Years"].map((name) => textOf(retention, name));
   if (!isMode(defaultMode) || (days === undefined) === (years === undefined))
-    throw malformedXml("a default retention has the mode GOVERNANCE or COMPLIANCE, and either Days or Years.");
+    throw malformedXml("a default retention requires the mode GOVERNANCE or COMPLIANCE, and either Days or Years.");
   if (!/^[1-9]\d{0,4}$/.test(days ?? years ?? ""))
     throw new S3Error(
       "InvalidRetentionPeriod",
-      "A default retention lasts from one day to 100 years. Nothing was changed.",
+      "A default retention must last from one day to 100 years. Nothing was changed.",
     );
   return days === undefined ? { defaultMode, defaultYears: Number(years) } : { defaultMode, defaultDays: Number(days) };
 }
@@ -130,7 +137,7 @@ export async function putObjectRetention(request: S3Request): Promise<void> {
   const [retentionMode, date] = ["Mode", "RetainUntilDate"].map((name) => textOf(root, name) || undefined);
   const retention = parseRetention(retentionMode, date);
   if (retention === undefined)
-    throw malformedXml("a retention has the mode GOVERNANCE or COMPLIANCE, and a date in ISO 8601.");
+    throw malformedXml("a retention requires the mode GOVERNANCE or COMPLIANCE, and a date in ISO 8601.");
   await setLock(request, retention);
 }
 

@@ -49,7 +49,7 @@ test("listings come in pages, with keys escaped or encoded", async () => {
   expect((await list("versions&key-marker=l/b/")).all("VersionId")).toEqual(["null"]);
 });
 
-test("ranges and conditions of a read; only the whole has a checksum", async () => {
+test("reads support ranges and conditions, and only a whole object has a checksum", async () => {
   const get = (headers: Record<string, string>) =>
     s3.send("GET", "/bucket/digits", { headers: { "x-amz-checksum-mode": "ENABLED", ...headers } });
   const whole = await get({});
@@ -100,7 +100,7 @@ test("headers and tags are kept byte for byte, and a copy keeps or replaces them
   expect((await s3.send("GET", "/bucket/kept?tagging")).all("Key")).toEqual(["a", "b"]);
 });
 
-test("in the source of a copy, + is a space, or else a plus", async () => {
+test("in the source of a copy, + means a space if that object exists, and otherwise a plus sign", async () => {
   for (const body of ["a b", "a+b", "c+d"]) await s3.send("PUT", `/bucket/${encodeURIComponent(body)}`, { body });
   const copied = async (source: string) => {
     await s3.send("PUT", "/bucket/sum", { headers: { "x-amz-copy-source": source } });
@@ -110,7 +110,7 @@ test("in the source of a copy, + is a space, or else a plus", async () => {
   expect(await copied("bucket/c+d")).toBe("c+d");
 });
 
-test("a copy gets the checksum that it asks for, also onto itself", async () => {
+test("a copy gets the requested checksum, even if an object is copied onto itself", async () => {
   const body = Buffer.alloc(100_000, "abc");
   const [uploadId] = (
     await s3.send("POST", "/bucket/summed?uploads", { headers: { "x-amz-checksum-algorithm": "SHA1" } })
@@ -140,7 +140,7 @@ test("a copy gets the checksum that it asks for, also onto itself", async () => 
   }
 });
 
-test("tags name their version; delete markers and folders take no lock", async () => {
+test("tagging responses state the version, and delete markers and folders cannot be locked", async () => {
   await s3.send("PUT", "/marked", { headers: { "x-amz-bucket-object-lock-enabled": "true" } });
   const versionOf = async (...call: Parameters<S3Client["send"]>) =>
     (await s3.send(...call)).headers["x-amz-version-id"];
@@ -173,7 +173,7 @@ test.each(["/bucket", "/bucket/digits"])("tags of %s", async (target) => {
   expect((await s3.send("GET", `${target}?tagging`)).all("Tag")).toEqual([]);
 });
 
-test("modification times pass between S3 and the Drive", async () => {
+test("modification times are the same in S3 and in the web app", async () => {
   const timeInDrive = async () => (await files().stat({ path: "/bucket/dated" })).entry.modifiedAtMs;
   await s3.send("PUT", "/bucket/dated", { body: "x", headers: { "x-amz-meta-mtime": "1500000000.123456789" } });
   expect(await timeInDrive()).toBe(1_500_000_000_123n);
@@ -186,7 +186,7 @@ test("modification times pass between S3 and the Drive", async () => {
   expect(headers).toMatchObject({ "x-amz-meta-mtime": "1400000000.5", "content-type": "image/png" });
 });
 
-test("a deletion obeys its conditions, for each object by itself", async () => {
+test("the conditions of a deletion are checked separately for each object", async () => {
   for (const key of ["d/1", "d/2", "d/3%20"]) await s3.send("PUT", `/bucket/${key}`, { body: "x" });
   expect(await outcomeOf("DELETE", "/bucket/d/1", { headers: { "x-amz-if-match-size": "2" } })).toMatch(/^412/);
   const objects = ["d/1</Key><ETag>other</ETag>", "d/2</Key><VersionId>999999</VersionId>", "d/3 </Key>", "d/4</Key>"];
@@ -196,7 +196,7 @@ test("a deletion obeys its conditions, for each object by itself", async () => {
   expect((await s3.send("GET", "/bucket?prefix=d/")).all("Key")).toEqual(["d/1", "d/2"]);
 });
 
-test("a page that is served here runs in a sandbox", async () => {
+test("an HTML page that is served through S3 is sandboxed", async () => {
   const policyAs = async (type: string) => {
     const { headers } = await s3.send("GET", `/bucket/digits?response-content-type=${encodeURIComponent(type)}`);
     expect(headers["x-content-type-options"]).toBe("nosniff");
@@ -207,7 +207,7 @@ test("a page that is served here runs in a sandbox", async () => {
   expect(await policyAs("application/pdf")).toBeUndefined();
 });
 
-test("CORS: a bucket's rules judge presigned preflights, and who may read an answer", async () => {
+test("a bucket's CORS rules apply to presigned preflights, and decide which origins may read a response", async () => {
   const rule = "<AllowedOrigin>https://*.example.org</AllowedOrigin><AllowedMethod>GET</AllowedMethod>";
   await s3.send("PUT", "/bucket?cors", { body: `<CORSConfiguration><CORSRule>${rule}</CORSRule></CORSConfiguration>` });
   expect((await s3.send("GET", "/bucket?cors")).all("CORSRule")).toEqual([rule]);

@@ -1,4 +1,4 @@
-/** Uploads by a browser's form. Source: Amazon S3 API Reference, "POST Object". */
+/** Serves uploads from HTML forms. Source: Amazon S3 API Reference, "POST Object". */
 import { openForm, type Form } from "../http/form.ts";
 import { percentEncoded } from "./address.ts";
 import { authenticate, findKey } from "./authenticate.ts";
@@ -44,7 +44,7 @@ export async function postObject(exchange: S3Exchange): Promise<void> {
 function fieldsOf(form: Form, bucket: string): Fields {
   const fields = new Map(form.fields.map(([name, value]) => [name.toLowerCase(), value]));
   if (fields.size < form.fields.length)
-    throw new S3Error("InvalidArgument", "A field comes twice. Nothing was stored.");
+    throw new S3Error("InvalidArgument", "A form field appears twice. Nothing was stored.");
   const key = fields.get("key");
   if (key !== undefined) fields.set("key", key.split("${filename}").join(form.fileName));
   return fields.set("bucket", bucket);
@@ -93,11 +93,11 @@ async function* withinLimits(limits: SizeLimits, file: AsyncIterable<Uint8Array>
   for await (const piece of file) {
     sizeBytes += piece.length;
     if (sizeBytes > limits.bytesMax)
-      throw new S3Error("EntityTooLarge", `The policy allows ${limits.bytesMax} bytes at most. Nothing was stored.`);
+      throw new S3Error("EntityTooLarge", `The policy allows at most ${limits.bytesMax} bytes. Nothing was stored.`);
     yield piece;
   }
   if (sizeBytes < limits.bytesMin)
-    throw new S3Error("EntityTooSmall", `The policy asks for ${limits.bytesMin} bytes at least. Nothing was stored.`);
+    throw new S3Error("EntityTooSmall", `The policy requires at least ${limits.bytesMin} bytes. Nothing was stored.`);
 }
 
 function answer(exchange: S3Exchange, fields: Fields, { key, etag }: Readonly<Record<"key" | "etag", string>>): void {

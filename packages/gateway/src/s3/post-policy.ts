@@ -15,7 +15,10 @@ interface FieldCondition {
   readonly isPrefix: boolean;
 }
 
-/** These fields need no condition, because they are the signature or can only make an upload fail. */
+/**
+ * These fields need no condition in the policy, because they either belong to the signature or can do nothing except
+ * make an upload fail.
+ */
 const needNoCondition = /^(policy|signature|awsaccesskeyid|x-amz-signature|x-amz-checksum-.*|x-ignore-.*)$/;
 
 /**
@@ -41,7 +44,7 @@ export function judgePolicy(policy: string, fields: ReadonlyMap<string, string>,
 
 function isMet({ name, value, isPrefix }: FieldCondition, sent: string): boolean {
   if (!isPrefix) return sent === value;
-  // Every type in a list must match, because browsers use the last one.
+  // If Content-Type lists several types, all of them must match, because browsers use the last type.
   return (name === "content-type" ? sent.split(/ *, */) : [sent]).every((one) => one.startsWith(value));
 }
 
@@ -70,7 +73,7 @@ function parseCondition(condition: unknown): FieldCondition | SizeLimits {
   const hasValue = typeof second === "string" || typeof second === "number";
   if ((kind === "eq" || kind === "starts-with") && isOfField && hasValue)
     return { name: first.slice(1).toLowerCase(), value: String(second), isPrefix: kind === "starts-with" };
-  throw invalid("one of its conditions is none of eq, starts-with and content-length-range");
+  throw invalid("each condition must be eq, starts-with or content-length-range");
 }
 
 /** `{"acl": "private"}` is short for `["eq", "$acl", "private"]`. */
@@ -81,7 +84,7 @@ function asList(condition: unknown): readonly unknown[] {
 }
 
 function invalid(reason: string): S3Error {
-  return new S3Error("InvalidPolicyDocument", `The policy can't be used: ${reason}. Nothing was stored.`);
+  return new S3Error("InvalidPolicyDocument", `The policy is not valid: ${reason}. Nothing was stored.`);
 }
 
 function denied(reason: string): S3Error {

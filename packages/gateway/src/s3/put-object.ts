@@ -56,8 +56,8 @@ interface CopySource {
 }
 
 /**
- * Parses `x-amz-copy-source`. Amazon reads "+" as a space and MinIO as a plus, and there are clients for each, so it is
- * a space if such an object exists. Errors: InvalidArgument, InvalidURI.
+ * Parses `x-amz-copy-source`. Amazon reads "+" as a space and MinIO reads it as a plus sign, and clients exist for
+ * both. Holdfast reads it as a space if an object with that key exists. Errors: InvalidArgument, InvalidURI.
  */
 export async function copySourceOf({ headers, files }: S3Request): Promise<CopySource> {
   const text = headers["x-amz-copy-source"] ?? "";
@@ -96,11 +96,11 @@ export async function copyObject(request: S3Request): Promise<void> {
     .bucket(address.bucket)
     .copy(source, address.key, rules)
     .catch((thrown: unknown) => {
-      // Without conditions from the client, only the one that `newChecksumRulesOf` added can have failed.
+      // If the client sent no conditions, the failed condition must be the source ETag that `newChecksumRulesOf` added.
       const isOutdated =
         rules.checksum !== undefined && rules.conditions === undefined && isHoldfastError(thrown, "versionConflict");
       throw isOutdated
-        ? new HoldfastError("tooBusy", "The source changed while it was read. Nothing was changed; retry.")
+        ? new HoldfastError("tooBusy", "The source changed while it was read. Nothing was changed. Try again.")
         : thrown;
     });
   const { etag, storedAtMs, checksum, sourceVersionId } = copied;
@@ -117,8 +117,9 @@ export async function copyObject(request: S3Request): Promise<void> {
 }
 
 /**
- * If a copy asks for a checksum that its source lacks, reads the source to compute it. The copy is then tied to the content
- * that was read. Errors: PreconditionFailed, InvalidRequest, those of `Bucket.open`.
+ * If a copy requests a checksum that its source lacks, reads the source to compute the checksum. The copy then succeeds
+ * only if the source still has the content that was read. Errors: PreconditionFailed, InvalidRequest, and the errors of
+ * `Bucket.open`.
  */
 async function newChecksumRulesOf({ headers, files, scope }: S3Request, source: CopySource): Promise<CopyRules> {
   const name = headers["x-amz-checksum-algorithm"];

@@ -7,7 +7,7 @@ import type { S3Headers } from "./headers.ts";
 import type { Route } from "./routing.ts";
 import type { Payload } from "./signature.ts";
 
-/** A request whose sender is not known yet. */
+/** A request that has not been authenticated yet. */
 export interface S3Exchange extends BareExchange {
   readonly gateway: Gateway;
   readonly address: Address;
@@ -17,17 +17,20 @@ export interface S3Exchange extends BareExchange {
   readonly ip: string | undefined;
 }
 
-/** A request with a valid signature, whose key may do what the method says. Its body is read through `body.ts`. */
+/**
+ * A request with a valid signature from a key that is allowed to use the request's method. Read its body through
+ * `body.ts`.
+ */
 export interface S3Request extends S3Exchange {
   readonly caller: Caller;
-  /** The caller's files. Each object makes one change; see `FileSystem.next`. */
+  /** The caller's files. A `FileSystem` makes only one change, so call `FileSystem.next` for each additional change. */
   readonly files: FileSystem;
   readonly payload: Payload;
-  /** Checks that the key is still valid, for a request that takes long. Errors: InvalidAccessKeyId, unavailable. */
+  /** Checks that the key is still valid during a long request. Errors: InvalidAccessKeyId, unavailable. */
   readonly checkCallerAgain: () => Promise<unknown>;
 }
 
-/** An entry in the table of operations. `sendS3Error` answers whatever a handler throws. */
+/** An entry in the table of operations. If a handler throws, `sendS3Error` sends the error response. */
 export type Operation = Route & {
   /** The name in S3's API reference, which logs and metrics show. */
   readonly name: string;

@@ -1,4 +1,4 @@
-/** What is refused, and that it changes nothing. */
+/** Tests that invalid requests are refused and change nothing. */
 import { createHmac, hash } from "node:crypto";
 import { once } from "node:events";
 import { request, type IncomingMessage } from "node:http";
@@ -28,10 +28,10 @@ const expectUnchanged = async () => expect((await s3.send("GET", "/bucket/key"))
 const crc32Of = (data: string | Uint8Array) =>
   Buffer.from(crc32(data).toString(16).padStart(8, "0"), "hex").toString("base64");
 
-test("each operation of S3 is itself or 501, and never another", async () => {
+test("each S3 operation is either recognised correctly or gets 501, and is never mistaken for another operation", async () => {
   const route = createRouter(operations);
   const served = new Set(operations.map(({ name }) => name));
-  // Only their hosts tell these two from ListBuckets and from a form.
+  // These two operations differ from ListBuckets and from a form upload only in their host.
   const told = s3Model.filter(({ name }) => name !== "ListDirectoryBuckets" && name !== "WriteGetObjectResponse");
   for (const { name, method, target, isCopy } of told) {
     const headers = isCopy ? { "x-amz-copy-source": "bucket/key" } : {};
@@ -44,7 +44,7 @@ test("each operation of S3 is itself or 501, and never another", async () => {
   await expectUnchanged();
 });
 
-test("a header that changes the meaning of a write is 501, also in the query", async () => {
+test("a header that changes the meaning of a write gets 501, even if it is in the query", async () => {
   for (const [name, value] of Object.entries({
     "x-amz-write-offset-bytes": "5",
     "x-amz-server-side-encryption": "AES256",
@@ -62,48 +62,58 @@ test("a header that changes the meaning of a write is 501, also in the query", a
   expect(await outcomeOf("PUT", "/bucket/plain", { headers })).toBe("200");
 });
 
-test.each([10, 300_000])("a body of %i bytes is stored only if all that is said about it is true", async (length) => {
-  const body = Buffer.alloc(length, "abc");
-  const flipped = (at: number) => (sent: Buffer) => sent.fill(sent.readUInt8(at) ^ 1, at, at + 1);
-  const chunks = { lengthBytes: 65_536 };
-  const trailer = `x-amz-checksum-crc32:${crc32Of(body)}`;
-  const framed = (end: string) => ({
-    headers: { "x-amz-content-sha256": "STREAMING-UNSIGNED-PAYLOAD-TRAILER", "x-amz-trailer": "x-amz-checksum-crc32" },
-    body: `${length.toString(16)}\r\n${body.toString()}\r\n${end}`,
-  });
-  const announced = (value: string) => ({ "x-amz-trailer": "x-amz-checksum-crc32", "x-amz-checksum-crc32": value });
-  const refused: [string, S3Call][] = [
-    ["400 BadDigest", { chunks, headers: announced(crc32Of("other")) }],
-    ["400 BadDigest", { chunks: { ...chunks, trailer }, headers: announced(crc32Of("other")) }],
-    [
-      "400 BadDigest",
-      { chunks: { ...chunks, trailer: "x-amz-checksum-crc32:AAAAAA==" }, headers: announced(crc32Of(body)) },
-    ],
-    ["400 XAmzContentSHA256Mismatch", { tamper: flipped(3) }],
-    ["400 BadDigest", { headers: { "content-md5": hash("md5", "other", "base64") } }],
-    ["400 BadDigest", { headers: { "x-amz-checksum-crc32": crc32Of("") } }],
-    ["400 BadDigest", { chunks: { ...chunks, trailer: `x-amz-checksum-crc32:${crc32Of("other")}` } }],
-    ["403 SignatureDoesNotMatch", { chunks, tamper: flipped(90) }],
-    ["400 IncompleteBody", { chunks, tamper: (sent) => sent.subarray(0, -86) }],
-    ["400 IncompleteBody", { chunks, headers: { "x-amz-decoded-content-length": String(length + 1) } }],
-    ["403 SignatureDoesNotMatch", { chunks: { ...chunks, trailer }, tamper: (sent) => flipped(sent.length - 6)(sent) }],
-    ["400 MalformedTrailerError", framed("0\r\n\r\n")],
-  ];
-  for (const [outcome, call] of refused) expect(await outcomeOf("PUT", "/bucket/key", { body, ...call })).toBe(outcome);
-  await expectUnchanged();
-  const accepted: S3Call[] = [
-    { headers: { "transfer-encoding": "chunked", "content-md5": hash("md5", body, "base64") } },
-    { chunks },
-    { chunks: { ...chunks, trailer } },
-    framed(`0\r\n${trailer}\n\r\n\r\n`),
-    { chunks, headers: announced(crc32Of(body)) },
-  ];
-  for (const [position, call] of accepted.entries()) {
-    const target = `/bucket/${length}-${position}`;
-    expect((await s3.send("PUT", target, { body, ...call })).headers.etag).toBe(`"${hash("md5", body)}"`);
-    expect((await s3.send("GET", target)).bytes.equals(body)).toBe(true);
-  }
-});
+test.each([10, 300_000])(
+  "a body of %i bytes is stored only if its stated length and checksums are correct",
+  async (length) => {
+    const body = Buffer.alloc(length, "abc");
+    const flipped = (at: number) => (sent: Buffer) => sent.fill(sent.readUInt8(at) ^ 1, at, at + 1);
+    const chunks = { lengthBytes: 65_536 };
+    const trailer = `x-amz-checksum-crc32:${crc32Of(body)}`;
+    const framed = (end: string) => ({
+      headers: {
+        "x-amz-content-sha256": "STREAMING-UNSIGNED-PAYLOAD-TRAILER",
+        "x-amz-trailer": "x-amz-checksum-crc32",
+      },
+      body: `${length.toString(16)}\r\n${body.toString()}\r\n${end}`,
+    });
+    const announced = (value: string) => ({ "x-amz-trailer": "x-amz-checksum-crc32", "x-amz-checksum-crc32": value });
+    const refused: [string, S3Call][] = [
+      ["400 BadDigest", { chunks, headers: announced(crc32Of("other")) }],
+      ["400 BadDigest", { chunks: { ...chunks, trailer }, headers: announced(crc32Of("other")) }],
+      [
+        "400 BadDigest",
+        { chunks: { ...chunks, trailer: "x-amz-checksum-crc32:AAAAAA==" }, headers: announced(crc32Of(body)) },
+      ],
+      ["400 XAmzContentSHA256Mismatch", { tamper: flipped(3) }],
+      ["400 BadDigest", { headers: { "content-md5": hash("md5", "other", "base64") } }],
+      ["400 BadDigest", { headers: { "x-amz-checksum-crc32": crc32Of("") } }],
+      ["400 BadDigest", { chunks: { ...chunks, trailer: `x-amz-checksum-crc32:${crc32Of("other")}` } }],
+      ["403 SignatureDoesNotMatch", { chunks, tamper: flipped(90) }],
+      ["400 IncompleteBody", { chunks, tamper: (sent) => sent.subarray(0, -86) }],
+      ["400 IncompleteBody", { chunks, headers: { "x-amz-decoded-content-length": String(length + 1) } }],
+      [
+        "403 SignatureDoesNotMatch",
+        { chunks: { ...chunks, trailer }, tamper: (sent) => flipped(sent.length - 6)(sent) },
+      ],
+      ["400 MalformedTrailerError", framed("0\r\n\r\n")],
+    ];
+    for (const [outcome, call] of refused)
+      expect(await outcomeOf("PUT", "/bucket/key", { body, ...call })).toBe(outcome);
+    await expectUnchanged();
+    const accepted: S3Call[] = [
+      { headers: { "transfer-encoding": "chunked", "content-md5": hash("md5", body, "base64") } },
+      { chunks },
+      { chunks: { ...chunks, trailer } },
+      framed(`0\r\n${trailer}\n\r\n\r\n`),
+      { chunks, headers: announced(crc32Of(body)) },
+    ];
+    for (const [position, call] of accepted.entries()) {
+      const target = `/bucket/${length}-${position}`;
+      expect((await s3.send("PUT", target, { body, ...call })).headers.etag).toBe(`"${hash("md5", body)}"`);
+      expect((await s3.send("GET", target)).bytes.equals(body)).toBe(true);
+    }
+  },
+);
 
 test("only a signature gives access, and only as much as its key has", async () => {
   const withSession = await s3.sendUnsigned("GET", "/bucket/key", { headers: { ...http.bearer } });
@@ -120,7 +130,7 @@ test("only a signature gives access, and only as much as its key has", async () 
   await expectUnchanged();
 });
 
-test("a presigned upload passes over the checksum of nothing, and can't be made a copy", async () => {
+test("a presigned upload ignores the checksum of an empty body, and cannot be turned into a copy", async () => {
   const target = s3.presign("PUT", "/bucket/presigned?x-amz-checksum-crc32=AAAAAA%3D%3D&x-amz-meta-by=link");
   const asCopy = await s3.sendUnsigned("PUT", target, { headers: { "x-amz-copy-source": "bucket/key" } });
   expect(asCopy.outcome).toBe("403 AccessDenied");
@@ -129,7 +139,7 @@ test("a presigned upload passes over the checksum of nothing, and can't be made 
   expect(read.headers).toMatchObject({ "x-amz-meta-by": "link", "x-amz-checksum-crc32": crc32Of("sent") });
 });
 
-test("a host names a bucket, also behind a proxy, and a signature holds for that bucket only", async () => {
+test("the host selects the bucket, even behind a proxy, and a signature is valid only for that bucket", async () => {
   const host = "bucket.localhost:9000";
   const through = async (unsignedHeaders: Record<string, string>) =>
     outcomeOf("GET", "/key", { headers: { host }, unsignedHeaders });
@@ -139,7 +149,7 @@ test("a host names a bucket, also behind a proxy, and a signature holds for that
   expect(await through({ "x-forwarded-host": "other.localhost:9000" })).toBe("403 SignatureDoesNotMatch");
 });
 
-test("a body is asked for only after the signature was found right", async () => {
+test("the body is requested only after the signature has been verified", async () => {
   const { host, port } = new URL(s3.origin);
   const head = (target: string) =>
     `PUT ${target} HTTP/1.1\r\nHost: ${host}\r\nExpect: 100-continue\r\nContent-Length: 1\r\nConnection: close\r\n\r\n`;
@@ -168,7 +178,7 @@ test.each(["S3", "WebDAV", "HTTP"])("%s stores nothing if its secret is ended be
   await expectUnchanged();
 });
 
-test("an SDK's repeat gets the first outcome at any gateway; an equal request without its id is new", async () => {
+test("an SDK's retry gets the first result from any gateway, but an identical request without its id runs again", async () => {
   const second = new S3Client(await http.serveS3({ isSecond: true }), s3.key);
   const call = (id: string) => ({ body: "lock", headers: { "if-none-match": "*", "amz-sdk-invocation-id": id } });
   expect(await outcomeOf("PUT", "/bucket/lock", call("one"))).toBe("200");

@@ -1,11 +1,11 @@
 /**
  * Finds the operation that a request asks for. Only exact matches count, so an unsupported request is never mistaken
- * for a similar one.
+ * for a similar supported request.
  */
 import type { Address } from "./address.ts";
 import { isHeaderInQuery, type S3Headers } from "./headers.ts";
 
-/** The properties by which the request for an operation is recognised. */
+/** The request properties that identify an operation. */
 export interface Route {
   readonly method: string;
   readonly on: "service" | "bucket" | "object";

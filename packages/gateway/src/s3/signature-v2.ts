@@ -26,13 +26,13 @@ export function headerClaimV2(parts: SignedParts, authorization: string, nowMs: 
   return claimOf(parts, { accessKeyId, signature, time: amzDate === undefined ? date : "" });
 }
 
-/** Reads a presigned address. Errors: AccessDenied. */
+/** Reads a presigned URL. Errors: AccessDenied. */
 export function queryClaimV2(parts: SignedParts, nowMs: number): Claim {
   const [accessKeyId, signature, time] = ["AWSAccessKeyId", "Signature", "Expires"].map((name) =>
     parts.address.query.get(name),
   );
   if (accessKeyId === undefined || signature === undefined || time === undefined)
-    throw new S3Error("AccessDenied", "A presigned address needs AWSAccessKeyId, Signature and Expires.");
+    throw new S3Error("AccessDenied", "A presigned URL requires AWSAccessKeyId, Signature and Expires.");
   requireUnexpired(/^\d+$/.test(time) ? Number(time) * 1000 : Number.NaN, nowMs);
   return claimOf(parts, { accessKeyId, signature, time });
 }
@@ -68,8 +68,8 @@ function claimOf(parts: SignedParts, stated: Readonly<Record<"accessKeyId" | "si
 }
 
 /**
- * Returns the canonical resources that the client may have signed. They include every subresource, even those that are
- * newer than this signature version.
+ * Returns the canonical resources that the client may have signed. They include every subresource, even subresources
+ * that Amazon added after Signature Version 2.
  */
 function resourcesOf({ address: { isHostStyle, bucket, key, sentPath, query } }: SignedParts): string[] {
   const words = [...query]
@@ -78,7 +78,7 @@ function resourcesOf({ address: { isHostStyle, bucket, key, sentPath, query } }:
     .map(([name, value]) => (value === "" ? name : `${name}=${value}`));
   const signedQuery = words.length === 0 ? "" : Buffer.from(`?${words.join("&")}`).toString("latin1");
   const path = isHostStyle ? `/${bucket}${sentPath}` : sentPath;
-  // boto3 signs a bucket with a slash that it does not send.
+  // For a bucket, boto3 signs a trailing slash that it does not send.
   const paths = key === "" && !path.endsWith("/") ? [path, `${path}/`] : [path];
   return paths.map((one) => one + signedQuery);
 }

@@ -19,7 +19,7 @@ import {
   type SignedParts,
 } from "./signature.ts";
 
-/** How requests name this version. */
+/** The name of this signature version in requests. */
 export const algorithmV4 = "AWS4-HMAC-SHA256";
 
 const emptySha256 = hash("sha256", "");
@@ -58,13 +58,16 @@ export function headerClaimV4(parts: SignedParts, authorization: string, nowMs: 
   return claimOf(parts, { credential: parsed, time, signedHeaders, signature, contentSha256 });
 }
 
-/** Reads a presigned address. Errors: AuthorizationQueryParametersError, AccessDenied (not valid now). */
+/**
+ * Reads the signature of a presigned URL. Errors: AuthorizationQueryParametersError, AccessDenied (the URL has expired
+ * or is not valid yet).
+ */
 export function queryClaimV4(parts: SignedParts, nowMs: number): Claim {
   const code = "AuthorizationQueryParametersError";
   const { query } = parts.address;
   const required = (name: string): string => {
     const value = query.get(name);
-    if (value === undefined) throw new S3Error(code, `A presigned address needs ${name}.`);
+    if (value === undefined) throw new S3Error(code, `A presigned URL requires ${name}.`);
     return value;
   };
   if (required("X-Amz-Algorithm") !== algorithmV4) throw new S3Error(code, `X-Amz-Algorithm must be ${algorithmV4}.`);
@@ -107,7 +110,10 @@ function parseCredential(text: string, time: string, code: S3ErrorCode): Credent
 
 const basicTime = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 
-/** The header `Date` has HTTP's form, but is signed in the basic form of ISO 8601. */
+/**
+ * Converts a time to the ISO 8601 basic format, in which it is signed. The `Date` header uses the HTTP date format
+ * instead.
+ */
 function basicTimeOf(text: string): string {
   if (basicTime.test(text)) return text;
   const ms = Date.parse(text);
@@ -169,7 +175,9 @@ function requireSigned({ request }: SignedParts, names: readonly string[]): void
   }
 }
 
-/** Proxies remove these headers. If one is signed but missing, it is assumed to have had this value. */
+/**
+ * Proxies remove these headers. If such a header is signed but missing, it is assumed to have had the value given here.
+ */
 const hopByHopValues = new Map([
   ["expect", "100-continue"],
   ["transfer-encoding", "chunked"],
@@ -212,7 +220,7 @@ function chainOf(signingKey: Uint8Array, context: string, seed: string): Signatu
   };
 }
 
-/** The last signing key of each cached S3 key. Deriving one takes four HMACs. */
+/** The most recent signing key of each cached S3 key. It is kept because deriving a signing key takes four HMACs. */
 const signingKeys = new WeakMap<S3Key, { readonly scope: string; readonly bytes: Uint8Array }>();
 
 function signingKeyOf(key: S3Key, scope: string): Uint8Array {

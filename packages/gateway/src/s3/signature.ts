@@ -1,4 +1,4 @@
-/** What both versions of S3's signatures have in common. */
+/** The types and checks that Signature Versions 2 and 4 share. */
 import { timingSafeEqual } from "node:crypto";
 import { minuteMs } from "@holdfast/base";
 import type { S3Key } from "../auth/s3-keys.ts";
@@ -21,7 +21,7 @@ export interface Claim {
   verify(key: S3Key): Payload;
 }
 
-/** What a valid signature says about the body. */
+/** The information about the body that a valid signature covers. */
 export interface Payload {
   /** The SHA-256 in hex, or a word such as `UNSIGNED-PAYLOAD`. */
   readonly contentSha256: string;
@@ -29,13 +29,16 @@ export interface Payload {
   readonly chain?: SignatureChain;
 }
 
-/** Verifies the next signature within a body, each of which covers the one before. Errors: SignatureDoesNotMatch. */
+/**
+ * Verifies the next signature within a body. Each signature also covers the previous signature. Errors:
+ * SignatureDoesNotMatch.
+ */
 export type SignatureChain = (of: "chunk" | "trailer", sha256Hex: string, signature: string) => void;
 
 /** The value that replaces the hash of an unsigned body. */
 export const unsignedPayload = "UNSIGNED-PAYLOAD";
 
-/** How far the clock of a client may be from ours. */
+/** The largest accepted difference between a client's clock and the gateway's clock. */
 export const skewMsMax = 15 * minuteMs;
 
 /** Compares in constant time. */
@@ -47,7 +50,7 @@ export function isSameSignature(expected: string, stated: string): boolean {
 /** The error for a wrong signature. */
 export function wrongSignature(): S3Error {
   const message =
-    "The signature does not match. Nothing was changed. Check the secret access key; a proxy must pass on Host and the path unchanged.";
+    "The signature does not match. Nothing was changed. Check the secret access key. If you use a proxy, it must forward the Host header and the path unchanged.";
   return new S3Error("SignatureDoesNotMatch", message);
 }
 
@@ -55,7 +58,7 @@ export function wrongSignature(): S3Error {
 export function requireRecent(signedAtMs: number, nowMs: number): void {
   if (Number.isNaN(signedAtMs)) throw new S3Error("AccessDenied", "A signed request needs a valid x-amz-date or Date.");
   if (Math.abs(nowMs - signedAtMs) <= skewMsMax) return;
-  const message = `The request's time is more than 15 minutes from the server's, ${new Date(nowMs).toISOString()}. Set the clock.`;
+  const message = `The request time differs by more than 15 minutes from the server time, ${new Date(nowMs).toISOString()}. Correct your clock.`;
   throw new S3Error("RequestTimeTooSkewed", message);
 }
 

@@ -1,4 +1,4 @@
-/** The examples of Amazon's S3 reference and user guide, whose key is no real one. */
+/** Uses the examples in Amazon's S3 reference and user guide. Their key is not a real key. */
 import { expect, test } from "vitest";
 import type { S3Key } from "../auth/s3-keys.ts";
 import type { IncomingMessage } from "../http/exchange.ts";
@@ -44,7 +44,7 @@ test.each([
   expect(parseAddress(host, target, names)).toMatchObject({ bucket, key: objectKey });
 });
 
-test("a signature in the header holds for this request and this time only", () => {
+test("a signature in the header is valid only for its request and its time", () => {
   const headers = {
     range: "bytes=0-9",
     "x-amz-content-sha256": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
@@ -64,7 +64,7 @@ test("a signature in the header holds for this request and this time only", () =
   );
 });
 
-test("a presigned address holds until it expires", () => {
+test("a presigned URL is valid until it expires", () => {
   const target = `/test.txt?X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=${encodeURIComponent(credential)}&X-Amz-Date=20130524T000000Z&X-Amz-Expires=86400&X-Amz-SignedHeaders=host&X-Amz-Signature=aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404`;
   const judge = (afterS: number, sent = target) =>
     codeOf(() => queryClaimV4(partsOf("GET", bucketHost, sent), thenMs + afterS * 1000).verify(key));
@@ -73,7 +73,7 @@ test("a presigned address holds until it expires", () => {
   expect(judge(0, target.replace("86400", "604801"))).toBe("AuthorizationQueryParametersError");
 });
 
-test("signed chunks are verified, however the body is cut", () => {
+test("signed chunks are verified, however the body is split", () => {
   const headers = {
     "content-encoding": "aws-chunked",
     "content-length": "66824",
@@ -104,7 +104,7 @@ test("signed chunks are verified, however the body is cut", () => {
   expect(codeOf(() => decode(`${chunks[0]}${chunks[1]}`))).toBe("IncompleteBody");
 });
 
-test("Signature V2 in a header and in an address, to which no operation can be added", () => {
+test("Signature V2 works in a header and in a URL, and no operation can be added to a signed URL", () => {
   const host = "johnsmith.s3.amazonaws.com";
   const date = "Tue, 27 Mar 2007 19:36:42 +0000";
   const parts = partsOf("GET", host, "/photos/puppy.jpg", { date });

@@ -21,7 +21,7 @@ export function tagsOfHeader(headers: S3Headers): NamedText[] {
   return validTags(tags, objectTagsMax);
 }
 
-/** The tags in a document `Tagging`. Errors: InvalidTag, MalformedXML. */
+/** Parses the tags in a `Tagging` document. Errors: InvalidTag, MalformedXML. */
 export function tagsOfDocument(root: XmlElement, countMax = objectTagsMax): NamedText[] {
   const [set] = childrenNamed(root, "TagSet");
   if (set === undefined) throw malformedXml("it needs a TagSet.");
@@ -33,7 +33,7 @@ function validTags(tags: readonly NamedText[], countMax: number): NamedText[] {
   const refusal = (rule: string) => new S3Error("InvalidTag", `${rule}. Nothing was changed.`);
   if (tags.length > countMax) throw refusal(`At most ${countMax} tags are allowed`);
   if (tags.some(({ name, value }) => name === "" || name.length > keyLengthMax || value.length > valueLengthMax))
-    throw refusal(`A tag has a key of 1 to ${keyLengthMax} characters, and a value of at most ${valueLengthMax}`);
+    throw refusal(`A tag must have a key of 1 to ${keyLengthMax} characters, and a value of at most ${valueLengthMax}`);
   if (new Set(tags.map(({ name }) => name)).size < tags.length) throw refusal("Two tags have the same key");
   return tags.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }

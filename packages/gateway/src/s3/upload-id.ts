@@ -1,6 +1,6 @@
 /**
- * The upload id that clients get ends with the checksum algorithm, so that a part can be hashed without asking the
- * masters.
+ * The upload id that clients receive ends with the name of the checksum algorithm. The gateway can therefore hash a
+ * part without first asking the masters for the algorithm.
  */
 import type { MultipartUpload } from "../fs/uploads/multipart-upload.ts";
 import { parseAlgorithm, type ChecksumAlgorithm } from "./checksums.ts";

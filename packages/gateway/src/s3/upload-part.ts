@@ -15,7 +15,7 @@ import { checksumField, field, sendDocument, sendEmpty, timeField } from "./xml.
 export function partNumberOf(text = ""): number {
   const number = /^\d{1,5}$/.test(text) ? Number(text) : 0;
   if (number >= 1 && number <= partsMax) return number;
-  throw new S3Error("InvalidArgument", `The number of a part is 1 to ${partsMax}. Nothing was changed.`);
+  throw new S3Error("InvalidArgument", `The part number must be from 1 to ${partsMax}. Nothing was changed.`);
 }
 
 /** Stores the body as a part. */
@@ -56,7 +56,10 @@ export async function uploadPartCopy(request: S3Request): Promise<void> {
   sendDocument(response, "CopyPartResult", field("ETag", `"${etag}"`), time, checksumField(checksum));
 }
 
-/** Shares the source's chunks if the range consists of whole ones, and otherwise reads and writes the bytes. */
+/**
+ * Copies a range into a part. If the range consists of whole chunks, the part shares those chunks with the source.
+ * Otherwise the bytes are read and written again.
+ */
 async function copyRange(
   request: S3Request,
   { object, range }: { readonly object: OpenObject; readonly range: ByteRange },
@@ -80,7 +83,7 @@ async function copyRange(
 }
 
 /**
- * Parses the range of a copy. Unlike that of a read, it must name both ends and be within the object. Errors:
+ * Parses the range of a copy. Unlike the range of a read, it must state both ends and be within the object. Errors:
  * InvalidArgument, InvalidRange.
  */
 function copiedRangeOf(text: string | undefined, sizeBytes: number): ByteRange {

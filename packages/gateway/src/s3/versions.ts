@@ -1,4 +1,7 @@
-/** Versioning: a bucket's setting, the list of versions, and how answers name versions and delete markers. */
+/**
+ * Serves a bucket's versioning setting and its list of versions, and sets the response headers for versions and delete
+ * markers.
+ */
 import type { ObjectInfo } from "../fs/bucket.ts";
 import type { StoredFile } from "../fs/write/file-commit.ts";
 import { httpDateOf } from "../http/date-text.ts";
@@ -11,7 +14,7 @@ import { element, field, malformedXml, readDocument, sendDocument, sendEmpty, te
 /** Returns the version that a request names, or undefined for the current one. Errors: InvalidArgument. */
 export function versionIdOf({ address }: S3Request): string | undefined {
   const versionId = address.query.get("versionId");
-  if (versionId === "") throw new S3Error("InvalidArgument", "A version id can't be empty. Nothing was changed.");
+  if (versionId === "") throw new S3Error("InvalidArgument", "A version id cannot be empty. Nothing was changed.");
   return versionId;
 }
 

@@ -1,4 +1,6 @@
-/** Parses and writes S3's XML documents. Elements are matched by name only, because clients differ in the namespace. */
+/**
+ * Parses and writes S3's XML documents. Elements are matched by name only, because clients use different namespaces.
+ */
 import { isHoldfastError } from "@holdfast/base";
 import { isoDateTimeOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
@@ -54,7 +56,7 @@ export function textsOf(parent: XmlElement | undefined, name: string): string[] 
 /** Returns the text of the only child with this name, if there is one. Errors: MalformedXML (there are several). */
 export function textOf(parent: XmlElement | undefined, name: string): string | undefined {
   const texts = textsOf(parent, name);
-  if (texts.length > 1) throw malformedXml(`${name} comes twice.`);
+  if (texts.length > 1) throw malformedXml(`${name} appears twice.`);
   return texts[0];
 }
 

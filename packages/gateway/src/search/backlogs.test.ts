@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Backlogs } from "./backlogs.ts";
 
-test("owners take turns, and one with a new file comes first, however long the batch before took", () => {
+test("owners take turns, and an owner with a new file comes first, however long the previous batch took", () => {
   const backlogs = new Backlogs();
   for (const ownerId of [1, 2, 3]) backlogs.set(ownerId, { text: 0 });
   backlogs.set(4, { text: 1e9, scan: 0 });

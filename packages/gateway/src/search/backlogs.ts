@@ -1,23 +1,24 @@
 import type { Backlog, Step } from "./search-index.ts";
 
-/** An owner with a new file has priority ("is fresh") for this long, counted from when they are first served. */
+/** An owner with a new file ("a fresh owner") has priority for this long, starting when they are first served. */
 const freshMs = 5000;
 /**
- * Without priority, an owner's turn lasts this long, because switching owners restarts the worker process. An owner who
- * still has a backlog cannot regain priority for the same time, so that constant uploads do not starve the others.
+ * The length of a turn among the owners without priority. Turns are long, because switching owners restarts the worker
+ * process. An owner who still has a backlog cannot regain priority for the same length of time, so that constant
+ * uploads do not starve the other owners.
  */
 const turnMs = 20_000;
 
-/** Tracks each owner's remaining work, and chooses whose files are read next. All times are Unix times in ms. */
+/** Tracks each owner's remaining work, and chooses the owner to serve next. All times are Unix times in ms. */
 export class Backlogs {
   /** When each step is due, by owner, in the order of the owners' turns. Owners without work have no entry. */
   readonly #dueAtMs = new Map<number, Backlog["dueAtMs"]>();
-  /** When each owner's priority ends, least recently served first. It is Infinity until the owner is first served. */
-  readonly #freshUntilMs = new Map<number, number>();
+  /** When each fresh owner's priority ends, least recently served first. */
+  readonly #freshUntilMs = new Map<number, number | "notServedYet">();
   readonly #isPaused: (ownerId: number) => boolean;
   #turnEndMs = 0;
 
-  /** Nothing is due for an owner who `isPaused`. */
+  /** No work is due for an owner while `isPaused` returns true for that owner. */
   constructor(isPaused: (ownerId: number) => boolean = () => false) {
     this.#isPaused = isPaused;
   }
@@ -29,7 +30,8 @@ export class Backlogs {
 
   /** Gives priority to an owner who has a new file. */
   markFresh(ownerId: number): void {
-    if (!this.#freshUntilMs.has(ownerId) || !this.has(ownerId, "text")) this.#freshUntilMs.set(ownerId, Infinity);
+    const mayRegainPriority = !this.#freshUntilMs.has(ownerId) || !this.has(ownerId, "text");
+    if (mayRegainPriority) this.#freshUntilMs.set(ownerId, "notServedYet");
   }
 
   has(ownerId: number, step: Step): boolean {
@@ -49,20 +51,34 @@ export class Backlogs {
   /** Chooses the owner for whom a step runs now, and advances the turns. Returns undefined if it is due for nobody. */
   next(step: Step, nowMs: number): number | undefined {
     const isDue = (ownerId: number) => this.#dueAtMsOf(ownerId, step, nowMs) <= nowMs;
+    return this.#nextFresh(isDue, nowMs) ?? this.#nextInTurn(isDue, nowMs);
+  }
+
+  /** Fresh owners are served in rotation, one batch each. */
+  #nextFresh(isDue: (ownerId: number) => boolean, nowMs: number): number | undefined {
     for (const [ownerId, untilMs] of this.#freshUntilMs)
-      if (untilMs + turnMs < nowMs) this.#freshUntilMs.delete(ownerId);
-    const [freshId] = [...this.#freshUntilMs].find(([id, untilMs]) => untilMs >= nowMs && isDue(id)) ?? [];
-    if (freshId !== undefined) {
-      if (this.#freshUntilMs.get(freshId) === Infinity) this.#freshUntilMs.set(freshId, nowMs + freshMs);
-      return moveToEnd(this.#freshUntilMs, freshId);
+      if (untilMs !== "notServedYet" && untilMs + turnMs < nowMs) this.#freshUntilMs.delete(ownerId);
+    for (const [ownerId, untilMs] of this.#freshUntilMs) {
+      const hasPriority = untilMs === "notServedYet" || untilMs >= nowMs;
+      if (!hasPriority || !isDue(ownerId)) continue;
+      if (untilMs === "notServedYet") this.#freshUntilMs.set(ownerId, nowMs + freshMs);
+      return moveToEnd(this.#freshUntilMs, ownerId);
     }
+    return undefined;
+  }
+
+  /** The first due owner has the turn. When the turn is over, that owner gets one last batch and moves to the back. */
+  #nextInTurn(isDue: (ownerId: number) => boolean, nowMs: number): number | undefined {
     const ownerId = [...this.#dueAtMs.keys()].find(isDue);
     if (ownerId === undefined || nowMs < this.#turnEndMs) return ownerId;
     this.#turnEndMs = nowMs + turnMs;
     return moveToEnd(this.#dueAtMs, ownerId);
   }
 
-  /** An owner's scans and retries wait until none of the same owner's texts is due. */
+  /**
+   * Returns Infinity if the step cannot run. An owner's scans and retries wait until the step "text" is no longer due
+   * for that owner.
+   */
   #dueAtMsOf(ownerId: number, step: Step, nowMs: number): number {
     const { [step]: dueAtMs = Infinity, text = Infinity } = this.#dueAtMs.get(ownerId) ?? {};
     const isBehindText = (step === "scan" || step === "retry") && text <= nowMs;

@@ -7,7 +7,10 @@ import { firstStepOf } from "./core/first-step.ts";
 
 /** The most files that the masters look up in one query. */
 const pageFiles = 1000;
-/** After cleaning an index, wait this multiple of the time it took, so that many deletions share one pass. */
+/**
+ * After cleaning an index, the cleaner waits this many times as long as the cleaning took, so that one pass covers many
+ * deletions.
+ */
 const restFactor = 9;
 /** The delay before the words of a replaced version are erased. It grows with the index, which has to be rewritten. */
 const replaced = { bytesPerMs: 100, minMs: 1000, maxMs: 600_000 };
@@ -93,7 +96,8 @@ export class Cleaner {
       (file) => Number(file.ownerId) === ownerId && firstStepOf(file.name, Number(file.sizeBytes)) !== undefined,
     );
     const keptIds = new Set(kept.map(({ entryId }) => Number(entryId)));
-    // Even an empty change reports the backlog, which reveals words that were left to erase before a restart.
+    // The change is sent even if it is empty. Its result includes the backlog, which reveals any words that were still
+    // waiting to be erased before a restart.
     const goneIds = entryIds.filter((entryId) => !keptIds.has(entryId));
     await index.change(ownerId, "remove", goneIds);
     return entryIds[pageFiles - 1];

@@ -5,19 +5,20 @@ type AskIndex = (ownerId: number, after: Rank, limit: number) => Promise<readonl
 
 /** Most pages are full after the first batch. Later batches grow, because a guest may see few of the files. */
 const batch = { firstHits: 250, growth: 2 };
-/** The most hits that the masters judge in one query. */
+/** The maximum number of hits that the masters check in one query. */
 const hitsMax = 20_000;
 
 /**
- * Merges the hits of several owners after a rank into batches, the best first. No hit is fetched twice, and an index is asked
- * again only if a batch reaches beyond what it gave. It ends early if the signal is aborted. Errors: those of `ask`.
+ * Merges several owners' hits after a rank into batches, best first. No hit is fetched twice, and an index is queried
+ * again only if a batch reaches beyond the hits that it has already returned. Stops early if the signal is aborted.
+ * Errors: the errors of `ask`.
  */
 export async function* hitBatches(
   ask: AskIndex,
   request: { readonly ownerIds: Iterable<number>; readonly after: Rank; readonly signal: AbortSignal },
 ): AsyncGenerator<Hit[]> {
   const { ownerIds, after, signal } = request;
-  /** For each owner who may have more hits, the last one that was fetched. */
+  /** The last fetched hit of each owner who may have more hits. */
   const lastOf = new Map([...ownerIds].map((ownerId) => [ownerId, after]));
   let fetched: Hit[] = [];
   for (let limit = batch.firstHits; !signal.aborted; limit = Math.min(batch.growth * limit, hitsMax)) {

@@ -22,15 +22,17 @@ import { readBatch } from "./text-reader.ts";
 
 type ChangedFile = IndexedFile & { readonly ownerId: number };
 
-/** If more changed files than this are waiting, they are forgotten, and a walk finds them again. */
+/** If more changed files than this are waiting, they are dropped, and a walk through all files finds them again. */
 const changedMax = 20_000;
+/** The longest pause of each job while the gateway is busy. */
+const restMsMax = { noting: 1000, reading: 1500, readingSlowly: 30_000, scanning: 120_000 };
 /** While files change, the free disk space is checked this often. */
 const roomIntervalMs = 5000;
 
 /**
- * Keeps a gateway's search index up to date (ADR 69). It follows the change feed, and walks through all files at
- * startup and whenever it may have missed a change. Both only note a file in its owner's index. Separate jobs then
- * extract its text.
+ * Keeps a gateway's search index up to date (ADR 69). It follows the change feed. It also walks through all files at
+ * startup and whenever it may have missed a change. The feed and the walk only record a file in its owner's index, and
+ * separate jobs then extract the file's text.
  */
 export class Indexer {
   readonly index: SearchIndex;
@@ -55,7 +57,9 @@ export class Indexer {
   #isOpen = false;
   /** See `SearchIndex.checkRoom`. */
   #ownerBytesMax = Infinity;
-  /** The owners whose files are skipped for lack of room, until a walk makes up for it. */
+  /**
+   * The owners that have files which were skipped for lack of disk space. A walk adds those files once there is space.
+   */
   readonly #fullOwnerIds = new Set<number>();
   #hasOcr = false;
   #roomDueAtMs = 0;
@@ -68,10 +72,10 @@ export class Indexer {
     this.#deps = { ...deps, signal: this.#stopping.signal };
     this.#cleaner = new Cleaner(this.#deps);
     this.#scrubbing = createScrubber(this.#deps, () => this.#isOpen);
-    this.#noting = backgroundWork(this.#deps, 1000, () => this.#noteSome());
-    this.#reading = backgroundWork(this.#deps, 1500, () => this.#readSome(["text"]));
-    this.#readingSlowly = backgroundWork(this.#deps, 30_000, () => this.#readSome(["slow"]));
-    this.#scanning = backgroundWork(this.#deps, 120_000, () =>
+    this.#noting = backgroundWork(this.#deps, restMsMax.noting, () => this.#noteSome());
+    this.#reading = backgroundWork(this.#deps, restMsMax.reading, () => this.#readSome(["text"]));
+    this.#readingSlowly = backgroundWork(this.#deps, restMsMax.readingSlowly, () => this.#readSome(["slow"]));
+    this.#scanning = backgroundWork(this.#deps, restMsMax.scanning, () =>
       this.#readSome(this.#hasOcr ? ["retry", "scan"] : ["retry"]),
     );
     deps.feed.listen((message) => this.#onMessage(message));
@@ -81,16 +85,16 @@ export class Indexer {
     deps.metrics.beforeRender(() => {
       const isFull = this.#ownerBytesMax < Infinity;
       const waitingCount = this.#backlogs.count("text", "slow");
-      setGauge("index_full", "1 while the search index has no room for more files of its largest owners.", isFull);
+      setGauge("index_full", "1 while the search index is too full to add more files for its largest owners.", isFull);
       setGauge("index_walking", "1 while the search index is compared with all files.", this.#walk !== undefined);
       setGauge("owners_waiting", "Owners with files whose text has yet to be read.", waitingCount);
     });
   }
 
   /**
-   * Returns whether the index can be complete for these owners. While it is "walking", it may lack files that it has
-   * not seen yet. When it is "full", it skips files for lack of space. It also triggers a check of the disk if one is
-   * due.
+   * Returns the state of the index for these owners. "following" means that the index keeps up with all changes. While
+   * it is "walking", it may lack files that the walk has not reached. When it is "full", it skips files for lack of
+   * space. The call also triggers a check of the free disk space if that check is due.
    */
   stateFor(ownerIds: ReadonlySet<number>): "following" | "walking" | "full" {
     this.#watchRoom();
@@ -121,7 +125,7 @@ export class Indexer {
     return [this.#noting, this.#reading, this.#readingSlowly, this.#scanning, this.#cleaner.work, this.#scrubbing];
   }
 
-  /** This runs for every change in the cluster, so it only takes notes in memory. */
+  /** This runs for every change in the cluster, so it only records the changes in memory. */
   #onMessage({ isReset, changes }: WatchResponse): void {
     if (isReset) this.#compareAll();
     if (changes.length === 0) return;
@@ -160,7 +164,7 @@ export class Indexer {
       versionId: Number(file.versionId),
       ownerId: Number(file.ownerId),
       extension: extensionOf(file.name),
-      // A view would keep the whole message in memory.
+      // The hash is copied, because a view would keep the whole message in memory.
       sha256: file.sha256.slice(),
       step,
     };
@@ -181,7 +185,10 @@ export class Indexer {
     if (this.#deps.clock.monotonicMs() >= this.#roomDueAtMs) this.#noting.wake();
   }
 
-  /** Whether an owner's index takes no more files. If so, the owner is remembered until there is room again. */
+  /**
+   * Whether an owner's index is too large to accept more files. If so, the owner stays marked as full until there is
+   * free space again.
+   */
   #checkFull(ownerId: number): boolean {
     if (this.index.sizeBytesOf(ownerId) >= this.#ownerBytesMax) this.#fullOwnerIds.add(ownerId);
     return this.#fullOwnerIds.has(ownerId);
@@ -197,7 +204,7 @@ export class Indexer {
     if (resumedIds.length > 0) this.#beginWalk();
   }
 
-  /** Notes what has changed, and one page of the walk. */
+  /** Records the changed files and one page of the walk in the index. Returns the time until more work is due. */
   async #noteSome(): Promise<number> {
     const { masters, feed, thumbnails, signal } = this.#deps;
     const list = (afterEntryId: bigint) =>

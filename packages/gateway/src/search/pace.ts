@@ -1,6 +1,6 @@
 import type { Clock } from "@holdfast/runtime";
 
-/** The gateway counts as busy from this number of requests and changes within one window. */
+/** The gateway counts as busy once one time window has this many requests and changes. */
 const busyCount = 40;
 const windowMs = 1000;
 

@@ -5,14 +5,15 @@ import type { ScrubPosition } from "./search-index.ts";
 
 /** The pause between two passes is a multiple of the duration of a pass, and has a minimum. */
 const pause = { factor: 3, minMs: hourMs };
-/** A pass rests this many times as long as each step took. */
+/** After each step, the scrubber pauses this many times as long as the step took. */
 const restFactor = 19;
-/** The rest is limited, because a long step has mostly waited for the index process. */
+/** The pause is capped, because a long step has spent most of its time waiting for the index process. */
 const restMsMax = 2000;
 
 /**
- * Periodically verifies the index of every owner, because SQLite has no checksums and a flipped bit can hide a word. The
- * index deletes a file that fails, and the indexer then rebuilds it. Wake it when the index has been opened.
+ * Creates the job that periodically verifies every owner's index, because SQLite has no checksums and a flipped bit can
+ * hide a word. An index file that fails the check is deleted, and the indexer then rebuilds it. Wake the job once the
+ * index is open.
  */
 export function createScrubber(deps: WorkDeps, isOpen: () => boolean): OnDemandWork {
   const { index, clock, metrics } = deps;

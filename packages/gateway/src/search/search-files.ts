@@ -21,6 +21,8 @@ import type { Step, Version } from "./search-index.ts";
  * text hits, with the score in the bits above the entry id.
  */
 const firstHitCursor = 2n ** 63n;
+/** A name search with this cursor matches nothing, because no entry id is below 1. */
+const afterLastNameCursor = 1n;
 const idBits = 53n;
 const defaultLimit = 50;
 const beforeAll: Rank = { score: scoreMax + 1, entryId: 0 };
@@ -31,7 +33,7 @@ interface Search {
   readonly requester: Requester;
   readonly request: SearchRequest;
   readonly query: TextQuery;
-  /** The caller, and all who share something with them. */
+  /** The caller and every owner who shares something with the caller. */
   readonly ownerIds: ReadonlySet<number>;
 }
 
@@ -43,9 +45,9 @@ export async function searchFiles(
 ): Promise<SearchResponse & { readonly indexState: IndexState }> {
   const isForFolders = request.filter?.kinds.join() === "folder";
   const query = request.isNamesOnly || request.allowsTypos || isForFolders ? undefined : parseTextQuery(request.text);
-  // After the last page of names, the masters only validate the request: cursor 1 matches nothing, as no id is below 1.
+  // After the last page of names, the masters only validate the request.
   const byName = () =>
-    requester.query("search", request.cursor < firstHitCursor ? request : { ...request, cursor: 1n });
+    requester.query("search", request.cursor < firstHitCursor ? request : { ...request, cursor: afterLastNameCursor });
   if (query === undefined) return { ...(await byName()), indexState: IndexState.UNSPECIFIED };
   if (indexer === undefined) return { ...(await byName()), indexState: IndexState.OFF };
   const names = await byName();
@@ -53,12 +55,13 @@ export async function searchFiles(
     const { shares } = await requester.query("listHeldShares", {});
     const ownerIds = new Set([requester.caller.userId, ...shares.map(({ ownerId }) => ownerId)].map(Number));
     const search = { indexer, requester, request, query, ownerIds };
-    // This comes first, so that a file which is read meanwhile counts as waiting, or is found.
+    // The state is read before the hits. A file that is indexed in the meantime is then either reported as waiting or
+    // found.
     const indexState = await stateOf(search);
     const page = await (request.order === undefined ? rankedPage(search, names) : sortedPage(search, names));
     return { ...page, entries: await withExcerpts(search, page.entries, names), indexState };
   } catch (error) {
-    // The index has failed and is being rebuilt. Names are still found.
+    // The index has failed and is being rebuilt. Files can still be found by name.
     if (!isHoldfastError(error, "unavailable")) throw error;
     return { ...names, indexState: IndexState.FILLING };
   }
@@ -107,7 +110,7 @@ async function rankedPage(search: Search, names: SearchResponse): Promise<Search
   const page = { ...names, entries: [...names.entries] };
   let last = cursor < firstHitCursor ? beforeAll : rankOf(cursor);
   for await (const hits of hitsAfter(search, last)) {
-    // One more than fits tells whether there is another page.
+    // Requesting one extra hit shows whether another page follows.
     const judged = await judge(search, hits, { exceptText, limit: limit + 1 - page.entries.length });
     const ranks = new Map(hits.map((hit) => [BigInt(hit.entryId), hit]));
     for (const found of judged.entries) {

@@ -28,9 +28,9 @@ export interface IndexedFile extends Version {
  */
 export type Step = "text" | "slow" | "scan" | "retry";
 
-/** A file whose step is due. */
+/** A file that is due for its next step. */
 export interface DueFile extends Version {
-  /** A file of the same owner with the same content has been read. */
+  /** Whether another file with the same owner and content (a twin) has already been read. */
   readonly hasTwin: boolean;
 }
 
@@ -60,7 +60,7 @@ export interface ScrubPosition {
   readonly tokenOffset: number;
 }
 
-/** The questions to one owner's index. */
+/** The queries on one owner's index. */
 export interface IndexQueries {
   hits(request: HitsRequest): Hit[];
   /**
@@ -94,11 +94,13 @@ export interface IndexChanges {
   remove(entryIds: readonly number[]): void;
 }
 
-/** What a search index tells its user. */
+/** The events that a search index reports. */
 export interface IndexListener {
-  /** After each change of an owner's index. */
+  /** Called after each change of an owner's index. */
   onBacklog(ownerId: number, backlog: Backlog): void;
-  /** An owner's index was damaged, had vanished, or had to make room. It is empty now. */
+  /**
+   * Called when an owner's index has been emptied because it was damaged, was missing, or was deleted to free up space.
+   */
   onLost(ownerId: number): void;
 }
 
@@ -106,7 +108,7 @@ export interface IndexListener {
 export interface SearchIndex {
   /** Opens the index, and deletes indexes of other clusters or format versions. Call it before any other method. */
   open(clusterId: string, listener: IndexListener): Promise<void>;
-  /** The owners who have an index. Only these may be asked. */
+  /** The owners who have an index. `ask` accepts only these owners. */
   ownerIds(): ReadonlySet<number>;
   /** Returns the size of an owner's index on disk, or 0 if the owner has none. */
   sizeBytesOf(ownerId: number): number;
@@ -122,11 +124,15 @@ export interface SearchIndex {
     name: N,
     request: Parameters<IndexChanges[N]>[0],
   ): Promise<void>;
-  /** Overwrites the words of what was removed. It rewrites the owner's index, and deletes it if it is empty. */
+  /**
+   * Erases the words of removed files from the disk. This rewrites the owner's index, and deletes the index if it is
+   * empty.
+   */
   erase(ownerId: number): Promise<void>;
   /**
-   * Returns the size in bytes up to which the index of one owner may grow. It is Infinity while there is room, an equal share
-   * when the index is full, and 0 when the disk is. If the index is far too large, its largest parts are deleted.
+   * Returns the size in bytes up to which one owner's index may grow. The result is Infinity while there is free space,
+   * an equal share of the limit when the index is full, and 0 when the disk is full. If the index is far over its
+   * limit, the largest owners' indexes are deleted.
    */
   checkRoom(): Promise<number>;
   stop(): Promise<void>;

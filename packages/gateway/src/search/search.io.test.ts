@@ -17,7 +17,10 @@ afterAll(() => edge.stop());
 const patiently = { timeout: 20_000, interval: 20 };
 const namesOf = ({ entries }: SearchResponse) => entries.map(({ entry }) => entry?.name);
 const execute = (caller: Caller) => new Requester(edge.masters, caller, edge.scope()).execute;
-/** FTS5 leaves out the letters that a word shares with the one before, so these words differ in their first. */
+/**
+ * Returns the words that appear in the index files. FTS5 omits the prefix that a word shares with the previous word, so
+ * the words must have different first letters.
+ */
 async function onDisk(...words: string[]): Promise<string[]> {
   const files = [...(await edge.indexFiles()).values()];
   return words.filter((word) => files.some((bytes) => bytes.includes(word.slice(1))));
@@ -78,7 +81,7 @@ test("each content is read once, scans last, and only current versions outside t
   expect(await edge.names("badger")).toEqual(["renamed.txt"]);
 });
 
-test("slow documents make way for a new one, and count as waiting until they are read", async () => {
+test("slow documents are postponed for a new document, and count as waiting until they are read", async () => {
   for (const name of ["slow1.txt", "slow2.txt"]) {
     edge.slowNames.add(name);
     await edge.write(name, "sloth");
@@ -91,7 +94,7 @@ test("slow documents make way for a new one, and count as waiting until they are
   expect(await edge.names("sloth")).toEqual(["quick.txt", "slow2.txt", "slow1.txt"]);
 });
 
-test("words leave the disk with a deleted file, a deleted folder and an emptied trash", async () => {
+test("words are erased from the disk when a file or folder is deleted or the trash is emptied", async () => {
   const words = ["xquokka", "ywombat", "zplatypus"] as const;
   const folderIds = [await edge.mkdir("purged"), await edge.mkdir("emptied")] as const;
   const entryId = await edge.write("one.txt", words[0]);
@@ -111,7 +114,7 @@ test("words leave the disk with a deleted file, a deleted folder and an emptied 
   }
 });
 
-test("the words of a deleted version leave the disk", async () => {
+test("the words of a deleted version are erased from the disk", async () => {
   const entryId = await edge.write("draft.txt", "xechidna");
   const { versionId } = must((await edge.api().getEntry({ entryId })).entry, "made");
   await edge.names("xechidna");
@@ -120,7 +123,7 @@ test("the words of a deleted version leave the disk", async () => {
   await expect.poll(() => onDisk("xechidna"), patiently).toEqual([]);
 });
 
-test("a file that its owner can't open, as below a delete marker, is not tried for ever", async () => {
+test("a file that its owner cannot open, such as one below a delete marker, is not retried forever", async () => {
   const { index } = must(edge.gateway.indexer, "it is on");
   const [ownerId, entryId] = [Number(edge.caller.userId), 1e9];
   const late = { entryId, versionId: 1, extension: "txt", sha256: new Uint8Array(), step: "text" } as const;
@@ -200,7 +203,7 @@ test("after a restore from a backup, the words are those of the backup", async (
   expect(await edge.names("xokapi")).toEqual([]);
 });
 
-test("an index that is full says so, and takes only the files of owners who use less than their share", async () => {
+test("a full index reports that it is full, and accepts only files of owners who use less than their share", async () => {
   const small = await startSearchingGateway(150_000);
   try {
     await small.write("large.txt", Array.from({ length: 20_000 }, (_, number) => `w${number}`).join(" "));

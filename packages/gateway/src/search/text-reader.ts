@@ -17,8 +17,8 @@ import type { WorkDeps } from "./background-work.ts";
 import type { DueFile, Reading, Step } from "./search-index.ts";
 
 /**
- * For how long a batch starts new files, how many it opens at a time, and how many it takes at most. The workers read
- * one file while the others are being opened.
+ * The limits of a batch: how long it keeps starting files, how many files it opens at a time, and how many it reads in
+ * total. The workers read one file while the other files are being opened.
  */
 const batches = {
   quiet: { durationMs: 500, concurrency: 3, limit: 256 },
@@ -33,19 +33,20 @@ const refetchMs = { unavailable: minuteMs, lost: hourMs };
 /** The workers remember for a day that a file ran out of time or memory, so the retry comes later. */
 const retryMs = 25 * hourMs;
 
-/** Whose files are read, and how. */
+/** Describes a batch: the owner of its files, and the step to run on them. */
 export interface Batch {
   readonly ownerId: number;
   readonly step: Step;
   /** Receives the ids of the files that are being read. The caller removes those that change meanwhile. */
   readonly unchangedIds: Set<number>;
-  /** Whether files that this batch does not know of wait for the step "text". */
+  /** Whether files outside this batch are waiting for the step "text". */
   readonly areOthersWaiting: () => boolean;
 }
 
 /**
- * Runs a step for an owner's newest due files, and stores the results. A file that holds up others ends the batch, and
- * is postponed to the step "slow". Errors: those of the index, and those of the files if none could be read.
+ * Runs a step for an owner's newest due files, and stores the results. A file that delays other files ends the batch,
+ * and is postponed to the step "slow". Errors: the errors of the index, and the first file's error if no file could be
+ * read.
  */
 export async function readBatch(deps: WorkDeps, batch: Batch): Promise<void> {
   const { ownerId, step, unchangedIds } = batch;
@@ -80,7 +81,7 @@ export async function readBatch(deps: WorkDeps, batch: Batch): Promise<void> {
   };
   const ends = await Promise.allSettled(Array.from({ length: concurrency }, readSome));
   ending.release();
-  // A file that was not found may be back by now. It stays due.
+  // A file that was not found but has changed since then may have been restored, so it stays due.
   const settled = readings.filter(({ entryId, isGone }) => unchangedIds.delete(entryId) || isGone !== true);
   await index.change(ownerId, "store", settled);
   const help = "Files that were read for the search index.";
@@ -142,7 +143,7 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
     return resultOf(outcome, step, clock.wallMs());
   } catch (error) {
     if (signal.aborted || !isHoldfastError(error)) throw error;
-    // One file that can't be read must not hold up the others.
+    // An unreadable file is postponed, so that it does not delay the other files.
     const isLost = error.kind === "dataLoss" && step !== "scan";
     return {
       next: {
@@ -172,8 +173,8 @@ function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
 }
 
 /**
- * Returns a caller for the owner. The masters give it only that owner's files, so no text reaches another owner's
- * index.
+ * Returns a caller that acts as the owner. The masters give this caller only the owner's files, so no text can reach
+ * another owner's index.
  */
 function ownerAsCaller(ownerId: number): Caller {
   return {

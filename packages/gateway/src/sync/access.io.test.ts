@@ -1,4 +1,4 @@
-/** A wrong permission letter makes a sync program delete or overwrite its user's files. */
+/** Tests the permission letters. A wrong letter makes a sync client delete or overwrite its user's files. */
 import { Role } from "@holdfast/proto/model/v1/model";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -54,13 +54,13 @@ const letters = {
   [`${shared}/team/file`]: "SRGDNVW",
 };
 
-test("the letters of every kind of place are the same in a listing and when it is asked for alone", async () => {
+test("an item's permission letters are the same in a listing and when it is requested alone", async () => {
   expect(await ann.property("oc:permissions")).toEqual(letters);
   for (const [path, expected] of Object.entries(letters))
     expect(await ann.property("oc:permissions", path, { Depth: "0" })).toEqual({ [path]: expected });
 });
 
-test("an app password has the letters of its limits", async () => {
+test("the permission letters reflect the limits of an app password", async () => {
   const reader = await (await ann.withPassword({ isReadOnly: true })).property("oc:permissions");
   expect(new Set(Object.values(reader))).toEqual(new Set(["G", "SG"]));
   const limitedTo = async (path: string) =>
@@ -139,7 +139,7 @@ test("a change of content or of a role changes the ETag of the root and of all f
   }
 });
 
-test.each(Object.entries(letters))("what is allowed at %s is what %s says", async (path, expected) => {
+test.each(Object.entries(letters))("the operations allowed at %s match the letters %s", async (path, expected) => {
   const address = ann.root + encodeURI(path).replace(/\/$/, "");
   const uploadTo = async (Destination: string): Promise<boolean> => {
     const folder = `/remote.php/dav/uploads/${ann.id}/${crypto.randomUUID()}`;
@@ -167,7 +167,7 @@ test("a form on another site shares nothing with an app password that the browse
   expect(await ann.status("POST", address, { headers: { Origin: "null", "OCS-APIRequest": "true" } })).toBe(200);
 });
 
-test("only an app password opens an address, and one that may only read changes nothing", async () => {
+test("every route requires an app password, and a read-only app password changes nothing", async () => {
   const [file, upload] = [`${ann.root}/own/file`, `/remote.php/dav/uploads/${ann.id}/open`];
   await ann.status("MKCOL", upload);
   const changes = [
@@ -191,7 +191,7 @@ test("only an app password opens an address, and one that may only read changes 
   expect(await statusesOf(await ann.withPassword({ isReadOnly: true }), changes)).toEqual([403]);
 });
 
-test("only ownCloud's client sees a placeholder for an ended share, and is told to ignore its path", async () => {
+test("only ownCloud's client sees a placeholder for a removed share, and is told to ignore its path", async () => {
   const [owner, guest] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
   await owner.store("/Plans (v1.2)/file", "a");
   await owner.share("/Plans (v1.2)", guest);

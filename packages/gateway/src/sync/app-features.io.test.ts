@@ -78,7 +78,7 @@ describe("search", () => {
     ]);
   });
 
-  test("favourites are the page's stars", async () => {
+  test("favourites are the same as stars in the web app", async () => {
     for (const path of ["/a/1", "/2"]) await ann.store(path, "x");
     const patch = (path: string, change: string, account = ann) =>
       account.status("PROPPATCH", ann.root + path, {
@@ -144,7 +144,7 @@ describe("sharing", () => {
   const change = ({ id }: Share, form: Record<string, string>) => callOcs<Share>(ann, `PUT ${shares}/${id}`, form);
   const listed = async (query = "", account = ann) => (await callOcs<Share[]>(account, `GET ${shares}${query}`)).data;
 
-  test("a link is made, listed, changed and removed, in XML and JSON", async () => {
+  test("a public link is created, listed, changed and revoked, in XML and JSON", async () => {
     await ann.store("/Trip/a.txt", "text");
     const body = "path=%2FTrip%2Fa.txt&shareType=3&shareWith=";
     const xml = await (await ann.send("POST", `/ocs/v2.php/${shares}`, { body })).text();
@@ -175,7 +175,7 @@ describe("sharing", () => {
     expect([await visit("secret"), await listed()]).toEqual([404, []]);
   });
 
-  test("a link becomes upload-only under its id and address, and never goes back", async () => {
+  test("a link keeps its id and URL when it becomes upload-only, and cannot be changed back", async () => {
     await ann.store("/Inbox/a.txt", "text");
     const { data: link } = await share({ path: "Inbox", shareType: "3" });
     const download = async () => (await fetch(`${link.url}/download`, { method: "HEAD" })).ok;
@@ -190,7 +190,7 @@ describe("sharing", () => {
     expect((await share({ path: "Inbox", shareType: "3", permissions: "15" })).meta.statuscode).toBe(400);
   });
 
-  test("the administrators' policy is announced, and holds", async () => {
+  test("the link policy is announced and enforced", async () => {
     const admin = clientOf(edge, LinkAdminService, (await edge.signIn()).token);
     const setPolicy = (policy: object) => admin.setLinkPolicy({ policy });
     onTestFinished(async () => void (await setPolicy({})));
@@ -202,7 +202,7 @@ describe("sharing", () => {
     expect((await share({ path: "/a", shareType: "3" })).meta.message).toMatch(/requires a password/);
   });
 
-  test("people are found by their whole address only, and get no more than was asked", async () => {
+  test("users are found only by their full e-mail address, and get no more access than was requested", async () => {
     await ann.store("/Plans/a", "x");
     const find = async (text: string) =>
       (await callOcs(ann, `GET apps/files_sharing/api/v1/sharees?search=${encodeURIComponent(text)}`)).data;
@@ -227,7 +227,7 @@ describe("sharing", () => {
     expect((await callOcs(bob, `DELETE ${shares}/${link.id}`)).meta.statuscode).toBe(404);
   });
 
-  test("nothing here takes another account, or an app password with limits, beyond its reach", async () => {
+  test("no route gives another account or a restricted app password more access than it has", async () => {
     for (const path of ["/Frame/a", "/canary.jpg", "/canary.jpg", "/canary-gone"])
       await ann.store(path, path + Math.random());
     const [fileId, goneId, folderId] = [await idOf("/canary.jpg"), await idOf("/canary-gone"), await idOf("/Frame")];

@@ -1,4 +1,4 @@
-/** The properties by which the apps show stars, thumbnails and shares. */
+/** The WebDAV properties that the apps use to show stars, thumbnails and shares. */
 import { roles } from "@holdfast/base";
 import { permissionsIn } from "../fs/permissions.ts";
 import type { LiveProperty, Resource, WritableProperty } from "../webdav/dialect.ts";
@@ -7,7 +7,10 @@ import { isTrue } from "./parameters.ts";
 import { hasPreview, photoSizeProperty } from "./pictures.ts";
 import { permissionsOfRole, shareTypes } from "./share-settings.ts";
 
-/** A favourite is a star. To remove it, iOS sets the property to 0 and Android removes the property. */
+/**
+ * The apps call a starred item a favourite. To remove the star, iOS sets the property to 0 and Android removes the
+ * property.
+ */
 export const writableFavourite: WritableProperty = {
   name: "oc:favorite",
   parse: (text) => async (files, at) => files.lists.setStar((await files.stat(at)).entry.entryId, isTrue(text)),

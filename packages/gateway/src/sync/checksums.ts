@@ -1,6 +1,6 @@
 /**
- * The checksums that sync clients are shown. Without one, a desktop client assumes that two files with the same size and
- * modification time are equal, and both sides keep their own content forever.
+ * The checksums that are shown to sync clients. Without a checksum, a desktop client assumes that two files with the
+ * same size and modification time are equal, so the client and the server keep different content forever.
  */
 import { toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -15,12 +15,16 @@ import { isDesktopClient, isRclone } from "./clients.ts";
 const waitMsMax = 5000;
 
 /**
- * Shown to desktop clients until a file's checksum is known. No content has this value, so a client that has its own copy
- * downloads the file and compares the bytes. Downloads are verified by the `OC-Checksum` header, which never contains it.
+ * The placeholder that desktop clients see until a file's checksum is known. No content has this checksum, so a client
+ * that already has the file downloads it and compares the bytes. Downloads are verified with the `OC-Checksum` header,
+ * which never contains the placeholder.
  */
 const pendingChecksum = "ADLER32:pending";
 
-/** Returns the checksums that came with the file if clients compare one of them, or else its SHA-256 if that is known. */
+/**
+ * Returns the checksums that were uploaded with the file, if they include an algorithm that clients compare. Otherwise
+ * adds the file's SHA-256, or returns undefined if the SHA-256 is not known yet.
+ */
 export function checksumsOf({ clientChecksums = "", sha256 }: Entry): string | undefined {
   if (/(^| )(SHA1|SHA256|MD5):/.test(clientChecksums)) return clientChecksums;
   return sha256.length === 0 ? undefined : `SHA256:${toHex(sha256)} ${clientChecksums}`.trim();

@@ -1,7 +1,10 @@
-/** The names that clients give the chunks of an upload: numbers from 0 or 1, byte offsets, or ranges "FROM-TO". */
+/**
+ * Clients name the chunks of an upload with numbers from 0 or 1, with byte offsets, or with ranges ("FROM-TO"). "Chunk"
+ * is the sync protocol's word for what the rest of Holdfast calls a piece of an upload.
+ */
 import { DavError } from "../webdav/errors.ts";
 
-/** A chunk that is stored. */
+/** A chunk that the server has received. */
 export interface StoredChunk {
   readonly name: string;
   readonly number: bigint;
@@ -16,7 +19,8 @@ export function chunkNumberOf(name: string): number | undefined {
 
 /**
  * Throws 400 unless the chunks, sorted by number, make up a whole file. If the total size is stated, plain numbers may
- * have gaps. Otherwise a gap means that a chunk is missing.
+ * have gaps. Otherwise a gap means that a chunk is missing. The end of a range is ignored, because the stored length is
+ * used instead.
  */
 export function requireWholeFile(chunks: readonly StoredChunk[], totalBytes: number | undefined): void {
   let offsetBytes = 0n;
@@ -29,13 +33,16 @@ export function requireWholeFile(chunks: readonly StoredChunk[], totalBytes: num
     offsetBytes += lengthBytes;
   }
   if (totalBytes !== undefined && BigInt(totalBytes) !== offsetBytes)
-    throw incomplete(`The chunks have ${offsetBytes} bytes, but OC-Total-Length says ${totalBytes}.`);
-  if (totalBytes === undefined && chunks.length === 0) throw incomplete("The upload has no chunk.");
+    throw incomplete(`The chunks have ${offsetBytes} bytes, but OC-Total-Length is ${totalBytes}.`);
+  if (totalBytes === undefined && chunks.length === 0) throw incomplete("The upload has no chunks.");
   const areRanges = chunks.some(({ name }) => name.includes("-"));
-  if (!areOffsets && (areRanges || (!areConsecutive && totalBytes === undefined)))
-    throw incomplete("The names of the chunks leave a gap, or overlap.");
+  const areSerialNumbers = !areRanges && (areConsecutive || totalBytes !== undefined);
+  if (!areOffsets && !areSerialNumbers) throw incomplete("The chunk names leave a gap or overlap.");
 }
 
 function incomplete(reason: string): DavError {
-  return new DavError(400, `${reason} No file was stored. The chunks are kept: send what is missing.`);
+  return new DavError(
+    400,
+    `${reason} No file was stored. The uploaded chunks are kept, so you can send the missing chunks and try again.`,
+  );
 }

@@ -1,4 +1,4 @@
-/** The differences between sync clients that need different answers. Clients are recognised by their `User-Agent`. */
+/** Describes how sync clients differ in the responses that they need. Clients are recognised by their `User-Agent`. */
 import { header, type IncomingMessage } from "../http/exchange.ts";
 
 type Client =
@@ -27,11 +27,10 @@ export function isRclone(request: IncomingMessage): boolean {
 }
 
 /**
- * Adapts an error status so that this client retries soon after a temporary failure. A desktop client retries within the
- * same run only after 423, and a phone uploads a photo again only after 503.
- *
- * A refused DELETE becomes 404 for ownCloud's client, which then forgets the folder and later downloads it again. After 403
- * it would keep trying, and would delete the contents one by one as soon as one of them changed.
+ * Adapts an error status so that this client retries soon after a temporary failure. A desktop client retries within
+ * the same run only after 423, and a phone uploads a photo again only after 503. For ownCloud's client, a refused
+ * DELETE becomes 404, so that the client forgets the folder and later downloads it again. After 403 the client would
+ * keep trying, and would delete the folder's items individually as soon as any of them changed.
  */
 export function statusForClient(status: number, request: IncomingMessage): number {
   // Clients treat a failed listing the same way whatever its status is.
@@ -42,16 +41,17 @@ export function statusForClient(status: number, request: IncomingMessage): numbe
 }
 
 /**
- * Whether the client uploads only finished files, never the intermediate steps of an application's save. A file such as
- * "notes.tmp" then belongs to the user and needs versions and the trash, and every deletion is the user's own.
+ * Whether the client uploads only finished files, never the intermediate steps of an application's save. For such a
+ * client, a file like "notes.tmp" is a real user file that needs versions and the trash, and every deletion was made by
+ * the user.
  */
 export function sendsOnlyResults(request: IncomingMessage): boolean {
   return isDesktopClient(request) || identify(request).kind === "phone";
 }
 
 /**
- * Whether an upload without a condition means that the client believes the name to be free. Desktop clients send `If-Match`
- * whenever they replace a file, but no condition for a new one.
+ * Whether an upload without a condition means that the client expects the name to be unused. Desktop clients send
+ * `If-Match` whenever they replace a file, but send no condition for a new file.
  */
 export function expectsFreeName(request: IncomingMessage): boolean {
   return isDesktopClient(request);
@@ -73,8 +73,9 @@ export function modifiedAtMsFor(request: IncomingMessage): (atMs: bigint) => big
 }
 
 /**
- * Whether the client may delete new local files in a folder that it is told it can't add to. Nextcloud's desktop program
- * 3.16 does (nextcloud/desktop #10099); 3.7 and ownCloud's don't. Releases that were not tried count as if they did.
+ * Whether the client may delete new local files in a folder that the server reports as read-only. Nextcloud's desktop
+ * client 3.16 does this (nextcloud/desktop #10099), while 3.7 and ownCloud's client do not. The untested Nextcloud
+ * releases after 3.7 are assumed to do it.
  */
 export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
   const client = identify(request);
@@ -90,8 +91,8 @@ export function emptiesWhatItMayNotDelete(request: IncomingMessage): boolean {
 }
 
 /**
- * Whether the client deletes unsent files in the subfolders of a folder that has disappeared from the server. ownCloud's
- * desktop client does. It leaves the folder alone if that is still listed, but cannot be opened.
+ * Whether the client deletes files that it has not uploaded yet when a folder above them disappears from the server.
+ * ownCloud's desktop client does this, but it leaves a folder alone that is still listed and merely cannot be opened.
  */
 export function deletesUnsentFiles(request: IncomingMessage): boolean {
   return identify(request).kind === "owncloudDesktop";

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { SyncAccount } from "../testing/sync-account.ts";
 
-/** Of the simulated cluster, whose id consists of fives. */
+/** The cluster's part of an ETag. The simulated cluster's id consists of fives. */
 const clusterPart = "-c555555555555";
 
 let edge: HttpGateway;

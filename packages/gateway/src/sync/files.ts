@@ -16,7 +16,7 @@ import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { fileProperties } from "./properties.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
 
-/** What the apps of Nextcloud and ownCloud add to WebDAV. */
+/** The WebDAV extensions that the Nextcloud and ownCloud apps use. */
 export const syncDialect: Dialect = {
   rootDepthOf([script, service, kind, user], caller) {
     if (script !== "remote.php") return undefined;
@@ -50,8 +50,8 @@ export function syncRequestOf(gateway: Gateway, exchange: Exchange): Promise<Dav
 }
 
 /**
- * Serves PATCH with `X-Recalculate-Hash`, which reads a file and returns its checksum. rclone sends it if a listing
- * lacks one.
+ * Serves PATCH with `X-Recalculate-Hash`, which reads a file and returns its checksum. rclone sends this request if a
+ * listing has no checksum for the file.
  */
 export async function recalculateHash(request: DavRequest): Promise<void> {
   const { request: incoming, response, scope } = request.exchange;
@@ -59,7 +59,10 @@ export async function recalculateHash(request: DavRequest): Promise<void> {
   const algorithm = checksumAlgorithms.get(name);
   if (algorithm === undefined) {
     const known = [...checksumAlgorithms.keys()].join(", ");
-    throw new DavError(400, `PATCH changes no file here. It takes X-Recalculate-Hash with one of ${known}.`);
+    throw new DavError(
+      400,
+      `PATCH cannot change files. It requires the X-Recalculate-Hash header with one of these values: ${known}.`,
+    );
   }
   const file = await request.files.open({ path: placeOf(request).path });
   const hash = createHash(algorithm);
@@ -100,6 +103,6 @@ export function requireRestoreDestination({ exchange, caller }: DavRequest, kind
   const sentPath = sentPathOf(exchange, header(exchange.request, "destination") ?? "");
   // Some apps do not encode the name at the end, so only the start of the path is parsed.
   const [, user] = new RegExp(`^/remote\\.php/+dav/+${kind}/+([^/]+)/+restore(?:/|$)`).exec(sentPath ?? "") ?? [];
-  if (user === undefined) throw new DavError(400, `The only destination is ${kind}/USER/restore. Nothing was changed.`);
+  if (user === undefined) throw new DavError(400, `The destination must be ${kind}/USER/restore. Nothing was changed.`);
   requireOwnId(namesOf(user).join("/"), caller);
 }

@@ -32,7 +32,7 @@ function timeMsOf(request: IncomingMessage, name: string): bigint | undefined {
   const text = header(request, name);
   if (text === undefined) return undefined;
   if (!/^-?[0-9]+(\.[0-9]+)?(e\+?[0-9]+)?$/i.test(text))
-    throw new DavError(400, `${name} is not a number of seconds. Nothing was changed.`);
+    throw new DavError(400, `${name} must be a number of seconds. Nothing was changed.`);
   // The small addend corrects floating-point errors. Rounding could reach the next second, and clients compare seconds.
   const atMs = Math.floor(Number(text) * 1000 + 0.001);
   return atMs >= 1000 && checkModifiedAt(atMs) === undefined ? BigInt(atMs) : undefined;
@@ -43,7 +43,7 @@ export function totalBytesOf(request: IncomingMessage): number | undefined {
   const text = header(request, "oc-total-length");
   if (text === undefined) return undefined;
   if (/^[0-9]{1,15}$/.test(text)) return Number(text);
-  throw new DavError(400, "OC-Total-Length is not a number of bytes. Nothing was stored.");
+  throw new DavError(400, "OC-Total-Length must be a number of bytes. Nothing was stored.");
 }
 
 /** Adds `createParents` to the rules if the request asks for missing folders to be created. */
@@ -53,8 +53,8 @@ function rulesOfClient<Rules extends WriteRules>({ exchange: { request } }: DavR
 }
 
 /**
- * As `rulesOfClient`, for an upload. When two computers create the same name at once, the second upload is refused, so
- * that its client makes a conflicted copy. A repeated upload of the same content still succeeds.
+ * Applies `rulesOfClient` to an upload. When two computers create the same name at the same time, the second upload is
+ * refused, so that its client creates a conflicted copy. A repeated upload of the same content still succeeds.
  */
 export function uploadRulesOfClient(request: DavRequest, rules: WriteRules): WriteRules {
   const isUnconditional = rules.onConflict === ConflictPolicy.REPLACE && rules.ifVersionId === undefined;
@@ -67,7 +67,7 @@ export function prepareWrite(request: DavRequest, { body, rules }: Write): Write
   const { request: incoming } = request.exchange;
   // The old chunking protocol is refused, because each of its chunks would become a file.
   if (header(incoming, "oc-chunked") !== undefined)
-    throw new DavError(400, "Chunks are taken only below remote.php/dav/uploads. Nothing was stored.");
+    throw new DavError(400, "Chunks must be uploaded to remote.php/dav/uploads. Nothing was stored.");
   const attributes = attributesOf(incoming);
   const { clientChecksums } = attributes;
   const source = clientChecksums === undefined ? body.source : verifying(body.source, clientChecksums);

@@ -62,7 +62,7 @@ describe("before the first listing", () => {
     }
   });
 
-  test("the id and the e-mail address are accepted, those of somebody else are not", async () => {
+  test("the account's own id and e-mail address are accepted, but another account's are not", async () => {
     const bob = await SyncAccount.create(edge);
     const { email } = ann.caller;
     const as = (name: string) => ({ headers: { Authorization: `Basic ${btoa(`${name}:${ann.password}`)}` } });
@@ -115,7 +115,7 @@ describe("files", () => {
     "Mozilla/5.0 (Linux) mirall/3.16.7 (Nextcloud)",
     "Mozilla/5.0 (Android) Nextcloud-android/3.34.1",
     "Mozilla/5.0 (iOS) Nextcloud-iOS/7.2.0",
-  ])("what %s deletes stays in the trash, whatever its name is and whatever follows", async (client) => {
+  ])("a file that %s deletes stays in the trash, whatever its name is and whatever request follows", async (client) => {
     const headers = { "User-Agent": client };
     for (const name of ["notes.tmp", "plan"]) {
       await ann.send("PUT", `${ann.root}/${name}`, { body: "old", headers });
@@ -149,7 +149,7 @@ describe("files", () => {
   test.each([
     ["Thu, 01 Jan 1970 00:00:00 GMT", "Thu, 01 Jan 1970 00:00:01 GMT"],
     ["Wed, 01 Jan 2200 00:00:00 GMT", "Sun, 07 Feb 2106 06:28:14 GMT"],
-  ])("a file of %s is shown to desktop programs with a time that they can sync", async (stored, shown) => {
+  ])("a file from %s is shown to desktop clients with a time that they can sync", async (stored, shown) => {
     const time = { "X-Modified-At-Ms": String(Date.parse(stored)), Authorization: `Bearer ${ann.password}` };
     await fetch(`${edge.origin}/api/v1/files?name=a`, { method: "PUT", body: "a", headers: time });
     const headers = { "User-Agent": "Mozilla/5.0 (Linux) mirall/3.7.3 (Nextcloud)" };
@@ -158,7 +158,7 @@ describe("files", () => {
     expect((await ann.property("d:getlastmodified"))["/a"]).toBe(stored);
   });
 
-  test("folders have a fingerprint before any recovery, so that programs notice the first", async () => {
+  test("folders have a fingerprint before any restore, so that clients notice the first restore", async () => {
     expect((await ann.property("oc:data-fingerprint"))["/"]).toBe("0-c555555555555");
   });
 
@@ -214,7 +214,7 @@ describe("chunked uploads", () => {
     expect(await ann.status("PROPFIND", folder())).toBe(404);
   });
 
-  test("a missing chunk gives no file; another gateway lists what is there, and takes the rest", async () => {
+  test("a missing chunk prevents the file, and another gateway lists the stored chunks and accepts the rest", async () => {
     await upload({ "00001": "aa", "00003": "c" });
     expect([(await finish()).status, (await finish({ "OC-Total-Length": "5" })).status]).toEqual([400, 400]);
     expect(await ann.read("/big")).toBeUndefined();
@@ -229,7 +229,7 @@ describe("chunked uploads", () => {
     expect(await ann.read("/big")).toBe("aabbb");
   });
 
-  test("conditions are about the destination, and a repeated MOVE makes no second version", async () => {
+  test("conditions refer to the destination, and a repeated MOVE creates no second version", async () => {
     await ann.store("/big", "first");
     const stale = (await ann.property("d:getetag"))["/big"] ?? "";
     await upload({ 1: "third" });
@@ -242,7 +242,7 @@ describe("chunked uploads", () => {
     expect((await finish({ "OC-Checksum": sha1("fourth") })).status).toBe(404);
   });
 
-  test("a lock on the destination holds against the MOVE, unless it has the token", async () => {
+  test("a lock on the destination blocks the MOVE, unless the request has the token", async () => {
     await ann.store("/big", "first");
     const { lock } = await ann.files.locks.lock({ path: "/big" });
     await upload({ 1: "second" });
@@ -250,7 +250,7 @@ describe("chunked uploads", () => {
     expect((await finish({ If: `<${ann.root}/big> (<${lock.token}>)` })).status).toBe(204);
   });
 
-  test("a missing folder is 409 unless it is to be made, and a wrong checksum ends the upload", async () => {
+  test("a missing folder gets 409 unless it is to be created, and a wrong checksum deletes the upload", async () => {
     await upload({ 1: "a" }, { Destination: `${ann.root}/new/big` });
     expect((await finish({}, `${ann.root}/new/big`)).status).toBe(409);
     expect((await finish({ "X-NC-WebDAV-Auto-Mkcol": "1" }, `${ann.root}/new/big`)).status).toBe(201);
@@ -259,7 +259,7 @@ describe("chunked uploads", () => {
     expect([await ann.status("PROPFIND", folder()), await ann.read("/big")]).toEqual([404, undefined]);
   });
 
-  test("the same name is another upload for another account, and for another restricted app password", async () => {
+  test("the same upload name is a separate upload for another account or another restricted app password", async () => {
     await upload({ 1: "a" });
     const bob = await SyncAccount.create(edge);
     expect(await bob.status("PROPFIND", folder().replace(ann.id, bob.id))).toBe(404);
@@ -268,7 +268,7 @@ describe("chunked uploads", () => {
     expect(await (await ann.send("PROPFIND", folder().replace("transfer-1", ""))).text()).toContain("/transfer-1/");
   });
 
-  test("the quota is that of the destination, and refuses as early as it can", async () => {
+  test("the destination's quota applies, and an upload is refused as early as possible", async () => {
     await ann.setQuota(10);
     await ann.store("/a", "123456");
     const toOwn = { Destination: `${ann.root}/big`, "OC-Total-Length": "5" };

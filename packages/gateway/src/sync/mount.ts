@@ -14,7 +14,8 @@ import { syncRoutes, type SyncRoute } from "./routes.ts";
 import { appUserIdOf } from "./user-id.ts";
 
 /**
- * The paths of this mount. They include those that apps only probe, which must get a plain 404 instead of the web app.
+ * The path prefixes of this mount. They include paths that apps only probe, which must get a plain 404 instead of the
+ * web app.
  */
 export const syncPrefixes: readonly string[] = [
   "/remote.php/",
@@ -55,11 +56,11 @@ function refuseForms({ request }: Exchange): void {
   if (isFromPage && header(request, "ocs-apirequest") === undefined)
     throw new HoldfastError(
       "denied",
-      "A request from a web page needs the header OCS-APIRequest. Nothing was changed.",
+      "A request from a web page requires the OCS-APIRequest header. Nothing was changed.",
     );
 }
 
-/** Serves the apps of Nextcloud and ownCloud at the Drive's own address. */
+/** Serves the Nextcloud and ownCloud apps at the same URL as the web app. */
 export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
   const restoreGuard = new RestoreGuard({
     masters: gateway.masters,
@@ -80,7 +81,8 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
       refuseForms(exchange);
       const caller = await authenticateApp(gateway.sessions, exchange, requires === "byMethod" ? undefined : requires);
       const name = userNameOf(header(exchange.request, "authorization"));
-      // `authenticateApp` has compared an e-mail address with the account. An id in the apps' form is compared here.
+      // `authenticateApp` has already checked a user name that is an e-mail address. A user id such as "u7" is checked
+      // here.
       if (!/^u[0-9]+$/.test(name) || name === appUserIdOf(caller)) return caller;
       throw new HoldfastError("unauthenticated", "This app password belongs to another account.");
     },

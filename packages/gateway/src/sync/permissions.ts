@@ -10,7 +10,8 @@ import { deletesWhatItMayNotUpload, emptiesWhatItMayNotDelete, isDesktopClient }
  * (share), G (read), D, N, V (delete, rename, move), W (change a file), and C, K (add files, add folders).
  */
 export async function preparePermissionLetters({ caller, exchange }: DavRequest): Promise<ValueOf<Resource>> {
-  // If such a client is told that it may add files, it tries the upload, gets 403, and keeps its local file.
+  // Some clients delete new local files in a read-only folder. If they are told that they may add files, they try the
+  // upload, get 403, and keep the local file.
   const isAlwaysAddable = deletesWhatItMayNotUpload(exchange.request);
   const lettersOfShare = lettersOfEditableShare(exchange.request);
   // The entries of a listing share their parent, so its permissions are computed once.
@@ -30,9 +31,10 @@ export async function preparePermissionLetters({ caller, exchange }: DavRequest)
 }
 
 /**
- * Returns the extra letters of a shared folder whose contents the caller may move and delete, but not the folder itself.
- * Without them, ownCloud's client would move or delete the contents one by one. With them a client sends one request for
- * the folder: a MOVE is refused, and a DELETE only hides the share.
+ * Returns the additional permission letters of a shared folder in which the caller may move and delete items. The
+ * caller may not move or delete the folder itself, but without these letters ownCloud's client would move or delete its
+ * items individually. With the letters, a client sends one request for the folder: a MOVE is refused, and a DELETE only
+ * hides the share.
  */
 function lettersOfEditableShare(request: IncomingMessage): string {
   if (emptiesWhatItMayNotDelete(request)) return "DV";

@@ -1,4 +1,4 @@
-/** Replays the apps from the server's address to the first listing and the upload of a photo. */
+/** Replays the apps' requests, from entering the server URL to the first listing and the upload of a photo. */
 import { HoldfastError } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { noThumbnails, type Thumbnails } from "@holdfast/previews";
@@ -56,7 +56,7 @@ async function poll(token: string, { isInAddress = false } = {}): Promise<readon
 
 const notYet = [404, ""];
 
-/** The whole login flow. Returns the account as the app has it then. */
+/** Runs the whole login flow, and returns the account with the credentials that the app received. */
 async function logIn(userAgent: string, options = {}): Promise<SyncAccount> {
   const { token, request } = await start(userAgent);
   expect(await poll(token, options)).toEqual(notYet);
@@ -123,7 +123,7 @@ describe("replays", () => {
     expect((await passwordNames()).slice(0, 2)).toEqual(["Nextcloud on Android 2", "Nextcloud on Android"]);
   });
 
-  test("Nextcloud iOS polls with the token in the address, uploads in chunks, and removes the account", async () => {
+  test("Nextcloud iOS polls with the token in the URL, uploads in chunks, and removes the account", async () => {
     const { productname } = (await (await fetch(`${edge.origin}/status.php`)).json()) as { productname: string };
     expect(productname).not.toMatch(/owncloud|nextcloud/i);
     const phone = await logIn(userAgents.ios, { isInAddress: true });
@@ -162,7 +162,7 @@ describe("replays", () => {
     expect(started).toMatchObject({ login: https, poll: { endpoint: https } });
   });
 
-  test("ownCloud Android is asked for a password, and no address of a thumbnail gives the whole file", async () => {
+  test("ownCloud Android is asked for a password, and no thumbnail URL returns the whole file", async () => {
     const { headers } = await fetch(`${edge.origin}/remote.php/dav/files`, { method: "PROPFIND" });
     expect(headers.get("www-authenticate")).toMatch(/^Basic [^,]*(, charset="UTF-8")?$/);
     const { password } = await page().connectDevice({ name: "Phone" });
@@ -190,7 +190,7 @@ describe("replays", () => {
 });
 
 describe("the login flow", () => {
-  test("stores nothing for strangers and no secret at all, and hands the password out once", async () => {
+  test("stores no secrets and nothing for anonymous visitors, and returns the password only once", async () => {
     const events: object[] = [];
     edge.cluster.onApplied((batch) => void events.push(...batch.events));
     const { token, request } = await start('<b>"Evil"</b> '.repeat(50), { "X-Forwarded-For": "192.0.2.7" });
@@ -213,7 +213,7 @@ describe("the login flow", () => {
     expect(await outcomeOf(page((await edge.signIn()).token), "approveDevice", { request })).toBe("notFound");
   });
 
-  test("a request that was declined can't be approved, and one that was approved can't be declined", async () => {
+  test("a declined request cannot be approved, and an approved request cannot be declined", async () => {
     const [declined, approved] = [await start(userAgents.ios), await start(userAgents.ios)];
     await page().declineDevice({ request: declined.request });
     expect(await outcomeOf(page(), "approveDevice", { request: declined.request })).toBe("notFound");
@@ -222,7 +222,7 @@ describe("the login flow", () => {
     expect(await outcomeOf(page(), "declineDevice", { request: approved.request })).toBe("notFound");
   });
 
-  test("says 'not yet' while the masters are away, and goes on afterwards", async () => {
+  test("tells the app to keep polling while the masters are offline, and continues afterwards", async () => {
     const { token, request } = await start(userAgents.android);
     await page().approveDevice({ request });
     const { masters } = edge;
@@ -234,7 +234,7 @@ describe("the login flow", () => {
     expect((await poll(token))[0]).toBe(200);
   });
 
-  test("no password is exchanged for another, and one with limits can end itself", async () => {
+  test("a password is never exchanged for another, and a restricted app password can revoke itself", async () => {
     const own = { headers: { Authorization: `Basic ${btoa(`${ann.caller.email}:${ada.password}`)}` } };
     const path = "/ocs/v2.php/core/getapppassword";
     expect([await ann.status("GET", path), await ann.status("GET", path, own)]).toEqual([403, 401]);

@@ -1,4 +1,4 @@
-/** Thumbnails at the addresses of the apps, and what listings say about pictures. */
+/** Serves thumbnails at the URLs that the apps use, and provides the image properties of listings. */
 import { HoldfastError, isHoldfastError, kindOf, parseObject } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Ref } from "../fs/refs.ts";
@@ -13,7 +13,7 @@ import { entryIdOf } from "./properties.ts";
 
 const smallSidePx = 512;
 
-/** Whether a file may have a thumbnail. The iOS app requests one only if this is true. */
+/** Whether a file may have a thumbnail. The iOS app requests a thumbnail only if this is true. */
 export function hasPreview(entry: Entry): boolean {
   return !isFolder(entry) && mayHaveThumbnail(entry.name);
 }
@@ -32,28 +32,30 @@ export function previewByPath(request: DavRequest, [width = "", height = "", pat
   return sendPreview(request, { at: { path: `/${path}` }, sidesPx: [width, height] });
 }
 
-/** Answers GET and HEAD of a file's own address. ownCloud's apps add `preview=1`, and must not get the whole file then. */
+/**
+ * Answers GET and HEAD of a file's URL. If ownCloud's apps add `preview=1`, they get the thumbnail instead of the file.
+ */
 export function getFileOrPreview(request: DavRequest): Promise<void> {
   const isPreview = isTrue(request.exchange.url.searchParams.get("preview") ?? undefined);
   return isPreview ? sendPreview(request, { at: { path: placeOf(request).path } }) : serveFiles(request);
 }
 
 /**
- * Answers with the smaller of the two thumbnail sizes that covers `sidesPx`. Apps scale and crop it. Errors: notFound
- * (there is none).
+ * Sends the smaller of the two thumbnail sizes that covers `sidesPx`. Apps scale and crop the image themselves. Errors:
+ * notFound (the file has no thumbnail).
  */
 async function sendPreview(
   { exchange, files, thumbnails }: DavRequest,
   { at, sidesPx }: { readonly at: Ref; readonly sidesPx?: readonly string[] },
 ): Promise<void> {
-  const none = new HoldfastError("notFound", "There is no thumbnail of this.");
+  const noThumbnail = new HoldfastError("notFound", "This item has no thumbnail.");
   const sides = sidesPx ?? ["x", "y"].map((name) => exchange.url.searchParams.get(name));
   const wanted = sides.some((side) => Number(side) > smallSidePx) ? "large" : "small";
   const file = await files.open(at).catch((thrown: unknown) => {
-    throw isHoldfastError(thrown, "invalidArgument") ? none : thrown;
+    throw isHoldfastError(thrown, "invalidArgument") ? noThumbnail : thrown;
   });
   const missing = await answerThumbnail(thumbnails, exchange, { file, wanted, caching: "private, no-cache" });
-  if (missing !== undefined) throw none;
+  if (missing !== undefined) throw noThumbnail;
 }
 
 /**
@@ -64,8 +66,8 @@ export const photoSizeProperty: LiveProperty<Resource> = {
   name: "nc:metadata-photos-size",
   async prepare(request) {
     const { request: incoming, sentPath } = request.exchange;
-    const isAboutOne = incoming.method === "PROPFIND" && header(incoming, "depth") === "0";
-    const place = isAboutOne ? placeNamed(request, sentPath) : undefined;
+    const isAboutOneItem = incoming.method === "PROPFIND" && header(incoming, "depth") === "0";
+    const place = isAboutOneItem ? placeNamed(request, sentPath) : undefined;
     const isPicture = place?.target !== undefined && kindOf({ kind: "file", name: place.target.name }) === "picture";
     const size = isPicture ? await readSize(request, place.path) : undefined;
     return ({ entry }) => (entry.versionId === size?.versionId ? size.xml : undefined);

@@ -15,12 +15,14 @@ import { modifiedAtMsFor } from "./clients.ts";
 import { preparePermissionLetters } from "./permissions.ts";
 import { appUserIdOf } from "./user-id.ts";
 
-/** The id by which an app follows a file through renames: its number, "oc", and a name for the server. */
+/**
+ * Returns the id that an app uses to track a file across renames. It consists of the entry id, "oc" and a server name.
+ */
 export function globalIdOf(entryId: bigint): string {
   return `${String(entryId).padStart(8, "0")}ocholdfast`;
 }
 
-/** The entry that `oc:fileid` or `oc:id` names. Errors: notFound. */
+/** Parses the entry id in a value of `oc:fileid` or `oc:id`. Errors: notFound. */
 export function entryIdOf(text: string): bigint {
   const digits = /^0*([1-9][0-9]{0,14})(?:oc\w*)?$/.exec(text)?.[1];
   if (digits === undefined) throw new HoldfastError("notFound", "There is no file with this id.");
@@ -47,7 +49,7 @@ function ofEntry(name: string, read: (entry: Entry) => string | undefined): Live
   return { name, read: ({ entry }) => read(entry) };
 }
 
-/** Android asks for all properties of a file without naming them. */
+/** Includes a property in `allprop`, because the Android app asks for all properties of a file without naming them. */
 function inAllprop(property: LiveProperty<Resource>): LiveProperty<Resource> {
   return { ...property, isInAllprop: true };
 }

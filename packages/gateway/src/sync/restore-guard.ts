@@ -1,7 +1,8 @@
 /**
- * A desktop sync client notices a restore by comparing `oc:data-fingerprint` with the value that it has saved. It saves
- * the value only after a run without errors, and never tells the server. A client without one deletes the files that the
- * server has lost, so it must not be served after a restore (ADR 81).
+ * A desktop sync client detects that the server was restored from a backup by comparing `oc:data-fingerprint` with the
+ * value that it has saved. The client saves the value only after a run without errors, and never tells the server. A
+ * client without a saved value deletes its local copies of the files that the server has lost, so it must not be served
+ * after a restore (ADR 81).
  */
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError, minuteMs, toHex } from "@holdfast/base";
@@ -22,15 +23,15 @@ export interface RestoreGuardDeps {
   readonly logger: Logger;
 }
 
-/** What this gateway has seen of a client whose first sync has no final state yet. */
+/** This gateway's observations of a client that is still in its first sync. */
 interface Observation {
   /** The folder that the last request listed; undefined if that request did anything else. */
   listedPath: string | undefined;
   requestCount: number;
   state: FirstSyncState;
-  /** The state that the masters have, or that is on its way to them. */
+  /** The state that the masters have recorded, or that is being sent to them. */
   reportedState: FirstSyncState;
-  /** After a report has failed, no other is sent before this monotonic time. */
+  /** After a report has failed, the next report is not sent before this monotonic time. */
   retryAtMs: number;
 }
 
@@ -43,7 +44,10 @@ const nothingObserved: Readonly<Observation> = {
 };
 
 const observationsMax = 10_000;
-/** A first sync with more requests may be far from finished, so the client has to show that it has succeeded. */
+/**
+ * A first sync with more requests than this may be far from finished, so it counts as unfinished until it is seen to
+ * succeed.
+ */
 const briefRequestsMax = 50;
 const multiStatus = 207;
 /** After these statuses a client skips the file for a while, and all its runs count as failed in the meantime. */
@@ -93,7 +97,8 @@ export class RestoreGuard {
   #observationOf({ tokenSha256 }: Caller): Observation {
     const key = toHex(tokenSha256);
     const observation = this.#observations.get(key) ?? { ...nothingObserved };
-    // Dropping more than the oldest would let one account reset the request counts of everybody's active clients.
+    // Only the oldest observation is dropped. Otherwise one account could reset the request counts of all active
+    // clients.
     this.#observations.delete(key);
     const [oldestKey] = this.#observations.keys();
     if (oldestKey !== undefined && this.#observations.size >= observationsMax) this.#observations.delete(oldestKey);
@@ -105,7 +110,7 @@ export class RestoreGuard {
   async #report(caller: Caller, observation: Observation): Promise<void> {
     const { masters, clock, random, logger } = this.#deps;
     const value = create(RecordFirstSyncSchema, { tokenSha256: caller.tokenSha256, state: observation.state });
-    // The request has ended already. The masters' client has its own deadline.
+    // The request has already ended, so its signal cannot be used. The master client applies its own deadline.
     const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };
     observation.reportedState = observation.state;
     try {
@@ -120,12 +125,14 @@ export class RestoreGuard {
   }
 }
 
-/** Returns what a request that has just ended shows about its client, given the requests before it. */
+/**
+ * Returns the state of the client's first sync, as far as a finished request and the earlier observations reveal it.
+ */
 function stateShownBy(exchange: Exchange, { listedPath, requestCount }: Observation): FirstSyncState {
   const { request, response } = exchange;
   if (request.method !== "PROPFIND" && lastingErrorStatuses.has(response.statusCode)) return FirstSyncState.FAILED;
-  // Every run begins by listing the top folder, and a client lists a folder again as long as something in it fails. So if
-  // the same listing comes twice in a row, the first one was a whole run in which nothing was left to do.
+  // Every run begins by listing the top folder, and a client lists a folder again as long as an item in it fails. So if
+  // the same listing is requested twice in a row, the first request was a whole run that had nothing left to sync.
   if (listedPath !== undefined && listedPath === listedPathOf(exchange)) return FirstSyncState.SUCCEEDED;
   const wasInterrupted = !response.writableFinished || response.statusCode >= 500;
   return wasInterrupted || requestCount >= briefRequestsMax ? FirstSyncState.UNFINISHED : FirstSyncState.BRIEF;

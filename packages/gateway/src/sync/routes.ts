@@ -35,7 +35,7 @@ export interface SyncRoute {
   readonly serve: Handler<void>;
 }
 
-/** The pattern of an address below `/ocs/v1.php` and `/ocs/v2.php`. */
+/** Returns the pattern for a path below `/ocs/v1.php` and `/ocs/v2.php`. */
 function ocsPath(below: RegExp): RegExp {
   return new RegExp(`^/ocs/v[12]\\.php/${below.source}$`);
 }
@@ -106,7 +106,7 @@ const appRoutes: readonly SyncRoute[] = [
   route("AppShares", [["GET"], shareesPattern], "writeAll", ocs(aboutShares(findSharees))),
 ];
 
-/** All routes. The first one that matches a request's path and method serves it. */
+/** All routes. A request is served by the first route that matches its path and method. */
 export const syncRoutes: readonly SyncRoute[] = [
   ...appRoutes,
   { name: "SyncHash", requires: "read", methods: ["PATCH"], pattern: filesPattern, serve: dav(recalculateHash) },

@@ -1,5 +1,6 @@
 /**
- * Parses the `where` of a SEARCH into a filter, and into a narrower query for the leader. Source: RFC 5323 section 5.
+ * Parses the `where` element of a SEARCH request into an exact filter, and into a coarser query that the leading master
+ * can run. Source: RFC 5323 section 5.
  */
 import type { FileKind } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -9,7 +10,10 @@ import { isFolder } from "../webdav/properties.ts";
 import { childOf, childrenOf, textOf } from "../webdav/xml.ts";
 import { appContentTypeOf } from "./properties.ts";
 
-/** Conditions that every match meets, and that the leader can search by. Other entries may meet them too. */
+/**
+ * The part of a search that the leading master can run. Every match meets these conditions, but other entries may meet
+ * them too.
+ */
 export interface Narrowing extends Omit<NewestQuery, "belowFolderId"> {
   readonly entryId?: bigint | undefined;
   readonly isStarred?: true | undefined;
@@ -27,7 +31,7 @@ export interface Candidate {
 
 type Value = string | number;
 
-/** A property by which one can search and sort. */
+/** A property that clients can search and sort by. */
 interface Field {
   readonly of: (candidate: Candidate) => Value;
   /** Returns NaN if the literal does not have the field's type. */
@@ -82,20 +86,20 @@ const fields = new Map<string, Field>([
   ["upload_time", dateField((entry) => entry.arrivedAtMs)],
 ]);
 
-/** The property that the `prop` within an element names. Errors: invalidArgument. */
+/** Returns the field that an element's `prop` child names. Errors: invalidArgument. */
 export function fieldIn(element: XmlElement): Field {
   const [property] = childrenOf(childOf(element, "prop"));
   const field = fields.get(property?.name ?? "");
-  if (field === undefined) throw malformed(`a search can use these properties: ${[...fields.keys()].join(", ")}.`);
+  if (field === undefined) throw malformed(`a search can use only these properties: ${[...fields.keys()].join(", ")}.`);
   return field;
 }
 
-/** Reads a `where`; without one, everything matches. Errors: invalidArgument. */
+/** Parses a `where` element. If the element is missing, every entry matches. Errors: invalidArgument. */
 export function parseWhere(where: XmlElement | undefined): SearchCondition {
   let operatorCount = 0;
   const parse = (element: XmlElement): SearchCondition => {
     operatorCount += 1;
-    if (operatorCount > operatorsMax) throw malformed(`a search has at most ${operatorsMax} operators.`);
+    if (operatorCount > operatorsMax) throw malformed(`a search can have at most ${operatorsMax} operators.`);
     if (element.name === "is-collection")
       return { accepts: ({ entry }) => isFolder(entry), narrowing: { kinds: ["folder"] } };
     if (!["and", "or", "not"].includes(element.name)) return comparisonOf(element);
@@ -140,11 +144,11 @@ const comparisons = new Map<string, (value: Value, literal: Value) => boolean>([
 
 function comparisonOf(element: XmlElement): SearchCondition {
   const compare = comparisons.get(element.name);
-  if (compare === undefined) throw malformed(`a search has no operator "${element.name}".`);
+  if (compare === undefined) throw malformed(`the search operator "${element.name}" is not supported.`);
   const field = fieldIn(element);
   const text = textOf(childOf(element, "literal") ?? childOf(element, "typed-literal"));
   const literal = text.length > literalLengthMax ? Number.NaN : field.parse(text);
-  if (Number.isNaN(literal)) throw malformed(`"${text.slice(0, 40)}" can't be compared with its property.`);
+  if (Number.isNaN(literal)) throw malformed(`"${text.slice(0, 40)}" is not a valid value for this property.`);
   return { accepts: (one) => compare(field.of(one), literal), narrowing: narrowingOf(element.name, field, literal) };
 }
 

@@ -1,4 +1,7 @@
-/** The search field of the phone apps ("unified search"), which has one provider here: the names of files. */
+/**
+ * Serves the search field of the phone apps ("unified search"). Holdfast has one search provider, which searches file
+ * names.
+ */
 import type { Gateway } from "../gateway.ts";
 import { pathOf, type ListedEntry } from "../fs/entry-lists.ts";
 import type { Exchange } from "../http/exchange.ts";
@@ -17,7 +20,7 @@ export async function listSearchProviders(): Promise<OcsValue> {
   return [{ id: "files", appId: "files", name: "Files", icon: "", order: 0 }];
 }
 
-/** A page of the entries whose names match `term`, the newest first. */
+/** Returns one page of the entries with a name that matches `term`, newest first. */
 export async function searchNames(gateway: Gateway, exchange: Exchange): Promise<OcsValue> {
   const { url, scope, info } = exchange;
   const countOf = (name: string, max: number) =>

@@ -1,6 +1,6 @@
 /**
- * SEARCH, and the REPORT that lists favourites. Answers must be complete, because apps delete their copies of missing
- * entries.
+ * Serves SEARCH, and the REPORT that lists favourites. Responses must be complete, because apps delete their local
+ * copies of the entries that a response omits.
  */
 import { HoldfastError, ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -47,7 +47,10 @@ export async function search(request: DavRequest): Promise<void> {
   for await (const found of await candidatesOf(request, place, { narrowing, pageEntries: endCount })) {
     candidateCount += 1;
     if (candidateCount > candidatesMax)
-      throw new HoldfastError("tooLarge", "This search takes too long. Limit it by name, type, date or folder.");
+      throw new HoldfastError(
+        "tooLarge",
+        "This search covers too many items. Narrow it by name, type, date or folder.",
+      );
     const match = { ...found, isStarred: starredIds.has(found.entry.entryId) };
     const isInScope = isFlat ? found.folderPath === place.path : isBelow(found, place);
     if (isInScope && accepts(match)) matches.push(match);
@@ -67,7 +70,7 @@ function scopeAt(request: DavRequest, href: string): Place {
     .split("/")
     .map((name) => encodeURIComponent(decodedIfValid(name)));
   const place = placeNamed(request, `/remote.php/dav/${names.join("/")}`);
-  if (place === undefined) throw new DavError(400, "The scope of a search is /files/USER, or a folder below it.");
+  if (place === undefined) throw new DavError(400, "The search scope must be /files/USER or a folder below it.");
   return place;
 }
 
@@ -85,7 +88,7 @@ function countIn(limit: XmlElement | undefined, name: string): number {
   const element = childrenOf(limit).find((child) => child.name === name);
   if (element === undefined) return 0;
   if (/^\s*\d{1,9}\s*$/.test(textOf(element))) return Number(textOf(element));
-  throw malformed(`${name} is a whole number.`);
+  throw malformed(`${name} must be a whole number.`);
 }
 
 /** Returns a superset of the matches, most recently modified first. */
@@ -115,7 +118,7 @@ export async function reportFavourites(request: DavRequest): Promise<void> {
   const place = placeOf(request);
   const body = await readXml(request.exchange);
   if (body === undefined || !isNamed(body, "filter-files", ownCloud))
-    throw new DavError(415, "The only report is filter-files.", "<d:supported-report/>");
+    throw new DavError(415, "The only supported report is filter-files.", "<d:supported-report/>");
   const rules = childrenOf(childOf(body, "filter-rules", ownCloud));
   if (rules.length === 0) throw malformed("the report needs filter-rules.");
   // Other rules name tags and circles, which no file has.

@@ -1,4 +1,7 @@
-/** What an app asks before it lists a folder: the server's status, its capabilities, and the user. */
+/**
+ * Serves the information that an app requests before it lists a folder: the server's status, its capabilities and the
+ * user's account.
+ */
 import { ignoringKinds, sharedWithMeName } from "@holdfast/base";
 import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { checkPermission, type Permission } from "../auth/policy.ts";
@@ -11,12 +14,12 @@ import { deletesUnsentFiles } from "./clients.ts";
 import type { OcsValue } from "./ocs.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
 
-/** The Nextcloud release whose protocol is served. Apps show a warning or pause if it is too old. */
+/** The Nextcloud release that Holdfast reports. Apps show a warning or pause syncing if the release is too old. */
 const major = 32;
 
 /**
- * The answer of `/status.php`. Nextcloud's and ownCloud's apps each refuse the other's product name, but accept a third
- * one.
+ * The response to `/status.php`. Nextcloud's and ownCloud's apps each refuse the other's product name, but both accept
+ * any other name.
  */
 export const serverStatus = {
   installed: true,
@@ -32,8 +35,8 @@ export const serverStatus = {
 } as const;
 
 /**
- * Describes the features that the calling app may use. Without a valid password, it describes those of an unrestricted
- * one.
+ * Describes the features that the calling app may use. A request without a valid app password gets the features of an
+ * unrestricted app password.
  */
 export async function describeCapabilities(gateway: Gateway, exchange: Exchange): Promise<OcsValue> {
   const { scope, info } = exchange;
@@ -49,9 +52,9 @@ export async function describeCapabilities(gateway: Gateway, exchange: Exchange)
 }
 
 /**
- * Returns a regular expression for the paths of the placeholders in "Shared with me", or undefined if there are none.
- * When its user deletes a folder that matches, the client forgets the folder. Otherwise it would remember the deletion,
- * and carry it out on the server if the folder is shared again.
+ * Returns a regular expression for the paths of the placeholders in "Shared with me", or undefined if there are no
+ * placeholders. When the user deletes a matching folder, the client forgets the folder. Otherwise the client would
+ * remember the deletion, and would repeat it on the server if the folder were shared again.
  */
 async function placeholderPattern(files: FileSystem): Promise<string | undefined> {
   const pages = files.list({ path: `/${sharedWithMeName}` }, { withAbsentFolders: true });
@@ -71,6 +74,9 @@ interface Abilities {
   readonly ignoredPathPattern: string | undefined;
 }
 
+/** The suggested lifetime of a public link, if the policy requires an expiry date but sets no limit. */
+const expiryDaysDefault = 30;
+
 function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
   const { isForbidden = false, requiresPassword = false, requiresExpiry = false, expiryDaysMax = 0 } = policy ?? {};
   const links = {
@@ -83,7 +89,9 @@ function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
     send_mail: false,
     password: { enforced: requiresPassword, askForOptionalPassword: false },
     // Apps use this many days as the default expiry.
-    expire_date: requiresExpiry ? { enabled: true, enforced: true, days: expiryDaysMax || 30 } : { enabled: false },
+    expire_date: requiresExpiry
+      ? { enabled: true, enforced: true, days: expiryDaysMax || expiryDaysDefault }
+      : { enabled: false },
   };
   return {
     api_enabled: true,
@@ -96,14 +104,18 @@ function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
   };
 }
 
-/** A whole group may be omitted, but Nextcloud's Android app ignores all groups if one lacks a key that it expects. */
+/**
+ * A whole group of capabilities may be omitted, but Nextcloud's Android app ignores all groups if any group lacks a key
+ * that the app expects.
+ */
 const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathPattern }: Abilities): OcsValue => ({
   version: { major, minor: 0, micro: 0, string: serverStatus.versionstring, edition: "", extendedSupport: false },
   capabilities: {
     core: { pollinterval: 60, "webdav-root": "remote.php/webdav", status: serverStatus },
     dav: { chunking: "1.0", ...(ignoredPathPattern !== undefined && { invalidFilenameRegex: ignoredPathPattern }) },
-    // Otherwise a conflicted copy is only on its computer, where nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 delete it
-    // permanently when a folder further up is deleted (findings/sync-clients-delete-conflicted-copies.sh).
+    // Without this setting, a conflicted copy exists only on the computer that created it. There, nextcloudcmd 3.7.3
+    // and owncloudcmd 2.11.0 delete it permanently when a folder above it is deleted
+    // (findings/sync-clients-delete-conflicted-copies.sh).
     uploadConflictFiles: true,
     checksums: { supportedTypes: ["SHA1", "MD5", "SHA256"], preferredUploadType: "SHA1" },
     files: {
@@ -124,7 +136,7 @@ const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathP
   },
 });
 
-/** What the apps write for "no quota". */
+/** The value that means "no quota" to the apps. */
 const unlimited = -3;
 
 /** Describes the caller's account. Errors: denied, if the URL names another account. */

@@ -9,7 +9,7 @@ import { isTrue } from "./parameters.ts";
 
 type Parameters = ReadonlyMap<string, string>;
 
-/** The kinds of shares that exist here, by the apps' numbers. */
+/** The share types that Holdfast supports, with the numbers that the apps use for them. */
 export const shareTypes = { person: 0, group: 1, link: 3 } as const;
 
 const bits = { read: 1, update: 2, create: 4, delete: 8, share: 16 } as const;
@@ -34,10 +34,12 @@ export function permissionsOfLink({ isUploadOnly }: Link): number {
   return isUploadOnly ? bits.create : bits.read;
 }
 
-/** The role that a request asks for; undefined if it names none. Errors: invalidArgument. */
+/**
+ * Returns the role that a request asks for, or undefined if the request states no permissions. Errors: invalidArgument.
+ */
 export function roleAsked(parameters: Parameters, isFolder: boolean): Role | undefined {
   refuseLimitOnDownloads(parameters);
-  if (parameters.get("expireDate")) throw refusal("Only links can have an end date.");
+  if (parameters.get("expireDate")) throw refusal("Only public links can have an expiry date.");
   const asked = permissionsIn(parameters);
   if (asked === undefined) return undefined;
   // This is the highest role that grants nothing beyond the request. Editing is granted completely or not at all.
@@ -45,7 +47,9 @@ export function roleAsked(parameters: Parameters, isFolder: boolean): Role | und
     (one) => (permissionsOfRole(one, isFolder) & ~asked) === 0,
   );
   if (role === undefined || (role === Role.VIEWER && (asked & editBitsOf(isFolder)) !== 0))
-    throw refusal("People can either view, or edit with all that belongs to it, or also share.");
+    throw refusal(
+      "This combination of permissions is not supported. Allow viewing only, all editing permissions, or all editing permissions and sharing.",
+    );
   return role;
 }
 
@@ -62,10 +66,10 @@ export function linkSettingsAsked(
   const access = asked === undefined ? undefined : asked & ~bits.share;
   if (access !== undefined && access !== bits.read && access !== bits.create)
     throw refusal(
-      "A link is either for viewing, or only for uploading. To let somebody edit, share with their account.",
+      "A public link allows either viewing only or uploading only. To let someone edit, share the item with their account.",
     );
   if (access === bits.read && present?.isUploadOnly === true)
-    throw refusal("An upload-only link never shows its folder. Make another link for viewing.");
+    throw refusal("An upload-only link cannot be changed to allow viewing. Create another public link instead.");
   const password = parameters.get("password");
   const day = parameters.get("expireDate")?.slice(0, 10);
   const isSameDay = present !== undefined && day === (lastDayOf(present) ?? "");
@@ -76,7 +80,10 @@ export function linkSettingsAsked(
   };
 }
 
-/** The last day on which a link works, in UTC, such as "2027-01-17"; undefined if it has no end. */
+/**
+ * Returns the last day on which a link works, in UTC, such as "2027-01-17". Returns undefined if the link never
+ * expires.
+ */
 export function lastDayOf({ expiresAtMs }: Link): string | undefined {
   return expiresAtMs === 0n ? undefined : new Date(Number(expiresAtMs) - 1).toISOString().slice(0, 10);
 }
@@ -86,7 +93,7 @@ function endOfDayMs(day: string): bigint {
   if (day === "") return 0n;
   const startMs = /^[2-9]\d{3}-\d\d-\d\d$/.test(day) ? Date.parse(day) : Number.NaN;
   if (Number.isNaN(startMs) || !new Date(startMs).toISOString().startsWith(day))
-    throw refusal("The end date must be a day such as 2027-01-17.");
+    throw refusal("The expiry date must be a day such as 2027-01-17.");
   return BigInt(startMs + dayMs);
 }
 
@@ -94,13 +101,14 @@ function permissionsIn(parameters: Parameters): number | undefined {
   const text = parameters.get("permissions") ?? "";
   if (text === "") return undefined;
   if (/^\d{1,2}$/.test(text) && Number(text) < 32) return Number(text);
-  throw refusal("The permissions must be a number up to 31.");
+  throw refusal("The permissions must be a number from 0 to 31.");
 }
 
 function refuseLimitOnDownloads(parameters: Parameters): void {
   const attributes = parameters.get("attributes")?.split("}") ?? [];
   const isLimited = attributes.some((one) => one.includes('"download"') && /"(value|enabled)"\s*:\s*false/.test(one));
-  if (isLimited || isTrue(parameters.get("hideDownload"))) throw refusal("Whoever can view a file can download it.");
+  if (isLimited || isTrue(parameters.get("hideDownload")))
+    throw refusal("Downloads cannot be turned off. Anyone who can view a file can also download it.");
 }
 
 /** Returns the error for an unsupported request. `reason` ends with a full stop. */

@@ -1,4 +1,4 @@
-/** Shares and links as the apps know them. Source: Nextcloud's developer manual, "OCS Share API". */
+/** Serves shares and public links in the format of the apps. Source: Nextcloud's developer manual, "OCS Share API". */
 import { HoldfastError, must, roles, shareNumberOf, sharedWithMeName } from "@holdfast/base";
 import type { Share } from "@holdfast/proto/master/v1/shares";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
@@ -35,11 +35,11 @@ interface ShareRequest {
   readonly files: FileSystem;
   readonly sharing: Sharing;
   readonly parameters: ReadonlyMap<string, string>;
-  /** The share's id from the URL. It is 0, which no share has, if the URL has none or it is out of range. */
+  /** The share's id from the URL. If the id is missing or out of range, this is 0, which matches no share. */
   readonly shareNumber: number;
 }
 
-/** Makes a handler for a route whose only group is a share's id. */
+/** Creates the handler for a sharing route. The route's only capture group, if it has one, is the share's id. */
 export function aboutShares(answer: (request: ShareRequest) => Promise<OcsValue>) {
   return async (gateway: Gateway, exchange: Exchange, [id = "0"]: readonly string[]): Promise<OcsValue> => {
     const { scope, info } = exchange;
@@ -110,7 +110,7 @@ export async function getShare(request: ShareRequest): Promise<OcsValue> {
 export async function createShare(request: ShareRequest): Promise<OcsValue> {
   const { files, sharing, parameters } = request;
   const path = pathIn(request);
-  if (path === undefined) throw refusal("Name the path of a file or folder.");
+  if (path === undefined) throw refusal("Specify the path of a file or folder.");
   const found = await locate(files, { path });
   const { entryId } = found.entry;
   const shareType = Number(parameters.get("shareType") || Number.NaN);
@@ -119,12 +119,12 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
     return describeLink(found, await sharing.createLink({ entryId, isUploadOnly, password, expiresAtMs }));
   }
   if (shareType !== shareTypes.person && shareType !== shareTypes.group)
-    throw refusal("You can share with a person or a group that has an account here, or by a link.");
+    throw refusal("You can share only with a user or a group on this server, or with a public link.");
   const role = roleAsked(parameters, isFolder(found.entry)) ?? roles.viewer;
   // Ids are not accepted here, because someone could count through them and learn every e-mail address.
   const granteeId = (await sharing.granteeNamed(parameters.get("shareWith") ?? ""))?.id;
   if (granteeId === undefined)
-    throw new HoldfastError("notFound", "Nobody else has an account with this address, and no group has this name.");
+    throw new HoldfastError("notFound", "No other user has this e-mail address, and no group has this name.");
   await sharing.setShare(entryId, granteeId, role);
   return readShare(sharing, found, granteeId);
 }
@@ -178,7 +178,7 @@ async function locate(files: FileSystem, at: Ref): Promise<ListedEntry> {
 async function readShare(sharing: Sharing, found: ListedEntry, granteeId: bigint): Promise<OcsValue> {
   const { owner, shares } = await sharing.shares(found.entry.entryId);
   const share = shares.find(({ grantee }) => grantee?.id === granteeId);
-  if (share === undefined) throw new HoldfastError("notFound", "The share has just been ended.");
+  if (share === undefined) throw new HoldfastError("notFound", "This share has just been removed.");
   return describeShare(found, share, owner);
 }
 

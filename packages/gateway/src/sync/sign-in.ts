@@ -19,8 +19,8 @@ export async function startLogin({ loginFlow }: Gateway, { response, info, scope
 }
 
 /**
- * Answers with the password, once. Apps stop polling after any answer other than an empty 404, so temporary failures
- * get that too.
+ * Returns the app password, but only once. Apps stop polling after any response other than an empty 404, so temporary
+ * failures also get an empty 404.
  */
 export async function pollLogin({ loginFlow }: Gateway, exchange: Exchange): Promise<void> {
   const { response, info, scope } = exchange;
@@ -41,9 +41,10 @@ export async function endOwnPassword({ appPasswords }: Gateway, exchange: Exchan
 }
 
 /**
- * Apps try to exchange their password for an app password, and keep it if they get 403. The account's own password gets
- * 401, as on all these routes, because it would bypass two-factor authentication.
+ * Apps try to exchange the password that they were given for an app password, and keep using the original if they get
+ * 403. An account password gets 401, as on all sync routes, because accepting it would bypass two-factor
+ * authentication.
  */
 export async function refuseAnotherPassword(): Promise<never> {
-  throw new HoldfastError("denied", "This is an app password already. Go on using it.");
+  throw new HoldfastError("denied", "This password is already an app password. Continue to use it.");
 }

@@ -1,6 +1,6 @@
 /**
- * The trash below `/remote.php/dav/trashbin/ID/trash`. Names need not be unique there, so each ends with ".d" and its
- * entry id.
+ * Serves the trash below `/remote.php/dav/trashbin/ID/trash`. Items in the trash can have the same name, so each name
+ * in a URL ends with ".d" and the entry id.
  */
 import { HoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -24,7 +24,7 @@ const trashProperties: readonly LiveProperty<Resource>[] = [
   },
 ];
 
-/** Answers PROPFIND of the trash, or of something in it. Errors: notFound. */
+/** Answers PROPFIND of the trash or of an item in the trash. Errors: notFound. */
 export async function listTrash(request: DavRequest, groups: readonly string[]): Promise<void> {
   const { exchange, files, dialect } = request;
   const asked = await readPropfind(request);
@@ -52,8 +52,8 @@ export async function listTrash(request: DavRequest, groups: readonly string[]):
 }
 
 /**
- * Answers MOVE to `restore`. The item returns to its former place, whatever the destination names. Errors: notFound,
- * 400.
+ * Answers MOVE to `restore`. The item returns to its original location, whatever name the destination has. Errors:
+ * notFound, 400.
  */
 export async function restoreFromTrash(request: DavRequest, groups: readonly string[]): Promise<void> {
   requireRestoreDestination(request, "trashbin");

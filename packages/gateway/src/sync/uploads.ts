@@ -1,6 +1,7 @@
 /**
- * Chunked uploads below `/remote.php/dav/uploads/ID`: MKCOL of a folder, PUT of chunks into it, and MOVE of its `.file` to
- * where the file goes. The folder is a `NamedUpload`, and a chunk one of its pieces (ADR 60).
+ * Serves chunked uploads below `/remote.php/dav/uploads/ID`. The client creates a folder with MKCOL, stores chunks in
+ * it with PUT, and then moves the folder's `.file` to the destination. The folder is a `NamedUpload`, and each chunk is
+ * a piece of that upload (ADR 60).
  */
 import { HoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -33,7 +34,7 @@ const folderHandlers: Handlers = { MKCOL: start, PROPFIND: list, HEAD: head, DEL
 const chunkHandlers: Handlers = { PUT: store, PROPFIND: list, HEAD: head, DELETE: remove };
 const wholeFileHandlers: Handlers = { MOVE: finish };
 
-/** Serves every address below `/remote.php/dav/uploads/ID`. */
+/** Serves every URL below `/remote.php/dav/uploads/ID`. */
 export async function serveUploads(request: DavRequest): Promise<void> {
   const { exchange, caller, files } = request;
   const { method = "" } = exchange.request;
@@ -81,7 +82,7 @@ async function store({ exchange }: DavRequest, upload: NamedUpload, chunkName?: 
   const name = must(chunkName, "only chunks are stored");
   const number = chunkNumberOf(name);
   if (number === undefined)
-    throw new DavError(400, 'The name of a chunk is a number, or two of them as "FROM-TO". Nothing was stored.');
+    throw new DavError(400, 'A chunk name must be a number or a range in the form "FROM-TO". Nothing was stored.');
   await upload.storePiece({ ...uploadOf(exchange), number, name }).catch(async (thrown: unknown) => {
     await drainIfFull(exchange, thrown);
     throw thrown;
@@ -96,7 +97,7 @@ const properties: readonly LiveProperty<StoredPiece | undefined>[] = [
   { name: "d:getetag", isInAllprop: true, read: (piece) => piece && `"${piece.writeId}"` },
 ];
 
-/** Tells a client that resumes which chunks are there, under the names that it gave them. */
+/** Lists the stored chunks under the names that the client gave them, so that the client can resume the upload. */
 async function list(request: DavRequest, upload: NamedUpload, chunkName?: string): Promise<void> {
   const { exchange } = request;
   const respond = await responderFor(request, await readPropfind(request), properties);
@@ -115,7 +116,7 @@ async function head({ exchange }: DavRequest, upload: NamedUpload, chunkName?: s
 
 function pieceNamed(pieces: readonly StoredPiece[], name: string | undefined): StoredPiece {
   const piece = pieces.find((one) => one.name === name);
-  if (piece === undefined) throw new HoldfastError("notFound", "The upload has no chunk of this name.");
+  if (piece === undefined) throw new HoldfastError("notFound", "The upload has no chunk with this name.");
   return piece;
 }
 
@@ -130,7 +131,8 @@ async function abort({ exchange }: DavRequest, upload: NamedUpload): Promise<voi
 }
 
 /**
- * Joins the chunks to a file. All conditions refer to the destination, and the masters check them again at the commit.
+ * Joins the chunks into a file. All conditions refer to the destination, and the masters check them again at the
+ * commit.
  */
 async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
   const { request: incoming, response } = request.exchange;
@@ -174,12 +176,13 @@ async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thro
     throw thrown.kind === "notFound" ? await explainMissingFolder(request, target, thrown) : conditionFailed();
   const stored = await entryAt(request, place);
   if (clientChecksums !== undefined && stored?.clientChecksums === clientChecksums) return stored;
-  throw new HoldfastError("notFound", "The upload does not exist (any more). No file was stored.");
+  throw new HoldfastError("notFound", "The upload does not exist or has expired. No file was stored.");
 }
 
 /**
- * Deletes an upload with a damaged chunk. Otherwise a resuming client would find every chunk present and send none again.
- * If the masters cannot delete it now, the client still learns of the mismatch, and its next MOVE tries again.
+ * Deletes an upload that has a damaged chunk. Otherwise a resuming client would find all chunks present and would not
+ * resend any. If the masters cannot delete the upload now, the client is still told of the mismatch, and its next MOVE
+ * retries the deletion.
  */
 async function discardDamaged({ files }: DavRequest, { name }: NamedUpload): Promise<void> {
   const aborting = files.next().namedUpload(name).abort();

@@ -3,8 +3,8 @@ import { normalisedEmail } from "../auth/policy.ts";
 import type { Caller } from "../fs/caller.ts";
 
 /**
- * Returns the id by which apps know an account. It never changes, and has no characters that they would encode
- * differently.
+ * Returns the id that identifies an account to the apps. The id never changes, and it has no characters that different
+ * apps would encode differently.
  */
 export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {
   return `u${userId}`;
@@ -14,6 +14,6 @@ export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {
 export function requireOwnId(name: string, caller: Caller): void {
   const ownId = appUserIdOf(caller);
   if ([ownId, caller.email].includes(normalisedEmail(name))) return;
-  const message = `This address is not that of your account, whose id is ${ownId}. Nothing was changed.`;
+  const message = `This URL does not belong to your account. Your user id is ${ownId}. Nothing was changed.`;
   throw new HoldfastError("denied", message);
 }

@@ -21,8 +21,8 @@ interface NamedVersion extends Version {
 }
 
 /**
- * Returns the versions other than the current one, oldest first. The Android app uses a version's date in seconds as
- * its name, so versions that were stored within one second get consecutive dates.
+ * Returns all versions except the current version, oldest first. The Android app uses a version's time in seconds as
+ * its name, so versions that were stored within the same second get consecutive times.
  */
 function olderVersionsOf(newestFirst: readonly Version[]): readonly NamedVersion[] {
   const older: NamedVersion[] = [];
@@ -47,7 +47,7 @@ function propertiesOf(entry: Entry): readonly LiveProperty<NamedVersion>[] {
   return Object.entries(properties).map(([property, read]) => ({ name: property, isInAllprop: true, read }));
 }
 
-/** Answers PROPFIND of a file's versions, or of one. Errors: notFound. */
+/** Answers PROPFIND of a file's version history or of a single version. Errors: notFound. */
 export async function listVersions(request: DavRequest, groups: readonly string[]): Promise<void> {
   const { exchange, files } = request;
   const asked = await readPropfind(request);
@@ -77,7 +77,7 @@ export async function restoreVersion(request: DavRequest, groups: readonly strin
   request.exchange.response.writeHead(204).end();
 }
 
-/** Loads the versions of the file in the URL. `named` is the version that the URL names, if it names one. */
+/** Loads the versions of the file in the URL. If the URL also names a version, `named` is that version. */
 async function versionsAt({ files, caller }: DavRequest, [user = "", fileId = "", name]: readonly string[]) {
   requireOwnId(user, caller);
   const entryId = entryIdOf(fileId);
@@ -87,5 +87,5 @@ async function versionsAt({ files, caller }: DavRequest, [user = "", fileId = ""
 }
 
 function refuseAbsent(): never {
-  throw new HoldfastError("notFound", "The version does not exist (any more).");
+  throw new HoldfastError("notFound", "This version does not exist. It may have been deleted.");
 }

@@ -7,8 +7,8 @@ import { DavError } from "./errors.ts";
 import { fromExplorerName, isExplorer, toExplorerName } from "./explorer.ts";
 
 /**
- * The decoded names in the path of a URL as it was sent, such as `Exchange.sentPath`. Empty ones are left out. Errors:
- * invalidArgument for ".", "..", an encoded slash, NUL, a fragment, and what is not UTF-8.
+ * Splits a raw URL path, such as `Exchange.sentPath`, into decoded names and skips empty names. Errors: invalidArgument
+ * for ".", "..", an encoded slash, NUL, a fragment, and invalid UTF-8.
  */
 export function namesOf(sentPath: string): string[] {
   if (/[#?]/.test(sentPath)) throw badAddress('"#" and "?" in a name must be percent-encoded');
@@ -21,18 +21,18 @@ export function namesOf(sentPath: string): string[] {
 function decodeName(segment: string): string {
   let name: string;
   try {
-    // Node reads headers as Latin-1, and some programs send UTF-8 without encoding it.
+    // Node reads headers as Latin-1, and some clients send UTF-8 without percent-encoding it.
     name = decodeURIComponent(segment.replace(/[\u0080-\u00ff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`));
   } catch {
     throw badAddress("it is not percent-encoded UTF-8");
   }
-  if (name === "." || name === "..") throw badAddress(`it has "${name}" as a name`);
-  if (name.includes("/") || name.includes("\0")) throw badAddress("a name can't hold a slash or NUL");
+  if (name === "." || name === "..") throw badAddress(`"${name}" is not allowed as a name`);
+  if (name.includes("/") || name.includes("\0")) throw badAddress("a name cannot contain a slash or NUL");
   return name;
 }
 
 function badAddress(reason: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `The address can't be used: ${reason}. Nothing was changed.`);
+  return new HoldfastError("invalidArgument", `The URL is not valid: ${reason}. Nothing was changed.`);
 }
 
 /** Resolves the request's own URL. Errors: notFound, and those of `namesOf`. */
@@ -54,7 +54,7 @@ function placeAt({ exchange, dialect, caller }: DavRequest, sentPath: string): P
   return {
     path,
     target: name === undefined ? undefined : { parent: { path: `/${names.join("/")}` }, name },
-    // The href keeps the client's own spelling, by which it recognises the folder in a listing.
+    // The href keeps the client's own spelling, which the client needs to recognise the folder in a listing.
     href: [rootHref, ...below.map(encodeURIComponent)].join("/"),
     rootHref,
   };
@@ -67,8 +67,13 @@ export function parentPathOf(path: string): string {
 
 /** Returns the href of a path below the gateway's base path, in the form of `Place.href`. */
 export function hrefOf({ basePath }: Exchange, names: readonly string[]): string {
-  // Nextcloud's Android app does not recognise its user name with "%40".
-  return basePath.replaceAll("&", "%26") + names.map(encodeURIComponent).join("/").replaceAll("%40", "@");
+  // Nextcloud's Android app does not recognise its user name if "@" is encoded as "%40".
+  return xmlSafePath(basePath) + names.map(encodeURIComponent).join("/").replaceAll("%40", "@");
+}
+
+/** Percent-encodes "&", so that a URL path can be written into XML without escaping. */
+export function xmlSafePath(path: string): string {
+  return path.replaceAll("&", "%26");
 }
 
 /** Returns the function that encodes a file or folder name in a URL for this client. */
@@ -83,14 +88,14 @@ export function nameEncoderFor(exchange: Exchange): (name: string) => string {
 export function sentPathOf(exchange: Exchange, reference: string): string | undefined {
   const [, scheme, authority = "", path] = /^(?:([a-z][a-z0-9+.-]*):\/\/([^/]*))?(\/.*)?$/is.exec(reference) ?? [];
   if (scheme === undefined && (path === undefined || path.startsWith("//")))
-    throw badAddress("it is neither a URL nor a path from the top");
+    throw badAddress("it must be a full URL or an absolute path");
   if (scheme !== undefined && !isThisServer(exchange, URL.parse(`${scheme}://${authority}`))) return undefined;
   return pathInside(path ?? "/", exchange.basePath);
 }
 
 /**
- * The comparison is lenient, because a proxy may terminate TLS, drop the port from `Host`, or replace `Host` with its
- * own.
+ * Whether a URL points to this server. The comparison is lenient, because a proxy may terminate TLS, drop the port from
+ * `Host`, or replace `Host` with its own name.
  */
 function isThisServer({ request, info }: Exchange, url: URL | null): boolean {
   if (url === null || !/^https?:$/.test(url.protocol)) return false;
@@ -115,10 +120,11 @@ export function placeNamed(request: DavRequest, reference: string): Place | unde
  */
 export function destinationOf(request: DavRequest): Place {
   const reference = header(request.exchange.request, "destination");
-  if (reference === undefined) throw new DavError(400, "The request needs a Destination. Nothing was changed.");
+  if (reference === undefined)
+    throw new DavError(400, "The request requires a Destination header. Nothing was changed.");
   const sentPath = sentPathOf(request.exchange, reference);
   if (sentPath === undefined) {
-    const advice = "If it is this one behind a proxy, its administrator has to set --public-url.";
+    const advice = "If this server is behind a proxy, its administrator must set --public-url.";
     throw new DavError(502, `The destination is on another server. Nothing was changed. ${advice}`);
   }
   const place = placeAt(request, sentPath);

@@ -23,12 +23,12 @@ function find({ files }: DavRequest, path: string): Promise<EntryInPlace | undef
   return files.stat({ path }).catch(ignoringKinds("notFound"));
 }
 
-/** The entry at a place, if there is one. */
+/** Returns the entry at a path, or undefined if nothing is there. */
 export async function entryAt(request: DavRequest, { path }: Pick<Place, "path">): Promise<Entry | undefined> {
   return (await find(request, path))?.entry;
 }
 
-/** Returns the resource at a place or, if there is none, its parent folder. Errors: notFound. */
+/** Returns the resource at a place or, if that resource does not exist, its parent folder. Errors: notFound. */
 export async function nearestResource({ files }: DavRequest, place: Pick<Place, "path" | "href">): Promise<Resource> {
   try {
     return resourceAt(place, await files.stat({ path: place.path }));
@@ -41,7 +41,8 @@ export async function nearestResource({ files }: DavRequest, place: Pick<Place, 
 }
 
 /**
- * Checks all conditions of a request. Without conditions, it sends no query. Errors: versionConflict, invalidArgument.
+ * Checks all conditions of a request. A request without conditions causes no query to the masters. Errors:
+ * versionConflict, invalidArgument.
  */
 export async function checkConditions(request: DavRequest, place: Place): Promise<Seen> {
   const { exchange, ifLists } = request;
@@ -99,7 +100,7 @@ export function rulesAsSeen(seen: Seen, { path }: Place): WriteRules {
   return entry === undefined ? { onConflict: ConflictPolicy.FAIL } : { ifVersionId: entry.versionId };
 }
 
-/** The ETag that the entry at a place must still have, if a condition was about it. */
+/** Returns the ETag that the entry at a place must still have, or undefined if no condition referred to that place. */
 export function etagAsSeen(seen: Seen, { path }: Place): string | undefined {
   return seen.has(path) ? (seen.get(path)?.entry.tag ?? "") : undefined;
 }

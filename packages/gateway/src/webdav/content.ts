@@ -17,7 +17,10 @@ import { conditionFailed, DavError } from "./errors.ts";
 import { etagOf, isFolder } from "./properties.ts";
 import { explainMissingFolder } from "./tree.ts";
 
-const folderText = "This is a folder. Open this address in a program that speaks WebDAV.\n";
+const folderText = "This is a folder. Open this URL in a WebDAV client.\n";
+
+/** As `ifVersionId`, this value matches any version, so it requires only that the file exists. */
+const anyVersionId = 0n;
 
 /** Answers GET and HEAD. A folder also gets 200, because several applications request it before they save. */
 export async function get(request: DavRequest, place: Place): Promise<void> {
@@ -37,6 +40,7 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
   const etag = versionEtag(file.entry, file.versionId);
   setDownloadHeaders(exchange, file);
   dialect.setHeaders?.(request, { entryId: entry.entryId, etag, entry });
+  requireUnmodifiedSince(exchange, file);
   if (isCachedByDate(exchange, file)) return void response.writeHead(304, { ETag: etag }).end();
   await answerContent(exchange, file, etag);
 }
@@ -63,17 +67,19 @@ export function setDownloadHeaders({ response }: Exchange, { entry, modifiedAtMs
   response.setHeader("Last-Modified", httpDateOf(modifiedAtMs));
 }
 
-/**
- * Checks the date conditions, which apply only without ETag conditions, and returns whether the client's copy is
- * current. Errors: versionConflict.
- */
+/** Checks `If-Unmodified-Since`, which applies only without `If-Match`. Errors: versionConflict. */
+function requireUnmodifiedSince({ request }: Exchange, { modifiedAtMs }: OpenFile): void {
+  if (header(request, "if-match") !== undefined) return;
+  if (isLater(modifiedAtMs, header(request, "if-unmodified-since"))) throw conditionFailed();
+}
+
+/** Whether `If-Modified-Since` shows that the client's copy is current. It applies only without ETag conditions. */
 function isCachedByDate({ request }: Exchange, { entry, modifiedAtMs }: OpenFile): boolean {
   if (header(request, "if-match") !== undefined) return false;
-  if (isLater(modifiedAtMs, header(request, "if-unmodified-since"))) throw conditionFailed();
   const since = header(request, "if-modified-since");
   if (since === undefined || header(request, "if-none-match") !== undefined || Number.isNaN(Date.parse(since)))
     return false;
-  // New content may come with an old date.
+  // The upload time counts too, because new content may have an old modification time.
   return !isLater(modifiedAtMs, since) && !isLater(entry.arrivedAtMs, since);
 }
 
@@ -89,7 +95,7 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
     if (!isHoldfastError(thrown, "nameTaken")) throw await explainMissingFolder(request, target, thrown);
     throw rules.onConflict === ConflictPolicy.REPLACE ? notAFile() : conditionFailed();
   });
-  const etag = `"${stored.tag}"`;
+  const etag = etagOf(stored);
   exchange.response.setHeader("ETag", etag);
   dialect.setHeaders?.(request, { entryId: stored.entryId, etag });
   exchange.response.statusCode = stored.isReplaced ? 204 : 201;
@@ -97,27 +103,32 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
 }
 
 function notAFile(): DavError {
-  return new DavError(405, "This is the address of a folder. Nothing was stored.");
+  return new DavError(405, "This URL refers to a folder, not a file. Nothing was stored.");
 }
 
 /**
- * The masters check the condition `*` at the commit. An ETag is looked up first, because it may be from another
- * cluster.
+ * Converts the conditions of a PUT to write rules. The masters check the condition `*` at the commit. A specific ETag
+ * is looked up first, because it may come from another cluster.
  */
 async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRules> {
   const { if: ifHeader, "if-match": ifMatch, "if-none-match": ifNoneMatch } = request.exchange.request.headers;
   if (ifHeader === undefined && ifMatch === undefined && ifNoneMatch === "*")
     return { onConflict: ConflictPolicy.FAIL };
-  if (ifHeader === undefined && ifNoneMatch === undefined && ifMatch === "*") return { ifVersionId: 0n };
+  if (ifHeader === undefined && ifNoneMatch === undefined && ifMatch === "*") return { ifVersionId: anyVersionId };
   return rulesAsSeen(await checkConditions(request, place), place);
 }
 
-/** The body of a PUT, with or without a length. Errors: invalidArgument, also while it is read. */
+/**
+ * Returns the body of a PUT, which need not have a known length. Errors: invalidArgument, also while the body is read.
+ */
 export function uploadOf(exchange: Exchange): FileBody {
   const { request } = exchange;
   // RFC 9110 section 14.5 requires this refusal. Otherwise the piece would replace the whole file.
   if (header(request, "content-range") !== undefined)
-    throw new DavError(400, "A piece of a file (Content-Range) is not taken. Nothing was stored. Send the whole file.");
+    throw new DavError(
+      400,
+      "Partial uploads (Content-Range) are not supported. Nothing was stored. Send the whole file.",
+    );
   const lengthBytes = contentLengthOf(request);
   // Finder sends no Content-Length, and some proxies then drop the body.
   const expected = header(request, "x-expected-entity-length") ?? "";
@@ -129,8 +140,8 @@ export function uploadOf(exchange: Exchange): FileBody {
 }
 
 /**
- * Reads the rest of the body if the error is a lack of space, because most clients do not show an answer that arrives
- * earlier.
+ * Reads the rest of the request body if the error is a lack of space, because most clients do not show a response that
+ * arrives before they have finished sending.
  */
 export async function drainIfFull({ request }: Exchange, thrown: unknown): Promise<void> {
   const isSending = request.readableDidRead || header(request, "expect") === undefined;

@@ -1,4 +1,7 @@
-/** A dead property is stored as the XML inside its element. Its `xml:lang`, if any, precedes that as `<?lang de?>`. */
+/**
+ * A dead property is a property that a client sets and the server only stores. The stored value is the XML inside the
+ * property's element. If the element has an `xml:lang`, the value starts with a marker such as `<?lang de?>`.
+ */
 import type { XmlElement } from "../http/xml-parser.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { contentXmlOf } from "./xml.ts";

@@ -21,17 +21,20 @@ export interface Dialect {
    * undefined if the path is outside the caller's files. It is also called for `Destination` and for the URLs in `If`.
    */
   rootDepthOf(names: readonly string[], caller: Caller): number | undefined;
-  /** The namespaces of `properties` by their prefixes. "d" is always that of WebDAV, and "w" that of Windows. */
+  /** Maps the prefixes in `properties` to namespaces. "d" always stands for WebDAV, and "w" for Windows. */
   readonly namespaces?: Namespaces;
   /** Additional live properties, which may override those of WebDAV. */
   readonly properties?: readonly LiveProperty<Resource>[];
   /** Additional properties that PROPPATCH can set. All other live properties are protected. */
   readonly writableProperties?: readonly WritableProperty[];
-  /** Returns a function that PROPFIND awaits for each page of entries before it writes their properties, if one is needed. */
+  /**
+   * Returns a function that PROPFIND awaits for each page of entries before it writes their properties, or undefined if
+   * the entries need no preparation.
+   */
   prepareEntries?(request: DavRequest, names: readonly XmlName[]): PrepareEntries | undefined;
   /** Whether this client uploads only finished files, never the intermediate steps of a save. */
   sendsOnlyResults?(request: IncomingMessage): boolean;
-  /** Whether this client is still shown "Shared with me" after its last share has ended. */
+  /** Whether this client still sees "Shared with me" after the last share in it has been removed. */
   keepsSharedFolder?(request: IncomingMessage): boolean;
   /** Whether "Shared with me" shows this client a placeholder for each folder that has disappeared from it. */
   keepsAbsentShares?(request: IncomingMessage): boolean;
@@ -57,7 +60,7 @@ export interface DavRequest {
   readonly dialect: Dialect;
   /** When the request arrived, in milliseconds since 1970. */
   readonly nowMs: number;
-  /** Whether it may be a step of a save (ADR 57). */
+  /** Whether the request may be one of the steps in which an application saves a file (ADR 57). */
   readonly isSaving: boolean;
   /** The condition lists of the `If` header. `files` presents their lock tokens to the masters. */
   readonly ifLists: readonly ConditionList[];
@@ -85,11 +88,11 @@ export interface Place {
 /** A file or folder in a multistatus answer. */
 export interface Resource {
   readonly entry: Entry;
-  /** The folders above it, the top first. */
+  /** The folders above the resource, starting with the top folder. */
   readonly ancestors: readonly Entry[];
   /** Like `Place.href`, but with a trailing slash for a folder. */
   readonly href: string;
-  /** The path of the folder that it is in; undefined for the top folder. */
+  /** The path of the parent folder. It is undefined for the top folder. */
   readonly folderPath: string | undefined;
   readonly deadProperties?: readonly DeadProperty[] | undefined;
 }
@@ -105,7 +108,10 @@ export type LiveProperty<Subject> = {
   readonly isInAllprop?: boolean;
 } & (
   | { readonly read: ValueOf<Subject> }
-  /** For values that need a request to the masters. Called once for an answer, and only if the property is wanted. */
+  /**
+   * Use `prepare` for values that need a request to the masters. It is called once per response, and only if the
+   * property is requested.
+   */
   | { readonly prepare: (request: DavRequest) => Promise<ValueOf<Subject>> }
 );
 
@@ -131,7 +137,7 @@ export interface Answered {
   readonly entryId: bigint;
   /** The ETag with its quotes. */
   readonly etag: string;
-  /** It is absent after a PUT. */
+  /** The entry itself, which is not available after a PUT. */
   readonly entry?: Entry;
 }
 

@@ -54,8 +54,8 @@ export function sendXml(response: ServerResponse, status: number, rootElement: s
   response.end(text);
 }
 
-/** The error for a condition that does not hold. */
+/** Returns the error for a request condition that is not met. */
 export function conditionFailed(): HoldfastError {
-  const message = "The file or folder is not as the request's conditions say. Nothing was changed.";
+  const message = "The file or folder does not match the request's conditions. Nothing was changed.";
   return new HoldfastError("versionConflict", message);
 }

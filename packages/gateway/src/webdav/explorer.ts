@@ -1,6 +1,7 @@
 /**
- * One name that Windows forbids makes a whole folder unreadable in Explorer. So Explorer gets each such character as
- * U+F000 plus its code, as WSL and Cygwin store them, and what it sends is converted back.
+ * A single name that Windows forbids makes a whole folder unreadable in Explorer. Each forbidden character is therefore
+ * sent to Explorer as U+F000 plus its code, as WSL and Cygwin store it, and the names in Explorer's requests are
+ * converted back.
  */
 import { header, type Exchange } from "../http/exchange.ts";
 

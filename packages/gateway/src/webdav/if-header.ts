@@ -1,4 +1,7 @@
-/** The header `If`: conditions on lock tokens and ETags, of any resources. Source: RFC 4918 section 10.4. */
+/**
+ * Parses the `If` header, which states conditions on the lock tokens and ETags of any resources. Source: RFC 4918
+ * section 10.4.
+ */
 import { HoldfastError } from "@holdfast/base";
 
 export type Condition = { readonly isNegated: boolean } & ({ readonly token: string } | { readonly etag: string });
@@ -76,9 +79,9 @@ function refuse(reason = "is malformed"): never {
   throw new HoldfastError("invalidArgument", `The If header ${reason}. Nothing was changed.`);
 }
 
-/** What conditions are compared with. */
+/** The state of a resource, against which conditions are evaluated. */
 export interface ResourceState {
-  /** Undefined if nothing is there. */
+  /** Undefined if the resource does not exist. */
   readonly etag: string | undefined;
   /** The tokens of the locks that cover the resource. */
   readonly tokens: readonly string[];
@@ -89,7 +92,7 @@ export function holds({ conditions }: ConditionList, { etag, tokens }: ResourceS
   return conditions.every((one) => ("token" in one ? tokens.includes(one.token) : one.etag === etag) !== one.isNegated);
 }
 
-/** Returns the lock tokens that a request presents. These are all that it names, whether or not their lists hold. */
+/** Returns all lock tokens in the `If` header. A token counts as presented even if its condition list does not hold. */
 export function tokensIn(lists: readonly ConditionList[]): string[] {
   const conditions = lists.flatMap((list) => list.conditions);
   return [...new Set(conditions.flatMap((one) => ("token" in one ? one.token : [])))];

@@ -8,8 +8,8 @@ const kindXml = (isShared: boolean): string =>
   `<d:lockscope><d:${isShared ? "shared" : "exclusive"}/></d:lockscope><d:locktype><d:write/></d:locktype>`;
 
 /**
- * Formats the `activelock` element. If the client named no owner, the holder's name is used, which office applications
- * show.
+ * Formats the `activelock` element. Office applications show the lock's owner, so the holder's name is used if the
+ * client named no owner.
  */
 export function activeLockXml(lock: Lock, rootHref: string, timeoutSeconds: number): string {
   return (

@@ -29,7 +29,7 @@ export async function lock(request: DavRequest, place: Place): Promise<void> {
   if (!isWriteLock || isShared === (childOf(scope, "exclusive") !== undefined))
     throw malformed("it does not ask for an exclusive or a shared write lock.");
   const depth = depthOf(exchange);
-  if (depth === 1) throw new DavError(400, "The Depth of a lock is 0 or infinity. Nothing was changed.");
+  if (depth === 1) throw new DavError(400, "The Depth of a lock must be 0 or infinity. Nothing was changed.");
   await checkConditions(request, place);
   const owner = childOf(info, "owner");
   const ownerXml = owner === undefined ? "" : contentXmlOf(owner);
@@ -76,8 +76,8 @@ export async function unlock({ exchange, files }: DavRequest, { path }: Place): 
 }
 
 /**
- * Returns the error for a change that a lock has refused. It names the lock's root, or else the folder that contains
- * the locked entry.
+ * Returns the error for a change that a lock has blocked. The error names the root of the lock or, if the locked item
+ * is further down, the folder that the request tried to change.
  */
 export async function explainLocked(request: DavRequest, place: Place, { message }: HoldfastError): Promise<DavError> {
   const { method } = request.exchange.request;

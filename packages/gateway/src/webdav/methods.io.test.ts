@@ -1,4 +1,4 @@
-/** What litmus does not ask: see also `tests/conformance/src/clients`. */
+/** Tests the behaviour that the litmus test suite does not cover. See also `tests/conformance/src/clients`. */
 import { once } from "node:events";
 import { HoldfastError } from "@holdfast/base";
 import { Role } from "@holdfast/proto/model/v1/model";
@@ -21,7 +21,7 @@ afterAll(() => edge.stop());
 const put = (path: string, text: string, headers = {}) => dav.status("PUT", path, headers, text);
 const etagAt = async (path: string) => (await dav.send("HEAD", path)).headers.etag ?? "";
 
-test("only an app password signs in, and only with its own address", async () => {
+test("only an app password can sign in, and only with its own account's e-mail address", async () => {
   const session = edge.bearer.Authorization.slice("Bearer ".length);
   const wrong = [
     { Authorization: "" },
@@ -57,7 +57,7 @@ test("a PUT and a LOCK wait while there is no leader", async () => {
   expect(await answers).toMatchObject([201, { status: 200 }]);
 });
 
-test("an address that leaves the root, or hides a name, is refused and changes nothing", async () => {
+test("a URL that leaves the root or hides a name is refused and changes nothing", async () => {
   await dav.send("MKCOL", "/dav/box");
   await put("/dav/a", "a");
   const before = await etagAt("/dav/");
@@ -78,7 +78,7 @@ test("an address that leaves the root, or hides a name, is refused and changes n
   expect(await etagAt("/dav/")).toBe(before);
 });
 
-test("Destination is a URL of this Drive or a path, with or without the Drive's own", async () => {
+test("Destination is a URL of this server or a path, with or without the base path", async () => {
   await put("/dav/a", "a");
   const copyTo = (Destination: string, headers = {}) => dav.status("COPY", "/drive/dav/a", { Destination, ...headers });
   const own = ["https://example.org/drive/dav/b", `${edge.origin}/dav/c`, "/drive/dav/d", "/dav/e"];
@@ -100,13 +100,13 @@ test("Destination is a URL of this Drive or a path, with or without the Drive's 
   expect((await dav.list("/dav")).map(({ href }) => href.slice("/drive/dav/".length)).join("")).toBe("abcdef");
 });
 
-test("the folders above answer Explorer", async () => {
+test("the folders above /dav/ answer Explorer's requests", async () => {
   expect((await dav.send("OPTIONS", "/", { Authorization: "" })).headers).toMatchObject({ dav: "1, 2, 3" });
   expect((await dav.list("/drive")).map(({ href }) => href)).toEqual(["/drive/", "/drive/dav/"]);
   expect(await dav.status("PROPFIND", "/", { Authorization: "" })).toBe(401);
 });
 
-test("a folder is never moved onto the one that holds it, nor into itself", async () => {
+test("a folder cannot be moved onto its parent or into itself", async () => {
   for (const path of ["/dav/a", "/dav/a/b"]) await dav.send("MKCOL", path);
   expect(await dav.status("MOVE", "/dav/a/b", { Destination: "/dav/a" })).toBe(403);
   expect(await dav.status("COPY", "/dav/a", { Destination: "/dav/a/b/c" })).toBe(403);
@@ -118,7 +118,7 @@ test("a folder is never moved onto the one that holds it, nor into itself", asyn
 test("COPY answers when a large folder is complete", async () => {
   await dav.send("MKCOL", "/dav/0");
   await put("/dav/0/a", "a");
-  // Each round doubles it.
+  // Each round doubles the size of the folder.
   for (let round = 1; round <= 8; round++) {
     expect(await dav.status("COPY", "/dav/0", { Destination: "/dav/copy" })).toBe(201);
     expect((await dav.files().stat({ path: "/copy" })).entry.treeFileCount).toBe(1n << BigInt(round - 1));
@@ -188,7 +188,7 @@ test("every change obeys If-Match, If-None-Match, If-Unmodified-Since and If", a
   expect(await dav.status("DELETE", "/dav/a", { "If-Match": await etagAt("/dav/a") })).toBe(204);
 });
 
-test.each(["If-Match", "If"])("%s is judged when the body has arrived", async (name) => {
+test.each(["If-Match", "If"])("%s is checked after the body has arrived", async (name) => {
   await put("/dav/a", "first");
   const etag = await etagAt("/dav/a");
   const slow = dav.open("PUT", "/dav/a", { [name]: name === "If" ? `([${etag}])` : etag, Expect: "100-continue" });
@@ -197,7 +197,7 @@ test.each(["If-Match", "If"])("%s is judged when the body has arrived", async (n
   expect([(await answerTo(slow.end("slow"))).status, await dav.read("/dav/a")]).toEqual([412, "quick"]);
 });
 
-test("a body that is cut off, is shorter than announced, or is a piece stores nothing", async () => {
+test("a body that is interrupted, shorter than announced or partial stores nothing", async () => {
   await put("/dav/a", "whole");
   const cut = dav.open("PUT", "/dav/a", { Expect: "100-continue" }).on("error", () => undefined);
   await once(cut, "continue");
@@ -209,7 +209,7 @@ test("a body that is cut off, is shorter than announced, or is a piece stores no
   expect(await dav.read("/dav/a")).toBe("whole");
 });
 
-test("a full quota is answered after the whole body, and already at the LOCK of a new name", async () => {
+test("a full quota is reported after the whole body has arrived, and when a new name is locked", async () => {
   await put("/dav/a", "12345");
   await apiOf(edge.gateway, edge.caller, edge.scope()).changeUser({ userId: dav.caller.userId, quotaBytes: 5n });
   const usage = vi.spyOn(edge.masters.queries, "getUsage");
@@ -223,7 +223,7 @@ test("a full quota is answered after the whole body, and already at the LOCK of 
   expect((await answer).status).toBe(507);
 });
 
-test("MKCOL of a shared folder says that it exists, so that rclone goes on", async () => {
+test("MKCOL of a shared folder reports that it exists, so that rclone continues", async () => {
   const owner = await DavClient.create(edge);
   const { entryId } = await owner.files().mkdir({ parent: { id: 0n }, name: "team" });
   const share = { entryId, granteeIds: [dav.caller.userId], role: Role.EDITOR };

@@ -1,6 +1,7 @@
 import type { Gateway } from "../gateway.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import type { Mount } from "../http/http-handler.ts";
+import { xmlSafePath } from "./addresses.ts";
 import type { Dialect } from "./dialect.ts";
 import { sendDavError } from "./errors.ts";
 import { collectionProperties, readPropfind, responderFor, sendMultistatus } from "./multistatus.ts";
@@ -21,16 +22,34 @@ export function createWebDavMount(gateway: Gateway): Mount {
   };
 }
 
+function withTrailingSlash(path: string): string {
+  return path.endsWith("/") ? path : `${path}/`;
+}
+
+/** Whether a request is OPTIONS or PROPFIND for one of the folders above `/dav/`. */
+function isParentRequest({ request, sentPath, basePath }: Exchange): boolean {
+  const isDavMethod = request.method === "OPTIONS" || request.method === "PROPFIND";
+  if (!isDavMethod) return false;
+  const isAboveDav = sentPath === "/" || basePath.startsWith(withTrailingSlash(sentPath));
+  // GVfs is excluded, because it mounts the topmost folder that answers.
+  return isAboveDav && header(request, "user-agent")?.startsWith("gvfs/") !== true;
+}
+
+/** Returns the listed paths of a folder above `/dav/`. Its only child is the next folder on the way to `/dav/`. */
+function listedPathsOf(exchange: Exchange): readonly string[] {
+  const { sentPath, basePath } = exchange;
+  const folderPath = sentPath === "/" ? basePath : withTrailingSlash(sentPath);
+  if (depthOf(exchange) === 0) return [folderPath];
+  const davPath = `${basePath}dav/`;
+  const childPathEnd = davPath.indexOf("/", folderPath.length) + 1;
+  return [folderPath, davPath.slice(0, childPathEnd)];
+}
+
 /**
  * Wraps the web app's mount so that it also answers OPTIONS and PROPFIND for the folders above `/dav/`, which Explorer
  * requests.
  */
 export function withWebDavParent(gateway: Gateway, page: Mount): Mount {
-  const isParentRequest = ({ request, sentPath, basePath }: Exchange): boolean =>
-    (request.method === "OPTIONS" || request.method === "PROPFIND") &&
-    (sentPath === "/" || basePath.startsWith(sentPath.replace(/\/?$/, "/"))) &&
-    // GVfs is excluded, because it mounts the topmost folder that answers.
-    header(request, "user-agent")?.startsWith("gvfs/") !== true;
   return {
     nameOf: (path) => page.nameOf(path),
 
@@ -45,15 +64,10 @@ export function withWebDavParent(gateway: Gateway, page: Mount): Mount {
         return sendOptions(exchange.response, ["OPTIONS", "GET", "HEAD", "PROPFIND"]);
       const request = await davRequestOf(gateway, exchange, plainDialect);
       const respond = await responderFor(request, await readPropfind(request), collectionProperties);
-      const { sentPath, basePath } = exchange;
-      const own = sentPath === "/" ? basePath : sentPath.replace(/\/?$/, "/");
-      const davPath = `${basePath}dav/`;
-      // The only child is the next folder on the way to `/dav/`.
-      const below = davPath.slice(0, davPath.indexOf("/", own.length) + 1);
-      const hrefs = depthOf(exchange) === 0 ? [own] : [own, below];
-      await sendMultistatus(request, [hrefs.map((href) => respond(href.replaceAll("&", "%26"), undefined))]);
+      await sendMultistatus(request, [listedPathsOf(exchange).map((path) => respond(xmlSafePath(path), undefined))]);
     },
 
+    // Only WebDAV clients send PROPFIND, so they get an XML error for any path.
     sendError: (response, thrown, requestId) =>
       response.req.method === "PROPFIND" ? sendDavError(response, thrown) : page.sendError(response, thrown, requestId),
   };

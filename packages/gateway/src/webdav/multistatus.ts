@@ -29,8 +29,8 @@ export const collectionProperties: readonly LiveProperty<undefined>[] = [
 
 const askedNamesMax = 256;
 /**
- * An answer is written in batches of this many characters. A shorter one gets a Content-Length, and a proper status if
- * it fails.
+ * A response is written in batches of this many characters. A response that fits into one batch gets a Content-Length,
+ * and a proper error status if it fails.
  */
 const batchLengthMin = 128 * 1024;
 
@@ -42,10 +42,11 @@ export async function readPropfind({ exchange }: DavRequest): Promise<Asked> {
   return askedIn(body);
 }
 
-/** What the `prop`, `allprop` or `propname` within an element asks for. Errors: invalidArgument, tooLarge. */
+/** Parses the `prop`, `allprop` or `propname` child of an element. Errors: invalidArgument, tooLarge. */
 export function askedIn(element: XmlElement): Asked {
   const [kind, other] = (["prop", "allprop", "propname"] as const).filter((name) => childOf(element, name));
-  if (kind === undefined || other !== undefined) throw malformed("it needs one of prop, allprop and propname.");
+  if (kind === undefined || other !== undefined)
+    throw malformed("it must contain exactly one of prop, allprop and propname.");
   const names = childrenOf(childOf(element, kind === "allprop" ? "include" : kind));
   if (names.length <= askedNamesMax) return { kind, names };
   throw new HoldfastError("tooLarge", `A request can ask for at most ${askedNamesMax} properties.`);
@@ -69,8 +70,8 @@ interface Column<Subject> {
 }
 
 /**
- * Prepares a responder, doing the work that is the same for all subjects only once. If two properties have the same
- * name, the later one wins. Supports `Prefer: return=minimal` (RFC 8144).
+ * Prepares a responder. Work that is the same for all subjects is done only once, here. If two properties have the same
+ * name, the later property is used. Supports `Prefer: return=minimal` (RFC 8144).
  */
 export async function responderFor<Subject>(
   request: DavRequest,
@@ -157,8 +158,9 @@ export function tagsOf(
 }
 
 /**
- * Sends `response` elements, page by page and as fast as the client reads. If `pages` throws, the document is never
- * closed: sync clients delete what a listing lacks. The caller then cuts the connection, unless nothing was sent yet.
+ * Sends `response` elements page by page, as fast as the client reads them. If `pages` throws, the XML document is left
+ * unclosed, because sync clients delete the files that a complete listing omits. The caller then closes the connection,
+ * unless nothing has been sent yet.
  */
 export function sendMultistatus(
   request: DavRequest,
@@ -168,7 +170,7 @@ export function sendMultistatus(
   return usage.withMemory(listing, scope.signal, () => sendPages(request, pages));
 }
 
-/** The memory for one page of the masters, and for the XML that the client has not read yet. */
+/** The memory for one page of results from the masters, and for the XML that the client has not read yet. */
 const listing: Reservation = { resource: "listing_memory", bytes: 4 * 2 ** 20 };
 
 async function sendPages(

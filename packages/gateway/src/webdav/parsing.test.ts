@@ -22,7 +22,7 @@ test.each([
   expect(parseIfHeader(text).some((list) => holds(list, { etag: '"v1"', tokens: ["a:1"] }))).toBe(isMet);
 });
 
-test("lists belong to the resource before them, and every token in them is presented", () => {
+test("each condition list belongs to the resource before it, and all its tokens count as presented", () => {
   const lists = parseIfHeader("<http://host/a> (<a:1>) (Not <a:2>) </b> (<a:1>)");
   expect(lists.map(({ resource }) => resource)).toEqual(["http://host/a", "http://host/a", "/b"]);
   expect(tokensIn(lists)).toEqual(["a:1", "a:2"]);
@@ -80,7 +80,7 @@ test("any text can be put into XML", () => {
   expect(textOf(parse(`<a>${escapeXml('<&"]]>\r\u0001\uffff')}</a>`))).toBe('<&"]]>\r\ufffd\ufffd');
 });
 
-test("Explorer is shown no name that Windows forbids, and each leads back to its file", () => {
+test("Explorer is shown no name that Windows forbids, and each shown name maps back to its file", () => {
   const names = fc.string({ unit: fc.constantFrom(...'a. :*?"<>|\\\uf000\uf03a\uf02e\uf041'.split("")) });
   fc.assert(
     fc.property(names, (name) => {

@@ -1,4 +1,7 @@
-/** Replays what programs are known to send. Finder, Explorer, Office and KeePass can't be run here. */
+/**
+ * Replays the requests that clients are known to send, because Finder, Explorer, Office and KeePass cannot run in these
+ * tests.
+ */
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";
@@ -64,7 +67,7 @@ test("Explorer copies a file, which keeps its times", async () => {
     getlastmodified: modified,
     creationdate: "2024-01-01T10:00:00Z",
   });
-  // It takes 1,000,000 bytes for a folder.
+  // Explorer accepts at most 1,000,000 bytes for a folder listing.
   expect((await dav.send("PROPFIND", "/dav/a.txt")).text.split("\n")[2]?.length).toBeLessThan(400);
 });
 
@@ -76,7 +79,7 @@ test("Explorer can open a name that Windows forbids, and others see it as it is"
   expect(await dav.read("/dav/why%3F.")).toBe("saved");
 });
 
-test("Explorer locks and patches what it may only read, and nothing comes of it", async () => {
+test("Explorer can lock and patch a read-only file, and nothing is changed", async () => {
   await dav.send("PUT", "/dav/a", {}, "a");
   const reader = await DavClient.create(edge, dav.caller, { isReadOnly: true });
   const { status, If, token } = await reader.lock("/dav/a");
@@ -141,7 +144,7 @@ test("a move onto a locked file needs its token, tagged, and the lock stays", as
   expect([await dav.read("/dav/a"), await dav.status("PUT", "/dav/a")]).toEqual(["b", 423]);
 });
 
-test("davfs2 makes a file by LOCK, whose ETag stays until the PUT; the token may lack its brackets", async () => {
+test("davfs2 creates a file with LOCK, the ETag stays until the PUT, and the token may lack its brackets", async () => {
   const { status, If, token } = await dav.lock("/dav/a");
   const { etag = "" } = (await dav.send("HEAD", "/dav/a")).headers;
   await dav.send("LOCK", "/dav/a", { If });
@@ -153,7 +156,7 @@ test("davfs2 makes a file by LOCK, whose ETag stays until the PUT; the token may
   expect([await unlock(), await unlock(), (await dav.lock("/dav/none/a")).status]).toEqual([204, 409, 409]);
 });
 
-test("what is in a locked folder names the folder as the root of its lock", async () => {
+test("items in a locked folder report the folder as their lock root", async () => {
   await dav.send("MKCOL", "/dav/box");
   const { If } = await dav.lock("/dav/box/");
   expect([await dav.status("PUT", "/dav/box/a"), await dav.status("PUT", "/dav/box/a", { If })]).toEqual([423, 201]);

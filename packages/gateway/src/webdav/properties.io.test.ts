@@ -32,7 +32,7 @@ test("a listing has the exact type, paths as hrefs, and the ETags of PUT and GET
   expect([headers.etag, await hrefsAt("/dav/a.txt")]).toEqual([etag, ["/dav/a.txt"]]);
 });
 
-test("without Depth it is the whole tree", async () => {
+test("a listing without Depth covers the whole tree", async () => {
   for (const path of ["/dav/a", "/dav/a/b"]) await dav.send("MKCOL", path);
   await put("/dav/a/b/c");
   const whole = listedIn(await dav.send("PROPFIND", "/dav/a")).map(({ href }) => href);
@@ -52,7 +52,7 @@ test("every name is listed, and its href leads to its file", async () => {
   expect(new Set(contents)).toEqual(new Set(names));
 });
 
-test("what is missing is in a part with 404, after what was found, unless the client prefers less", async () => {
+test("missing properties follow the found properties with status 404, unless the client prefers a minimal response", async () => {
   const asked = '<prop><getcontentlength/><resourcetype/><other xmlns="Z"/></prop>';
   const [folder] = await dav.list("/dav/", asked);
   expect(Object.entries(folder?.statuses ?? {}).join()).toBe("resourcetype,200,getcontentlength,404,other,404");
@@ -86,17 +86,20 @@ test("PROPPATCH sets all or nothing, and leaves the ETag alone", async () => {
   expect((await dav.list("/dav/"))[1]).toMatchObject({ values });
 });
 
-test.each(["PROPFIND", "PROPPATCH", "LOCK"])("%s refuses XML that is malformed, huge or another", async (method) => {
-  const bodies = {
-    "<propfind": 400,
-    '<!DOCTYPE a><a xmlns="DAV:"/>': 400,
-    '<a xmlns="DAV:"/>': 400,
-    [" ".repeat(300_000)]: 413,
-  };
-  for (const [body, status] of Object.entries(bodies))
-    expect(await dav.status(method, "/dav/a", {}, body)).toBe(status);
-  expect(await hrefsAt("/dav/")).toEqual(["/dav/"]);
-});
+test.each(["PROPFIND", "PROPPATCH", "LOCK"])(
+  "%s refuses XML that is malformed, too large or of the wrong type",
+  async (method) => {
+    const bodies = {
+      "<propfind": 400,
+      '<!DOCTYPE a><a xmlns="DAV:"/>': 400,
+      '<a xmlns="DAV:"/>': 400,
+      [" ".repeat(300_000)]: 413,
+    };
+    for (const [body, status] of Object.entries(bodies))
+      expect(await dav.status(method, "/dav/a", {}, body)).toBe(status);
+    expect(await hrefsAt("/dav/")).toEqual(["/dav/"]);
+  },
+);
 
 /** Asks for properties that make the answer for each entry 100 kB long. */
 const wide = `<propfind xmlns="DAV:"><prop>${Array.from({ length: 250 }, (_, number) => `<n${number}${"n".repeat(400)}/>`).join("")}</prop></propfind>`;
@@ -111,7 +114,7 @@ function atSecondListing(instead: () => Promise<void>): void {
   });
 }
 
-test("a listing that fails is an error, or if it has begun it is cut off and never closed", async () => {
+test("a listing that fails returns an error or, if it has already begun, is cut off without closing its XML", async () => {
   await dav.send("MKCOL", "/dav/box");
   await put("/dav/box/a");
   const fail = () => Promise.reject(new HoldfastError("unavailable", "No leader."));
@@ -132,7 +135,7 @@ test("a listing that fails is an error, or if it has begun it is cut off and nev
   expect([response.statusCode, text.includes("</d:multistatus>")]).toEqual([207, false]);
 });
 
-test("a file that moves during the listing of a tree is not left out", async () => {
+test("a file that moves while a tree is being listed is not skipped", async () => {
   await dav.send("MKCOL", "/dav/box");
   await put("/dav/box/a");
   atSecondListing(async () => void (await dav.files().move({ path: "/box/a" }, { parent: { path: "/" } })));

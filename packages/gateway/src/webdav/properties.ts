@@ -9,12 +9,12 @@ import { isExplorer } from "./explorer.ts";
 import { lockDiscovery, supportedLock } from "./lock-discovery.ts";
 import { responderFor, tagsOf, type Asked, type Responder } from "./multistatus.ts";
 
-/** Whether an entry is what WebDAV calls a collection. */
+/** Whether an entry is a folder, which WebDAV calls a collection. */
 export function isFolder({ kind }: Entry): boolean {
   return kind === EntryKind.FOLDER;
 }
 
-/** An entry as the resource at a place. */
+/** Combines an entry with its place to form a WebDAV resource. */
 export function resourceAt(
   { href, path }: Pick<Place, "href" | "path">,
   { entry, ancestors }: Pick<Resource, "entry" | "ancestors">,
@@ -23,8 +23,8 @@ export function resourceAt(
   return { entry, ancestors, href: isFolder(entry) ? `${href}/` : href, folderPath };
 }
 
-/** The ETag with its quotes, the same in headers and listings. */
-export function etagOf({ tag }: Entry): string {
+/** Returns the quoted ETag, which is the same in headers and listings. */
+export function etagOf({ tag }: Pick<Entry, "tag">): string {
   return `"${tag}"`;
 }
 

@@ -23,10 +23,10 @@ export function depthOf({ request }: Exchange): number {
   const text = header(request, "depth")?.toLowerCase() ?? "infinity";
   if (text === "0" || text === "1") return Number(text);
   if (text === "infinity") return Infinity;
-  throw new DavError(400, "Depth is 0, 1 or infinity. Nothing was changed.");
+  throw new DavError(400, "Depth must be 0, 1 or infinity. Nothing was changed.");
 }
 
-/** Answers with the properties of a file or folder, and of what is below it. */
+/** Answers with the properties of a file or folder and, depending on `Depth`, of the items below it. */
 export async function propfind(request: DavRequest, place: Place): Promise<void> {
   const depth = depthOf(request.exchange);
   const asked = await readPropfind(request);
@@ -52,7 +52,7 @@ interface Walk {
   readonly prepare: PrepareEntries | undefined;
 }
 
-/** A folder whose entries are still to be listed. */
+/** A folder that has not been listed yet. */
 interface Pending extends Resource {
   readonly path: string;
 }

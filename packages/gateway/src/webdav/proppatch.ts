@@ -32,7 +32,7 @@ const failedDependency = 424;
 
 type Effect = NonNullable<ReturnType<WritableProperty["parse"]>>;
 
-/** One property of a request, with what it does or why it can't be changed. */
+/** One property in a request, with either its effect or the status that explains why it cannot be changed. */
 type Change = { readonly head: string } & ({ readonly effect: Effect } | { readonly status: 403 | 409 });
 
 /** Sets and removes properties. */
@@ -57,7 +57,7 @@ export async function proppatch(request: DavRequest, place: Place): Promise<void
   await sendMultistatus(request, [[`<d:response><d:href>${href}</d:href>${propstats}</d:response>\n`]]);
 }
 
-/** Groups the properties by status. `status` applies to those that were valid. */
+/** Groups the properties by status. `status` applies to the valid properties. */
 function propstatsXml(changes: readonly Change[], status: number): string {
   const statuses = new Map<string, number>(changes.map(({ head }) => [head, status]));
   for (const change of changes) if ("status" in change) statuses.set(change.head, change.status);
@@ -81,7 +81,7 @@ function instructionsIn(body: XmlElement | undefined): Instruction[] {
       childrenOf(childOf(step, "prop")).map((element) => ({ element, isRemoval: step.name === "remove" })),
     );
   if (body !== undefined && isNamed(body, "propertyupdate") && instructions.length > 0) return instructions;
-  throw malformed("it is no DAV:propertyupdate that sets or removes a property.");
+  throw malformed("it is not a DAV:propertyupdate that sets or removes a property.");
 }
 
 function changeReaderFor({ dialect }: DavRequest): (instruction: Instruction) => Change {

@@ -30,7 +30,7 @@ const handlers = new Map<string, (request: DavRequest, place: Place) => Promise<
 /** The methods that are served for files and folders. */
 export const davMethods: readonly string[] = [...handlers.keys()];
 
-/** Binds a request whose mount has authenticated it to the caller's files. */
+/** Binds an authenticated request to the caller's files. */
 export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect: Dialect): Promise<DavRequest> {
   const ifHeader = header(exchange.request, "if");
   const ifLists = ifHeader === undefined ? [] : parseIfHeader(ifHeader);
@@ -61,7 +61,7 @@ export async function serveFiles(request: DavRequest): Promise<void> {
   const place = placeOf(request);
   try {
     const handle = handlers.get(incoming.method ?? "");
-    if (handle === undefined) throw new DavError(405, "This method is not served here. Nothing was changed.");
+    if (handle === undefined) throw new DavError(405, "This method is not supported. Nothing was changed.");
     await handle(request, place);
   } catch (thrown) {
     if (thrown instanceof DavError && thrown.answer.status === 405)

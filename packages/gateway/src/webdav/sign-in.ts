@@ -36,11 +36,11 @@ export async function authenticateApp(
   const token = credentialOf(authorization);
   if (token === undefined || plainAppPassword(token) === undefined) {
     const message =
-      "Sign in with your e-mail address and an app password, which you make on the security page. Your account's own password does not work here.";
+      "Sign in with your e-mail address and an app password, which you can create on the Security page of the web app. Your account password does not work here.";
     throw new HoldfastError("unauthenticated", message);
   }
   const caller = await sessions.authorise({ token, ip: info.ip, permission }, scope);
-  // Some programs send an id instead of the address, and Windows puts a domain before it.
+  // Some clients send a user id instead of the e-mail address, and Windows puts a domain before the address.
   const name = normalisedEmail(userNameOf(authorization));
   if (!name.includes("@") || name === caller.email || name.endsWith(`\\${caller.email}`)) return caller;
   throw new HoldfastError("unauthenticated", "This app password belongs to another e-mail address.");

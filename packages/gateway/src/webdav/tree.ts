@@ -12,17 +12,17 @@ import { depthOf } from "./propfind.ts";
 import { hasBody } from "./xml.ts";
 
 /** This error is created once, because rclone causes it for every file and capturing a stack trace is slow. */
-const existsAlready = new DavError(405, "There is a file or folder at this address already. Nothing was changed.");
+const existsAlready = new DavError(405, "A file or folder already exists at this URL. Nothing was changed.");
 
 /** Answers MKCOL by creating a folder. */
 export async function mkcol(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
   const { target } = place;
   if (hasBody(exchange) && (await readBody(exchange, 0)) === undefined)
-    throw new DavError(415, "MKCOL takes no body here. Nothing was made.");
+    throw new DavError(415, "MKCOL does not accept a request body. Nothing was created.");
   await checkConditions(request, place);
-  // rclone sends MKCOL for the folder of every file, even one that it could not have created. A read is cheaper than a
-  // refused command.
+  // rclone sends MKCOL for the parent folder of every file, even if it has no permission to create that folder. A read
+  // is cheaper than a refused command.
   if (target === undefined || (await entryAt(request, place)) !== undefined) throw existsAlready;
   const entry = await files.mkdir(target, { isSaving }).catch(async (thrown: unknown) => {
     throw isHoldfastError(thrown, "nameTaken") ? existsAlready : await explainMissingFolder(request, target, thrown);
@@ -35,7 +35,7 @@ export async function explainMissingFolder({ files }: DavRequest, to: Target, th
   if (thrown instanceof DavError || !isHoldfastError(thrown, "notFound", "invalidArgument")) return thrown;
   const parent = await files.stat(to.parent).catch(ignoringKinds("notFound"));
   if (parent !== undefined && isFolder(parent.entry)) return thrown;
-  return new DavError(409, "The folder that it is to go into does not exist. Nothing was changed; make it first.");
+  return new DavError(409, "The parent folder does not exist. Nothing was changed. Create the folder first.");
 }
 
 /** Moves a file or folder to the trash, unless Nextcloud's header or the app password bypasses it. */
@@ -55,7 +55,7 @@ export async function remove(request: DavRequest, place: Place): Promise<void> {
 
 function refuseDepthForFolder(entry: Entry | undefined): void {
   if (entry !== undefined && isFolder(entry))
-    throw new DavError(400, "For a folder this method does not take that Depth. Nothing was changed.");
+    throw new DavError(400, "This method does not support this Depth for a folder. Nothing was changed.");
 }
 
 /**
@@ -76,10 +76,11 @@ export async function transfer(request: DavRequest, from: Place): Promise<void> 
   const overwrites = mayOverwriteOf(request);
   const source = { path: from.path };
   const { entry } = await files.stat(source);
-  if (from.target === undefined || target === undefined) throw refusal("The top folder stays where it is.");
+  if (from.target === undefined || target === undefined)
+    throw refusal("The top folder cannot be moved, copied or replaced.");
   if (depth === 1 || (depth === 0 && isMove)) refuseDepthForFolder(entry);
-  if (from.path === to.path) throw refusal("Source and destination are the same.");
-  if (overwrites && from.path.startsWith(`${to.path}/`)) throw refusal("The destination holds the source.");
+  if (from.path === to.path) throw refusal("The source and the destination are the same.");
+  if (overwrites && from.path.startsWith(`${to.path}/`)) throw refusal("The destination contains the source.");
   const seen = await checkConditions(request, from);
   const onTarget = overwrites ? overwritingAsSeen(seen, to) : {};
   const asked = { ...onTarget, isSaving, ifEtag: etagAsSeen(seen, from) };
@@ -111,7 +112,7 @@ function overwritingAsSeen(seen: Seen, to: Place): TransferRules {
 /** Parses the `Overwrite` header, which defaults to true. Errors: 400. */
 export function mayOverwriteOf({ exchange }: DavRequest): boolean {
   const text = header(exchange.request, "overwrite")?.toUpperCase() ?? "T";
-  if (text !== "T" && text !== "F") throw new DavError(400, "Overwrite is T or F. Nothing was changed.");
+  if (text !== "T" && text !== "F") throw new DavError(400, "Overwrite must be T or F. Nothing was changed.");
   return text === "T";
 }
 

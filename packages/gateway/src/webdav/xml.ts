@@ -13,7 +13,7 @@ export async function readXml(exchange: Exchange): Promise<XmlElement | undefine
   return parseXml(body);
 }
 
-/** Whether the headers announce a body. A chunked one can still be empty. */
+/** Whether the headers announce a body. A chunked body can still turn out to be empty. */
 export function hasBody({ request }: Exchange): boolean {
   return Number(header(request, "content-length") ?? 0) > 0 || header(request, "transfer-encoding") !== undefined;
 }

@@ -7,7 +7,7 @@ export interface Box {
   readonly content: DataView;
 }
 
-/** Yields the boxes inside another box. It stops at the first one that does not fit. */
+/** Yields the boxes inside another box. It stops at the first box that extends beyond its parent. */
 export function* boxesOf(parent: DataView, startBytes = 0): Generator<Box> {
   for (let at = startBytes; at + 8 <= parent.byteLength;) {
     const lengthBytes = parent.getUint32(at);

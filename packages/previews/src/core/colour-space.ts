@@ -22,7 +22,7 @@ const matrixByPrimaries: Readonly<Record<number, readonly number[]>> = {
 
 /** The luminance of white paper in HDR, in cd/m². Source: ITU-R BT.2408. */
 const referenceWhite = 203;
-/** In HDR, what is brighter than this share of white is compressed, so that highlights keep their detail. */
+/** In HDR, values above this fraction of white are compressed, so that highlights keep their detail. */
 const knee = 0.75;
 
 /** Whether the values differ visibly from sRGB. */

@@ -10,21 +10,25 @@ export type Container = "zip" | "compound" | "pdf" | "rtf" | "picture";
  */
 export function recogniseContainer(head: Uint8Array, name: string): Container | undefined {
   const hex = toHex(head.subarray(0, 8));
-  // Every zip has zero bytes in its first header. A file without any counts as a damaged zip only if its name fits.
+  // Every zip has zero bytes in its first header. A file without zero bytes is treated as a damaged zip only if its
+  // name suggests a binary format.
   const mayBeZip = head.includes(0) || (kindOf({ kind: "file", name }) !== "other" && !isNamedText(head, name));
   if (/^504b(0304|0506|0708|3030)/.test(hex) && mayBeZip) return "zip";
   if (hex === "d0cf11e0a1b11ae1") return "compound";
   const start = String.fromCharCode(...head.subarray(0, 1024));
   if (/^(\xef\xbb\xbf)?\s*\{\\rtf/.test(start)) return "rtf";
   const kind = recognise(head, name);
-  // If other bytes precede the signature, zero bytes must be close to it, because a large text may contain one
-  // anywhere.
+  // If other bytes precede the PDF signature, the file must be named .pdf or have zero bytes near its start, because a
+  // text file can contain the signature anywhere.
   if (kind === "pdf")
     return /^\s*%PDF-/.test(start) || /\.pdf$/i.test(name) || start.includes("\0") ? "pdf" : undefined;
   return kind === "jpeg" || kind === "picture" || kind === "tiff" || kind === "heif" ? "picture" : undefined;
 }
 
-/** Recognises the format of a text by its start. The name matters only for HTML fragments and mail with few headers. */
+/**
+ * Recognises the format of a text file by its start. The name matters only for HTML fragments and for e-mails with few
+ * headers.
+ */
 export function recogniseText(text: string, name: string): "mail" | "html" | "flatOpenDocument" | "plain" {
   const start = text.slice(0, 16 * 1024);
   const [headers = ""] = start.split(/\r?\n\r?\n/, 1);

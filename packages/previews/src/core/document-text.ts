@@ -3,7 +3,7 @@ export interface TextSection {
   readonly kind: "body" | "page" | "sheet" | "slide" | "chapter" | "notes" | "attachment";
   /** The name of a sheet or attachment, or the number of a page or slide. It is empty for other sections. */
   readonly title: string;
-  /** An empty line separates paragraphs, a tab the cells of a row. */
+  /** Paragraphs are separated by an empty line, and the cells of a row by a tab. */
   readonly text: string;
 }
 
@@ -20,12 +20,12 @@ export interface DocumentText {
   readonly needsOcr: boolean;
 }
 
-/** The most UTF-16 code units in a document's titles, texts and hidden words together. */
+/** The maximum total length of a document's titles, text and hidden words, in UTF-16 code units. */
 export const textLengthMax = 1_000_000;
 const sectionsMax = 10_000;
 const tabsMax = 64;
 
-/** What separates two pieces of text. */
+/** The kind of break between two pieces of text. */
 export type Separator = "space" | "cell" | "line" | "paragraph";
 
 /** Collects the text of one document within the limits. Separators are written only once text follows them. */
@@ -45,8 +45,8 @@ export class TextCollector {
   }
 
   /**
-   * Returns whether there is room and time for more text. If not, it marks the text as truncated, so call it only when
-   * more text follows.
+   * Returns whether the length and time limits allow more text. If they do not, it marks the text as truncated, so call
+   * it only when more text follows.
    */
   wantsMore(): boolean {
     const isFull = this.#leftLength <= 0 || this.#isTimeUp();

@@ -21,7 +21,7 @@ export const rememberedMsByReason: Readonly<Record<FailureReason | "none", numbe
   crashed: dayMs,
 };
 
-/** Checks a string from a worker. */
+/** Checks whether a string that a worker has sent is a valid failure reason. */
 export function isFailureReason(word: string): word is FailureReason {
   return word !== "none" && Object.hasOwn(rememberedMsByReason, word);
 }
@@ -33,7 +33,7 @@ const reasonsByWords: readonly (readonly [FailureReason, RegExp])[] = [
   ["tooMuchMemory", /out of memory|allocat/i],
   ["unknown", /unsupported|not (yet )?(supported|implemented|configured)/i],
   ["damaged", /corrupt|truncated|premature end|unexpected (end|eof)|end.of.(stream|file)|not enough data/i],
-  // Checksums and structure, in the words of libpng, libjpeg, zlib, zip readers and libxml2.
+  // Checksum and structure errors, as libpng, libjpeg, zlib, zip readers and libxml2 report them.
   ["damaged", /crc error|libpng read error|bogus|invalid (jpeg file|distance|block|code)|central directory|xml parse/i],
 ];
 

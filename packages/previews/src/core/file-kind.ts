@@ -23,8 +23,9 @@ export type FileKind =
 export const recognisedBytes = 4096;
 
 /**
- * Determines a file's kind from its first bytes; undefined if it cannot have a thumbnail. The name only decides for
- * containers with either sound or video, for formats without a signature, and for texts that begin like a signature.
+ * Determines a file's kind from its first bytes, or returns undefined if the file cannot have a thumbnail. The name is
+ * used only for containers that can hold either audio or video, for formats without a signature, and for text files
+ * that happen to begin with a signature.
  */
 export function recognise(head: Uint8Array, name: string): FileKind | undefined {
   const hex = toHex(head.subarray(0, signatureBytes));
@@ -45,13 +46,19 @@ export function recognise(head: Uint8Array, name: string): FileKind | undefined 
   return isVideo && text.includes("\0") ? "video" : undefined;
 }
 
-/** Whether the name and the bytes both say that this is a text. Many signatures are letters, such as "ID3" and "PK00". */
+/**
+ * Whether both the name and the bytes indicate a text file. A text file can begin with a signature, because many
+ * signatures are letters, such as "ID3" and "PK00".
+ */
 export function isNamedText(head: Uint8Array, name: string): boolean {
   const kind = kindOf({ kind: "file", name });
   return (kind === "text" || kind === "code" || /\.[ct]sv$/i.test(name)) && !head.includes(0);
 }
 
-/** PDF readers accept up to 1 KiB of other data before the signature. A text may mention it, or begin with it. */
+/**
+ * PDF readers accept up to 1 KiB of other data before the signature. The signature alone is not enough, because a text
+ * file may contain it or even begin with it.
+ */
 function isPdf(head: Uint8Array, text: string, name: string): boolean {
   if (!text.slice(0, 1024).includes("%PDF-")) return false;
   return /\.pdf$/i.test(name) || head.includes(0) || (/^\s*%PDF-/.test(text) && /\d\s+obj\b/.test(text));
@@ -61,7 +68,7 @@ function isSvg(text: string): boolean {
   return /^\s*<svg[\s>]/i.test(text.replace(byteOrderMark, "").replace(xmlBeforeRoot, ""));
 }
 
-/** ImageMagick's name for the format of a picture; undefined for formats that it is not asked to read. */
+/** Returns ImageMagick's name for the format of an image, or undefined for a format that ImageMagick must not read. */
 export function magickFormatOf(head: Uint8Array, name: string): string | undefined {
   const hex = toHex(head.subarray(0, signatureBytes));
   const extension = extensionOf(name);

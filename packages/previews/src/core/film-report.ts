@@ -26,13 +26,13 @@ export interface FilmReport {
   }[];
 }
 
-/** Converts a report to tags. Codecs get mediabunny's names where it has them. */
+/** Converts an ffprobe report to tags. Codec names are converted to the names that mediabunny uses. */
 export function tagsOfReport({ format, streams = [] }: FilmReport): Tags {
   const video = streams.find((stream) => stream.codec_type === "video" && stream.disposition?.attached_pic !== 1);
   const audio = streams.find((stream) => stream.codec_type === "audio");
   const texts = new Map(Object.entries(format?.tags ?? {}).map(([name, text]) => [name.toLowerCase(), text]));
   const [title, durationS] = [texts.get("title"), Number(format?.duration)];
-  // Apple's date is that of the recording; `creation_time` changes when a film is exported.
+  // Apple's date is that of the recording; `creation_time` changes when a video is exported.
   const dates = ["com.apple.quicktime.creationdate", "creation_time", "date"].map((name) => dateOf(texts.get(name)));
   return {
     ...(title === undefined ? {} : { title }),

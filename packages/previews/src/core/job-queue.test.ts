@@ -15,14 +15,14 @@ function startAll(queue: JobQueue<string>, workersMax = 1): string[] {
   return job === undefined ? [] : [job, ...startAll(queue, workersMax)];
 }
 
-test("pictures come before texts, and nothing starts in the background while the same client waits", () => {
+test("images come before texts, and nothing starts in the background while the same client waits", () => {
   const queue = queueOf({ photo: "pictures", text: "documents", pdf: "conversions", index: "background", scan: "ocr" });
   expect(startAll(queue)).toEqual(["photo", "pdf"]);
   queue.finish("photo");
   expect(startAll(queue)).toEqual(["text", "index", "scan"]);
 });
 
-test("long jobs run one at a time, OCR last, and keep no picture waiting", () => {
+test("long jobs run one at a time, OCR last, and keep no image waiting", () => {
   const queue = queueOf({ a: "conversions", b: "conversions", c: "background", d: "background", scan: "ocr" });
   expect(startAll(queue)).toEqual(["b", "d"]);
   queue.add("photo", "pictures", ann);

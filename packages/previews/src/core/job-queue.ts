@@ -1,8 +1,8 @@
 import { ClientTree, must, sumOf, type ClientId } from "@holdfast/base";
 
 /**
- * The kinds of jobs, in the order of their priority. "brief" is for background jobs that their caller cancels if they
- * take long.
+ * The lanes of the queue, one for each kind of job, from the highest priority to the lowest. "brief" is for background
+ * jobs that their caller cancels if they take too long.
  */
 const lanes = ["pictures", "documents", "conversions", "brief", "background", "ocr"] as const;
 export type Lane = (typeof lanes)[number];
@@ -23,11 +23,10 @@ interface Pool<T> {
 }
 
 /**
- * Decides which job starts next. Pictures and documents share the workers. Every other lane has one worker of its own,
- * so that its long jobs never delay a short one.
- *
- * A free worker goes to the client with the fewest running jobs, and then round-robin. Each client's newest job comes
- * first, because it belongs to what the user sees now. Older ones have mostly been scrolled out of view.
+ * Decides which job starts next. The lanes "pictures" and "documents" share their workers. Every other lane has one
+ * worker of its own, so that its long jobs never delay short jobs. A free worker goes to the client with the fewest
+ * running jobs, and ties are broken round-robin. Each client's newest job runs first, because it belongs to the items
+ * that the user is looking at. Older jobs are mostly for items that have been scrolled out of view.
  */
 export class JobQueue<T> {
   readonly #waitingMax: number;
@@ -56,8 +55,8 @@ export class JobQueue<T> {
   }
 
   /**
-   * Adds a job, or makes a known one the newest, in the better of its lanes. If the queue is full, the oldest job of the
-   * client with the most jobs is dropped and returned.
+   * Adds a job. A job that is already waiting becomes the newest job, in the higher-priority of its old and new lanes.
+   * If the queue is full, the oldest job of the client with the most jobs is dropped and returned.
    */
   add(job: T, lane: Lane, client: ClientId): T | undefined {
     const known = this.#jobs.get(job);
@@ -122,7 +121,10 @@ export class JobQueue<T> {
     return undefined;
   }
 
-  /** When two clients want the same job, it waits with the one that has fewer jobs, so that the other cannot delay it. */
+  /**
+   * When two clients request the same job, the job is queued under the client with fewer jobs, so that the busier
+   * client cannot delay it.
+   */
   #isBetter(one: { lane: Lane; client: ClientId }, other: { lane: Lane; client: ClientId }): boolean {
     if (one.lane !== other.lane) return lanes.indexOf(one.lane) < lanes.indexOf(other.lane);
     const { waiting } = this.#pools[one.lane];

@@ -4,8 +4,8 @@ export interface JpegHead {
 }
 
 /**
- * Reads the size of the JPEG at `offset`. Undefined if there is none, if it is cut off, or if it is lossless: cameras
- * store sensor data in that format, which cannot be displayed. Source: ITU-T T.81, table B.1.
+ * Reads the dimensions of the JPEG at `offset`. Returns undefined if there is no JPEG, or if it is truncated or
+ * lossless. Cameras use lossless JPEG for sensor data, which cannot be displayed. Source: ITU-T T.81, table B.1.
  */
 export function jpegHeadAt(bytes: Uint8Array, offset: number): JpegHead | undefined {
   if (bytes[offset] !== 0xff || bytes[offset + 1] !== 0xd8) return undefined;

@@ -1,6 +1,6 @@
 import type { TextCollector } from "./document-text.ts";
 
-/** The headers that are shown. Missing or empty ones are omitted. */
+/** The e-mail headers that are shown. Missing or empty headers are omitted. */
 interface MailHeaders {
   readonly from: string;
   readonly to: string;
@@ -10,7 +10,7 @@ interface MailHeaders {
   readonly subject: string | undefined;
 }
 
-/** Writes the lines above the body of a mail, the same for every format. */
+/** Writes the header lines above the body of an e-mail. They look the same for every e-mail format. */
 export function writeMailHeaders({ from, to, cc, date, subject }: MailHeaders, collector: TextCollector): void {
   const shownDate = date?.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d)[\d:.]*Z$/, "$1 $2 UTC");
   for (const [label, value] of Object.entries({ From: from, To: to, Cc: cc, Date: shownDate, Subject: subject })) {

@@ -8,7 +8,7 @@ const film = (lengths: readonly number[], title: string): Uint8Array =>
     Buffer.from(title),
   ]);
 
-test("a title of any length, and none", () => {
+test("reads a title of any length, and handles a missing title", () => {
   const read = (bytes: Uint8Array): string => Buffer.from(matroskaTitle(bytes) ?? []).toString();
   expect(read(film([0x80 + 9], "Fjörður"))).toBe("Fjörður");
   expect(read(film([0x40, 200], "x".repeat(300)))).toBe("x".repeat(200));

@@ -1,4 +1,7 @@
-/** Shortens the XML of a Word document or an Excel sheet, because the renderer lays out everything that it gets. */
+/**
+ * Shortens the XML of a Word document or an Excel sheet, because the renderer lays out its whole input even though only
+ * the first page is needed.
+ */
 
 /** These limits are more than one page or screen can show. */
 const blocksMax = 80;

@@ -12,7 +12,7 @@ const thumbnailId = 1036;
 const thumbnailHeadBytes = 28;
 const resourcesBytesMax = 16 * 1024 * 1024;
 
-/** Either the full merged picture, or the embedded JPEG of 160 px. */
+/** Either the full merged image, or the embedded JPEG of 160 px. */
 export type PhotoshopPicture =
   | { readonly kind: "pixels"; readonly pixels: PixelData }
   | { readonly kind: "jpeg"; readonly bytes: Uint8Array };
@@ -27,13 +27,13 @@ interface Header {
 }
 
 /**
- * Finds the merged picture of a PSD or PSB file without reading the layers before it. Returns the embedded JPEG if the
- * colour mode is not supported (indexed, Lab, 32 bits) or the picture is larger than `pixelBytesMax`. Source: Adobe
+ * Finds the merged image of a PSD or PSB file without reading the layers before it. Returns the embedded JPEG if the
+ * colour mode is not supported (indexed, Lab, 32 bits) or the image is larger than `pixelBytesMax`. Source: Adobe
  * Photoshop File Formats Specification, "File Header" to "Image Data Section".
  */
 export function* findPhotoshopPicture(pixelBytesMax: number): BytePlan<PhotoshopPicture | undefined> {
   const header = headerOf(viewOf(yield { offsetBytes: 0, lengthBytes: headerBytes }));
-  // Each section begins with its length: colour mode data, resources, layers. The merged picture comes last.
+  // Each section begins with its length: colour mode data, resources, layers. The merged image comes last.
   const resourcesAt = headerBytes + 4 + (yield* readNumber(headerBytes, 4)) + 4;
   const resourcesBytes = yield* readNumber(resourcesAt - 4, 4);
   const resources = resourcesOf(

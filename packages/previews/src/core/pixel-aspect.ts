@@ -27,8 +27,8 @@ export function* readPixelAspect(): BytePlan<number> {
 }
 
 /**
- * Derives the ratio from the pixels per unit. Some programs write nonsense there, so implausible ratios count as
- * square.
+ * Derives the aspect ratio from the pixels per unit. Some applications write invalid values there, so an implausible
+ * ratio is treated as square.
  */
 function aspectOf(across: number, down: number): number {
   const aspect = down / across;

@@ -9,7 +9,7 @@ const atom = (type: number, body: number[], head = 0): number[] => [
 const container = (type: number, ...children: number[][]): number[] => atom(type, children.flat(), 15);
 const text = (words: string): number[] => atom(4008, [...Buffer.from(words)]);
 
-test("slides are those of the last save, in the order of the show", () => {
+test("slides come from the last save, in presentation order", () => {
   const stream: number[] = [];
   const add = (record: number[]): number => stream.push(...record) - record.length;
   const save = (beforeAt: number, firstId: number, ...offsets: number[]): number => {

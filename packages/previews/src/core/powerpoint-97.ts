@@ -8,7 +8,10 @@ interface PptRecord {
   readonly body: DataView;
 }
 
-/** A slide or its notes. Placeholders keep their text in the document's list, other shapes in the sheet itself. */
+/**
+ * A slide or its notes page. The text of placeholders is stored in the document's slide list, and the text of other
+ * shapes is stored in the sheet itself.
+ */
 interface Sheet {
   readonly id: number;
   readonly container: PptRecord | undefined;

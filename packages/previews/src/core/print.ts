@@ -7,18 +7,24 @@ export interface GreyPicture {
   readonly heightPx: number;
 }
 
-/** Scale a picture to this longer side first. A tile then covers a few letters of ordinary print. */
+/**
+ * Scale an image so that its longer side has this length before you call `mayShowPrint`. A tile then covers a few
+ * letters of ordinary printed text.
+ */
 export const printSidePx = 1200;
 const tilePx = 24;
-/** The least difference between tones, out of 255, that can be print. Less is noise or a shadow. */
+/** The minimum contrast of printed text, out of 255. Lower contrast is treated as noise or a shadow. */
 const contrastMin = 40;
-/** The least number of edges in each direction. A straight border through a tile has almost none in one of them. */
+/**
+ * The minimum number of edges in each direction. A straight border through a tile has almost no edges in one of the two
+ * directions.
+ */
 const edgesMin = 18;
 /** This many tiles with strokes in a row or column may be a line of text. */
 const lineTilesMin = 4;
 
 /**
- * Whether a picture has a line of strokes on a plain background. Twigs against the sky also match, and very large
+ * Whether an image has a line of strokes on a plain background. Twigs against the sky also match, and very large
  * letters do not.
  */
 export function mayShowPrint(picture: GreyPicture): boolean {
@@ -35,7 +41,8 @@ export function mayShowPrint(picture: GreyPicture): boolean {
 }
 
 /**
- * Extends a run of tiles. A tile without print only shortens it, because the gap between two words does not end a line.
+ * Returns the length of a run of tiles after the next tile. A tile without print shortens the run instead of ending it,
+ * because the gap between two words does not end a line.
  */
 function continued(runTiles: number, isPrint: boolean): number {
   return isPrint ? runTiles + 1 : Math.max(0, runTiles - 0.5);

@@ -1,6 +1,6 @@
 import type { TakenAt } from "./taken-at.ts";
 
-/** Metadata of music, pictures, videos and PDFs. Any field can be missing. */
+/** Metadata of music, images, videos and PDFs. Any field can be missing. */
 export interface Tags extends Partial<TakenAt> {
   readonly title?: string;
   readonly artist?: string;
@@ -13,13 +13,13 @@ export interface Tags extends Partial<TakenAt> {
   readonly heightPx?: number;
   readonly camera?: string;
   readonly pageCount?: number;
-  /** For example "avc", "hevc", "vp9" or "av1". Browsers play some codecs without a picture and without an error. */
+  /** For example "avc", "hevc", "vp9" or "av1". Browsers play some codecs without an image and without an error. */
   readonly videoCodec?: string;
   /** For example "aac", "opus", "ac3" or "dts". */
   readonly audioCodec?: string;
 }
 
-/** Returns the title, artist and album as tags, without those that are missing or empty. */
+/** Returns the title, artist and album as tags, omitting missing and empty values. */
 export function textsOf(tags: { readonly title?: string; readonly artist?: string; readonly album?: string }): Tags {
   const { title, artist, album } = tags;
   return Object.fromEntries(

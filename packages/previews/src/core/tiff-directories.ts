@@ -37,7 +37,7 @@ export function* readTiffDirectories(startBytes = 0): BytePlan<readonly TiffDire
   return found;
 }
 
-/** The numbers in a field; empty if it is missing or a text. */
+/** Returns the numbers in a field, or an empty list if the field is missing or contains text. */
 export function numbersOf(directory: TiffDirectory, tag: number): readonly number[] {
   const value = directory.get(tag);
   return value === undefined || typeof value === "string" ? [] : value;

@@ -26,7 +26,7 @@ const tailBytes = 128 * 1024;
 const directoryBytesMax = 16 * 1024 * 1024;
 const endBytes = 22;
 const recordHeadBytes = 46;
-/** The size of the Zip64 end record and its locator, which are all that precedes the end of an empty zip. */
+/** The size of the Zip64 end record and its locator. In an empty zip, nothing else precedes the end record. */
 const zip64EndBytes = 76;
 /** A field with this value has its real value in the Zip64 extra field. */
 const inZip64 = 0xffff_ffff;
@@ -50,7 +50,7 @@ export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePl
     }
     // The signature can also be a part of the comment.
     if (offsetBytes + lengthBytes > endOffsetBytes || (lengthBytes === 0 && endOffsetBytes > zip64EndBytes)) continue;
-    // If other bytes were put before the zip, all its offsets are too small by their number.
+    // If other bytes precede the zip, all its offsets are too small by the number of those bytes.
     for (const startBytes of new Set([offsetBytes, endOffsetBytes - lengthBytes])) {
       const bytes =
         startBytes >= tailOffsetBytes
@@ -65,7 +65,7 @@ export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePl
   return undefined;
 }
 
-/** Where the packed bytes of a record begin; undefined if its local header is missing. */
+/** Returns the offset of a record's compressed data, or undefined if its local header is missing. */
 export function* findZipData({ headerOffsetBytes }: ZipRecord): BytePlan<number | undefined> {
   const header = viewOf(yield { offsetBytes: headerOffsetBytes, lengthBytes: 30 });
   if (header.byteLength < 30 || header.getUint32(0, true) !== signatures.localHeader) return undefined;

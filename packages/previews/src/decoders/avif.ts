@@ -8,7 +8,8 @@ export async function decodeAvif(file: SourceFile, sidePx: number): Promise<Uint
 }
 
 /**
- * Changes the brand of an animation to that of a still image, because Sharp refuses the former although it can read it.
+ * Changes the brand of an animation to the brand of a still image, because Sharp refuses the animation brand even
+ * though it can read the file.
  */
 export function asStillAvif(bytes: Uint8Array): Uint8Array {
   if (Buffer.from(bytes.subarray(8, 12)).toString("latin1") !== "avis") return bytes;

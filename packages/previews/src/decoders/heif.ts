@@ -24,7 +24,10 @@ export async function decodeHeif(file: SourceFile, sidePx: number): Promise<Uint
   return toWebpInSrgb(openPicture(tiffOf(pixels)), { head: file.head, sidePx });
 }
 
-/** Decodes the embedded thumbnail. Undefined when there is none, or a broken one, as in the files of Canon cameras. */
+/**
+ * Decodes the embedded thumbnail. Returns undefined if the thumbnail is missing or broken, as it is in files from Canon
+ * cameras.
+ */
 async function decodeThumbnail(file: SourceFile): Promise<PixelData | undefined> {
   const ranges = await runPlan(file, findHeifThumbnail());
   if (ranges === undefined) return undefined;

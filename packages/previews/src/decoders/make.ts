@@ -4,7 +4,7 @@ import { fallBack } from "./decoder-fallback.ts";
 import { decodeJpeg, decodePicture } from "./picture.ts";
 import type { SourceFile } from "./source-file.ts";
 
-/** Returns a picture whose longer side is at most `sidePx`; undefined if this file has none. */
+/** Returns a thumbnail with a longer side of at most `sidePx`, or undefined if the file contains nothing to show. */
 type Decoder = (file: SourceFile, sidePx: number) => Promise<Uint8Array | undefined>;
 
 /** Each decoder's library is loaded when it is first needed. */
@@ -27,7 +27,9 @@ const decoders: Readonly<Record<FileKind, () => Promise<Decoder>>> = {
   music: async () => (await import("./music.ts")).decodeMusic,
 };
 
-/** The decoder to try if a file's own one fails. It covers rare variants, and animations without a still image. */
+/**
+ * The decoder to try if a file's first decoder fails. It covers rare variants, and animations without a still image.
+ */
 const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
   jpeg: "rarePicture",
   tiff: "rarePicture",
@@ -36,7 +38,10 @@ const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
   heif: "video",
 };
 
-/** Decodes a file, with a second decoder if necessary. Errors: those of the first, which knows the format best. */
+/**
+ * Decodes a file, using a second decoder if necessary. If both fail, the error of the first decoder is thrown, because
+ * that decoder knows the format best.
+ */
 async function decode(file: SourceFile, kind: FileKind, sidePx: number): Promise<Uint8Array | undefined> {
   try {
     const decoder = await decoders[kind]();

@@ -9,7 +9,7 @@ export async function decodeMusic(file: SourceFile, sidePx: number): Promise<Uin
   return cover === null ? undefined : toWebp(openJpeg(cover.data), sidePx);
 }
 
-/** Reads the tags of a music file without its sound. */
+/** Reads the tags of a music file without reading its audio. */
 export function readSoundTags(
   file: SourceFile,
   { withCovers }: { readonly withCovers: boolean },

@@ -3,8 +3,8 @@ import { convertToSrgb, namedColourSpace, needsConversion } from "../core/colour
 import { fitInto, openRgba, toWebp } from "./webp.ts";
 
 /**
- * Like `toWebp`, but converts a colour space that `head`, the start of the file, names by number. A profile takes
- * precedence.
+ * Like `toWebp`, but first converts the image to sRGB if `head`, the start of the file, specifies a colour space by
+ * number. An embedded colour profile takes precedence over that number.
  */
 export async function toWebpInSrgb(
   picture: Sharp,

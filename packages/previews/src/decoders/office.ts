@@ -8,7 +8,7 @@ import type { ZipArchive, ZipEntry } from "./zip-archive.ts";
 const mebibyte = 1024 * 1024;
 const partsMax = 5000;
 const partBytesMax = 64 * mebibyte;
-/** Pictures are left out once the copy has this size. */
+/** No more images are added once the shortened copy has reached this size. */
 const copyBytesMax = 96 * mebibyte;
 const sheetStartBytes = 2 * mebibyte;
 /** Text looks smoother when it is drawn larger and then scaled down. */
@@ -71,7 +71,7 @@ async function drawSlide(bytes: Uint8Array, sidePx: number): Promise<Canvas | un
 async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
   const isMedium = ({ path }: ZipEntry): boolean => /\/(media|embeddings|fonts)\//i.test(path);
   const parts = zip.entries.filter(({ path }) => !/(\/|\.(mp[34]|m4[av]|mov|avi|wm[av]|wav|mpe?g))$/i.test(path));
-  // Office numbers the pictures in the order of their use.
+  // Office numbers the images in the order of their use.
   const media = parts
     .filter(isMedium)
     .sort((left, right) => left.path.localeCompare(right.path, "en", { numeric: true }));

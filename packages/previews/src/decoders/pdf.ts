@@ -32,7 +32,7 @@ export async function decodePdf(file: SourceFile, sidePx: number): Promise<Uint8
     const scale = sidePx / Math.max(originalWidth, originalHeight);
     const { data, width, height } = await page.render({ scale, render: "bitmap", renderFormFields: true });
     const picture = openRgba(data, width, height);
-    // PDFium silently omits text in Asian fonts that are not embedded. A blank page is no useful thumbnail.
+    // PDFium silently omits text in Asian fonts that are not embedded. A blank page is not a useful thumbnail.
     return await toWebpUnlessBlank(picture, sidePx);
   } finally {
     document.destroy();

@@ -16,7 +16,7 @@ export async function decodePicture(file: SourceFile, sidePx: number): Promise<U
   return (await withSquarePixels(file, picture, sidePx)) ?? toWebpInSrgb(picture, { head: file.head, sidePx });
 }
 
-/** Returns the thumbnail of a picture stretched to its true shape, or undefined if its pixels are already square. */
+/** Returns the thumbnail of an image stretched to its true shape, or undefined if its pixels are already square. */
 export async function withSquarePixels(
   file: SourceFile,
   picture: Sharp,

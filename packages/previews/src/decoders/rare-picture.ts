@@ -19,7 +19,7 @@ import { withSquarePixels } from "./picture.ts";
 import { DecodeFailure, readWhole, type SourceFile } from "./source-file.ts";
 import { openPicture, toWebp } from "./webp.ts";
 
-/** ImageMagick holds the whole picture, with several bytes a pixel. */
+/** The pixel count is limited because ImageMagick keeps the whole image in memory, using several bytes per pixel. */
 const pixelsMax = 64_000_000;
 
 let ready: Promise<void> | undefined;
@@ -27,7 +27,7 @@ let ready: Promise<void> | undefined;
 /** Decodes the first image in a file, or the largest one in an icon. */
 export async function decodeRarePicture(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   const { bytes, settings, widthPx, heightPx } = await open(file);
-  if (widthPx * heightPx > pixelsMax) throw new DecodeFailure("tooLarge", "the picture has too many pixels");
+  if (widthPx * heightPx > pixelsMax) throw new DecodeFailure("tooLarge", "the image has too many pixels");
   const isIcon = settings.format === MagickFormat.Ico || settings.format === MagickFormat.Cur;
   if (!isIcon) settings.frameCount = 1;
   const tiff = ImageMagick.readCollection(bytes, settings, (images) => {
@@ -37,7 +37,7 @@ export async function decodeRarePicture(file: SourceFile, sidePx: number): Promi
     // white.
     if (settings.format === MagickFormat.Pcx && bytes[3] === 1 && bytes[65] === 1) image.negate(Channels.RGB);
     if (Math.max(image.width, image.height) > sidePx) image.resize(sidePx, sidePx);
-    // A profile stays with the picture, and Sharp applies it.
+    // An embedded colour profile is kept, and Sharp applies it later.
     if (image.getColorProfile() === null) image.colorSpace = ColorSpace.sRGB;
     image.depth = 8;
     image.settings.setDefine("tiff:alpha", "unassociated");
@@ -57,7 +57,7 @@ export async function readRarePictureTags(file: SourceFile): Promise<Tags> {
 
 async function open(file: SourceFile) {
   const format = magickFormatOf(file.head, file.name) as MagickFormat | undefined;
-  if (format === undefined) throw new DecodeFailure("unknown", "the picture is in no format of ImageMagick");
+  if (format === undefined) throw new DecodeFailure("unknown", "ImageMagick does not support the image format");
   ready ??= readInstalledFile("@imagemagick/magick-wasm/magick.wasm").then(initializeImageMagick);
   await ready;
   const [bytes, settings] = [await readWhole(file), new MagickReadSettings({ format })];

@@ -4,8 +4,8 @@ import { DecodeFailure, runPlan, type SourceFile } from "./source-file.ts";
 import { openJpeg, toWebp, turned } from "./webp.ts";
 
 /**
- * Decodes TIFF files and raw files based on TIFF. For the latter it uses the embedded preview, because Sharp would use
- * the smallest picture.
+ * Decodes TIFF files and TIFF-based raw files. For a raw file it uses the embedded preview, because Sharp would use the
+ * smallest image in the file.
  */
 export async function decodeTiff(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   const preview = await runPlan(file, findRawPreview(file.name));
@@ -19,7 +19,7 @@ export async function decodeScannedRaw(file: SourceFile, sidePx: number): Promis
 }
 
 async function decodePreview(file: SourceFile, preview: RawPreview | undefined, sidePx: number): Promise<Uint8Array> {
-  if (preview === undefined) throw new DecodeFailure("unknown", "the raw file holds no picture that can be shown");
+  if (preview === undefined) throw new DecodeFailure("unknown", "the raw file contains no image that can be shown");
   const picture = openJpeg(await file.read(preview.range));
   const { orientation } = await picture.metadata();
   return toWebp(orientation === undefined ? turned(picture, preview.orientation) : picture, sidePx);

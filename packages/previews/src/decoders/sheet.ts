@@ -1,4 +1,7 @@
-/** Draws the top left of a workbook's first sheet: values, fonts and fills. The library draws sheets only in browsers. */
+/**
+ * Draws the top left corner of a workbook's first sheet, with its values, fonts and fills. This is done here because
+ * the Office library can draw sheets only in a browser.
+ */
 import { SSF } from "@e965/xlsx";
 import { createCanvas, type Canvas, type SKRSContext2D } from "@napi-rs/canvas";
 import { materializeXlsxWorkbookIndex, materializeXlsxWorksheet } from "@silurus/ooxml/node";
@@ -69,7 +72,7 @@ type Box = readonly [left: number, top: number, width: number, height: number];
 
 const hasWidth = ([, , width]: Box): boolean => width > 0;
 
-/** Where each row or column begins, by its number. */
+/** Returns the position at which each row or column begins, by row or column number. */
 function edgesOf(first: number, sizePxOf: (line: number) => number): ReadonlyMap<number, number> {
   const edges = new Map<number, number>();
   for (let line = first, atPx = 0; edges.size < linesMax; atPx += sizePxOf(line), line++) {

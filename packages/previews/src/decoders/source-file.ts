@@ -27,7 +27,8 @@ const wholeBytesMax = 320 * 1024 * 1024;
 
 /** Reads the whole file. Errors: `DecodeFailure` if it is too large. */
 export async function readWhole(file: SourceFile): Promise<Uint8Array> {
-  if (file.sizeBytes > wholeBytesMax) throw new DecodeFailure("tooLarge", "the file is too large to be read at once");
+  if (file.sizeBytes > wholeBytesMax)
+    throw new DecodeFailure("tooLarge", "the file is too large to be read into memory");
   if (file.sizeBytes <= file.head.length) return file.head;
   return file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes });
 }

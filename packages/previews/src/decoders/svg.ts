@@ -7,8 +7,8 @@ const drawingBytesMax = 16 * 1024 * 1024;
 const densityOfNamedSize = 72;
 
 /**
- * Renders SVG directly at the wanted size. librsvg only loads external files from the drawing's own folder, and a
- * drawing from memory has none.
+ * Renders SVG directly at the requested size. The SVG cannot load external files, because librsvg loads them only from
+ * the SVG's own folder, and an SVG in memory has no folder.
  */
 export async function decodeSvg(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   if (file.sizeBytes > drawingBytesMax) throw new DecodeFailure("tooLarge", "the drawing is too large");

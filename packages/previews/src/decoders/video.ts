@@ -25,23 +25,26 @@ const contrastMin = 12;
 /** A video is still fading in while each frame has this many times the best contrast so far. */
 const fadeInFactor = 1.15;
 
-/** A frame in sRGB, and what remains to be done with it: a rotation clockwise, then mirroring. */
+/** A frame in sRGB, with the transformations that still have to be applied: a clockwise rotation, then mirroring. */
 interface Poster extends VideoFrame {
   readonly contrast: number;
   readonly degrees?: number;
   readonly isMirrored?: boolean;
 }
 
-/** Returns a frame of a video, if possible one that is not blank. Returns undefined without ffmpeg or a video track. */
+/**
+ * Returns a frame of a video, preferably a frame that is not blank. Returns undefined if ffmpeg is not installed or the
+ * file has no video track.
+ */
 export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uint8Array | undefined> {
-  if (await isEncrypted(file)) throw new DecodeFailure("locked", "the film is encrypted");
+  if (await isEncrypted(file)) throw new DecodeFailure("locked", "the video is encrypted");
   // If mediabunny fails, the file is streamed to ffmpeg, which knows more codecs and tolerates more errors.
   let poster = await posterByIndex(file, sidePx).catch(fallBack);
   if (poster === undefined || poster.contrast < contrastMin) {
     const streamed = await posterOf(streamOf(file), { sidePx });
     if (streamed === undefined) return undefined;
     poster = clearer(poster, streamed.poster);
-    if (/DRM protected/.test(streamed.log)) throw new DecodeFailure("locked", "the film is encrypted");
+    if (/DRM protected/.test(streamed.log)) throw new DecodeFailure("locked", "the video is encrypted");
     if (poster === undefined) return throwUnlessAudioOnly(streamed.log);
   }
   const { pixels, widthPx, heightPx, degrees = 0, isMirrored = false } = poster;
@@ -59,14 +62,17 @@ async function isEncrypted(file: SourceFile): Promise<boolean> {
   return /stsd.{12}(encv|drmi)/s.test(Buffer.from(start).toString("latin1"));
 }
 
-/** Throws why ffmpeg gave no frame, unless the file has no video. */
+/** Throws the reason why ffmpeg produced no frame, unless the file has no video track. */
 function throwUnlessAudioOnly(log: string): undefined {
   if (/Stream map .* matches no streams/.test(log)) return undefined;
   const lastWords = log.trim().split("\n").slice(-3).join(" ");
   throw new DecodeFailure(/moov atom not found/.test(log) ? "damaged" : "unknown", lastWords);
 }
 
-/** Decodes up to three key frames, until one is not blank. Only the index and these frames are read. */
+/**
+ * Decodes up to three key frames, and stops at the first frame that is not blank. Only the index and these frames are
+ * read.
+ */
 async function posterByIndex(file: SourceFile, sidePx: number): Promise<Poster | undefined> {
   const input = openIndexed(file);
   const track = await input.getPrimaryVideoTrack();
@@ -87,7 +93,10 @@ async function posterByIndex(file: SourceFile, sidePx: number): Promise<Poster |
   return best && { ...best, degrees: await track.getRotation(), isMirrored: await track.getFlip() };
 }
 
-/** Returns a Matroska file with only this key frame. It has no rotation, because only some versions of ffmpeg heed it. */
+/**
+ * Returns a Matroska file that contains only this key frame. The rotation is omitted, because only some versions of
+ * ffmpeg apply it.
+ */
 async function filmOf(track: InputVideoTrack, packet: EncodedPacket): Promise<Uint8Array> {
   const [codec, decoderConfig] = [await track.getCodec(), await track.getDecoderConfig()];
   if (codec === null || decoderConfig === null) throw new DecodeFailure("unknown", "mediabunny lacks the codec");
@@ -101,7 +110,10 @@ async function filmOf(track: InputVideoTrack, packet: EncodedPacket): Promise<Ui
   return new Uint8Array(target.buffer ?? new ArrayBuffer());
 }
 
-/** Decodes a film until it has faded in, and returns the clearest frame so far. Undefined without ffmpeg. */
+/**
+ * Decodes a video until it has faded in, and returns the clearest frame so far. Returns undefined if ffmpeg is not
+ * installed.
+ */
 async function posterOf(
   film: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   options: { readonly sidePx: number; readonly pixelAspect?: string | undefined },

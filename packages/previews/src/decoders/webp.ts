@@ -1,6 +1,6 @@
 import sharp, { type Sharp, type SharpOptions } from "sharp";
 
-/** Larger pictures need more memory than a worker may use. */
+/** Larger images need more memory than a worker may use. */
 const pixelsMax = 268_402_689;
 /** Tones that differ by at most this much, out of 255, count as one colour. */
 const noiseMax = 8;
@@ -9,7 +9,7 @@ const noiseMax = 8;
 sharp.concurrency(1);
 sharp.cache(false);
 
-/** Opens a picture with Sharp and our limits. */
+/** Opens an image with Sharp and our limits. */
 export function openPicture(bytes: Uint8Array, options: SharpOptions = {}): Sharp {
   return sharp(bytes, { limitInputPixels: pixelsMax, failOn: "error", ...options });
 }
@@ -29,12 +29,12 @@ export function fitInto(picture: Sharp, sidePx: number): Sharp {
   return picture.autoOrient().resize({ width: sidePx, height: sidePx, fit: "inside", withoutEnlargement: true });
 }
 
-/** Encodes the thumbnail of a picture. */
+/** Encodes the thumbnail of an image. */
 export function toWebp(picture: Sharp, sidePx: number): Promise<Uint8Array> {
   return encodeWebp(fitInto(picture, sidePx));
 }
 
-/** Like `toWebp`, but returns undefined if the picture has only one colour, apart from noise. */
+/** Like `toWebp`, but returns undefined if the image has only one colour, apart from noise. */
 export async function toWebpUnlessBlank(picture: Sharp, sidePx: number): Promise<Uint8Array | undefined> {
   const { channels } = await picture.clone().stats();
   return channels.every(({ min, max }) => max - min <= noiseMax) ? undefined : toWebp(picture, sidePx);
@@ -56,7 +56,7 @@ const turnByOrientation: Readonly<Record<number, readonly [isMirrored: boolean, 
   8: [false, 270],
 };
 
-/** Applies an orientation that is not stored in the picture itself. */
+/** Applies an orientation that is not stored in the image itself. */
 export function turned(picture: Sharp, orientation: number): Sharp {
   const [isMirrored, degrees] = turnByOrientation[orientation] ?? [false, 0];
   return picture.flop(isMirrored).rotate(degrees);

@@ -11,12 +11,12 @@ export interface ZipEntry extends ZipRecord {
 }
 
 const entriesMax = 50_000;
-/** A zip of this size is fetched at once, which is faster than two reads for each of its entries. */
+/** A zip up to this size is fetched in one read, which is faster than two reads for each of its entries. */
 const smallBytesMax = 2 * 1024 * 1024;
 const pieceBytes = 1024 * 1024;
 const methods = { stored: 0, deflated: 8 } as const;
 
-/** A zip of which only the directory and the wanted entries are read. */
+/** A zip archive. Only its directory and the requested entries are read. */
 export class ZipArchive {
   readonly entries: readonly ZipEntry[];
   /** Whether the zip has more entries than were read. */
@@ -73,7 +73,7 @@ export class ZipArchive {
     try {
       yield* input.pipe(createInflateRaw({ chunkSize: 64 * 1024 })) as AsyncIterable<Uint8Array>;
     } catch {
-      throw new DecodeFailure("damaged", "an entry of the zip can't be unpacked");
+      throw new DecodeFailure("damaged", "an entry of the zip cannot be unpacked");
     } finally {
       // No read may outlast its job.
       input.destroy();
@@ -81,7 +81,10 @@ export class ZipArchive {
     }
   }
 
-  /** Unpacks a whole entry. Errors: `DecodeFailure`, also if it has more than `bytesMax`, whatever the directory says. */
+  /**
+   * Unpacks a whole entry. Errors: `DecodeFailure`, also if the unpacked data exceeds `bytesMax`, whatever size the
+   * directory states.
+   */
   async read(entry: ZipEntry, bytesMax: number): Promise<Uint8Array> {
     const pieces: Uint8Array[] = [];
     let lengthBytes = 0;
@@ -94,13 +97,16 @@ export class ZipArchive {
   }
 }
 
-/** The upper half of code page 850, in which Western Windows writes names. Its common letters are those of 437. */
+/**
+ * The upper half of code page 850, which Western European versions of Windows use for names. Its common letters are the
+ * same as in code page 437.
+ */
 const codePage850 =
   "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0";
 
 /**
- * Guesses the encoding of a zip's names. Older programs use their machine's encoding without declaring it, but it is
- * the same for all names.
+ * Guesses the encoding of a zip's file names. Older applications use their computer's encoding without declaring it,
+ * but they use the same encoding for all names.
  */
 async function decoderOfNames(names: readonly Uint8Array[]): Promise<(name: Uint8Array) => string> {
   const dos = (name: Uint8Array): string =>

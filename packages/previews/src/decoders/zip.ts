@@ -22,14 +22,14 @@ const pictureNames: readonly RegExp[] = [
 const pictureBytesMax = 64 * 1024 * 1024;
 
 /**
- * Returns the preview in a document that is a zip file. An Office file without a usable one is drawn. Undefined for other
- * zips.
+ * Returns the embedded preview of a zip-based document. An Office file without a usable preview is rendered instead.
+ * Returns undefined for other zips.
  */
 export async function decodeZip(file: SourceFile, sidePx: number): Promise<Uint8Array | undefined> {
   const zip = await ZipArchive.open(file);
   const findEntry = (pattern: RegExp) => zip.entries.find(({ path }) => pattern.test(path));
   const stored = pictureNames.map(findEntry).find((entry) => entry !== undefined);
-  // Libraries that write Office files copy the white preview of their template.
+  // A blank preview is ignored, because libraries that write Office files copy the white preview of their template.
   const preview =
     stored && (async () => toWebpUnlessBlank(openPicture(await zip.read(stored, pictureBytesMax)), sidePx));
   const main = findEntry(/^(word\/document|xl\/workbook|ppt\/presentation)\d*\.xml$/);
@@ -39,8 +39,8 @@ export async function decodeZip(file: SourceFile, sidePx: number): Promise<Uint8
 }
 
 /**
- * Reports an Office file with a password as locked. It is a compound file with this stream, not a zip (MS-OFFCRYPTO,
- * 2.3.4.4).
+ * Reports a password-protected Office file as locked. Such a file is not a zip, but a compound file with the stream
+ * "EncryptedPackage" (MS-OFFCRYPTO, 2.3.4.4).
  */
 export async function refuseLockedOffice(file: SourceFile): Promise<undefined> {
   if (Buffer.from(await readWhole(file)).includes("EncryptedPackage", 0, "utf16le"))

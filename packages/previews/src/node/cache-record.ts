@@ -9,7 +9,7 @@ interface Scope {
   readonly extension: string;
 }
 
-/** A cached picture, or a cached failure. */
+/** A cached image, or a cached failure. */
 export type CacheRecord =
   | { readonly kind: "made"; readonly bytes: Uint8Array; readonly origin: Origin }
   | (Scope & { readonly kind: "none" })
@@ -24,7 +24,7 @@ const originBytes = 24;
 /** The number of bytes at the start of a record that `originIn` needs. */
 export const headBytes = checksumBytes + 1 + originBytes;
 
-/** Encodes a record: the CRC-32 of the rest, one byte for the type, and then either origin and picture or JSON. */
+/** Encodes a record: the CRC-32 of the rest, one byte for the type, and then either origin and image or JSON. */
 export function encodeRecord(record: CacheRecord): Uint8Array {
   const isMade = record.kind === "made";
   const content = isMade

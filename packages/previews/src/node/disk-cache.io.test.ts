@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Origin } from "../thumbnails.ts";
 import { DiskCache } from "./disk-cache.ts";
 
-test("pictures are erased by their origin, also after a restart; one whose origin is unreadable goes at once", async () => {
+test("thumbnails are erased by origin, even after a restart, and a thumbnail with an unreadable origin is deleted immediately", async () => {
   const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const files = async () =>
@@ -28,7 +28,7 @@ test("pictures are erased by their origin, also after a restart; one whose origi
   expect((await files()).map((file) => path.basename(file))).toEqual([`aa${2 ** 40}0-small`]);
 });
 
-test("a picture that could not be erased is deleted by the next trim", async () => {
+test("an image that could not be erased is deleted by the next trim", async () => {
   const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const pictures = async () =>
@@ -49,7 +49,7 @@ test("a picture that could not be erased is deleted by the next trim", async () 
   expect(await pictures()).toEqual([]);
 });
 
-test("an owner who fills the cache loses their own oldest pictures, not those of others", async () => {
+test("an owner who fills the cache loses their own oldest images, not those of others", async () => {
   const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const cache = new DiskCache(directory, 3500);

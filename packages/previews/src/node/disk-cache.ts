@@ -5,7 +5,10 @@ import { accountClient, ClientTree, hourMs, ignoreSystemError, isSystemError, sy
 import type { CachedOrigins, Origin } from "../thumbnails.ts";
 import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } from "./cache-record.ts";
 
-/** Change it when thumbnails are created differently, so that old ones are ignored. */
+/**
+ * The name of the cache's subfolder. Change it when thumbnails are created differently, so that old thumbnails are
+ * discarded.
+ */
 const recipe = "thumbnails-7";
 /** Share of the free space (including the cache) that the cache may use. */
 const shareOfFreeMax = 0.1;
@@ -20,9 +23,10 @@ interface Kept {
 }
 
 /**
- * Caches thumbnails and failures in a folder that may be deleted at any time. It uses at most `bytesMax`, and less on a
- * full disk. To make room, it deletes the least recently used files of the owner who has the most. A failed read or
- * write counts as a cache miss. A failed deletion is retried by `trim`, because a thumbnail must not outlast its file.
+ * Caches thumbnails and failures in a folder that may be deleted at any time. The cache uses at most `bytesMax`, and
+ * less on a full disk. To free up space, it deletes the least recently used files of the owner who uses the most space.
+ * A failed read or write counts as a cache miss. A failed deletion is retried by `trim`, because a thumbnail must not
+ * outlast its file.
  */
 export class DiskCache implements CachedOrigins {
   onAdded: CachedOrigins["onAdded"];
@@ -55,7 +59,9 @@ export class DiskCache implements CachedOrigins {
       if (origin !== undefined && origins.has(origin)) await this.#delete(key);
   }
 
-  /** Reads the cache of earlier processes, and deletes incomplete files and those of other versions. */
+  /**
+   * Loads the files that earlier processes have cached, and deletes incomplete files and the caches of other versions.
+   */
   async #load(): Promise<void> {
     const folders = await namesIn(this.#directory);
     // Only delete folders with our name pattern, because the configured folder may contain other files.
@@ -79,7 +85,7 @@ export class DiskCache implements CachedOrigins {
     const encoded = await readFile(file).catch(ignoreSystemError);
     const record = encoded === undefined ? undefined : decodeRecord(encoded);
     if (record === undefined) {
-      // A damaged file may still show part of a picture, and `erase` could no longer find it by its origin.
+      // A damaged file may still show part of an image, and `erase` could no longer find it by its origin.
       if (encoded !== undefined || this.#kept.has(key)) await this.#delete(key);
       return undefined;
     }

@@ -1,6 +1,6 @@
 /**
- * Runs ffmpeg and ffprobe on bytes from a pipe. They may use no other protocol, and no format that names other files, such
- * as a playlist. So a file can't make them read the disk or reach the network.
+ * Runs ffmpeg and ffprobe on bytes from a pipe. All other protocols are disabled, as are formats that refer to other
+ * files, such as playlists. A malicious file therefore cannot make the tools read the disk or reach the network.
  */
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
@@ -43,8 +43,8 @@ interface FrameOptions {
 }
 
 /**
- * Decodes the frames at 0, 0.25, 0.5, 1, 2, 4 ... seconds: upright, deinterlaced and with square pixels. Returns ffmpeg's
- * log, which names their colours; undefined if ffmpeg is not installed.
+ * Decodes the frames at 0, 0.25, 0.5, 1, 2, 4 ... seconds. The frames are upright and deinterlaced, and have square
+ * pixels. Returns ffmpeg's log, which states their colour space, or undefined if ffmpeg is not installed.
  */
 export function decodeFrames(
   film: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
@@ -91,7 +91,7 @@ async function* framesIn(output: AsyncIterable<Buffer>): AsyncGenerator<VideoFra
   }
 }
 
-/** Returns ffprobe's JSON with these `-show_entries`; undefined if it is not installed or can't read the film. */
+/** Returns ffprobe's JSON with these `-show_entries`; undefined if it is not installed or cannot read the video. */
 export async function probe(film: AsyncIterable<Uint8Array>, entries: string): Promise<unknown> {
   const parts: Buffer[] = [];
   const options = ["-v", "error", ...inputOptions, "-show_entries", entries, "-of", "json=compact=1", "pipe:0"];
@@ -123,7 +123,8 @@ async function run(
     if (log.length < logLengthMax) log += text.toString();
   });
   const closed = new Promise((resolve) => child.once("close", resolve));
-  // The program closes its input once it has enough. If it gets too little, its output and its log show that.
+  // The program closes its input once it has read enough, so a write error is expected. If it receives too little
+  // input, its output and its log show that.
   const fed = pipeline(input, child.stdin).catch(handledElsewhere);
   try {
     await readOutput(child.stdout);

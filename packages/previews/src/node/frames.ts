@@ -10,7 +10,7 @@ export type ToWorker =
   | { readonly kind: "endOfRange" };
 
 /**
- * Messages from a worker. `made` has the picture in the bytes of its frame. `isLast`: the worker has used up its
+ * Messages from a worker. `made` has the image in the bytes of its frame. `isLast`: the worker has used up its
  * resources and must be replaced.
  */
 export type FromWorker =
@@ -83,7 +83,7 @@ function frameAt<M>(
 ): { readonly endBytes: number; readonly whole: Frame<M> | undefined } {
   const textEnd = headBytes + held.readUInt32BE(0);
   const endBytes = textEnd + held.readUInt32BE(4);
-  if (endBytes > frameBytesMax) throw new RangeError("a frame is larger than any may be");
+  if (endBytes > frameBytesMax) throw new RangeError("a frame exceeds the size limit");
   if (held.length < endBytes) return { endBytes, whole: undefined };
   const message = JSON.parse(held.toString("utf8", headBytes, textEnd)) as M;
   if (typeof message !== "object" || message === null) throw new TypeError("a frame carries no message");

@@ -58,7 +58,7 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
     env: {
       PATH: process.env["PATH"],
       NODE_OPTIONS: usesBundles ? `--import=${pathToFileURL(loader).href}` : undefined,
-      // Reduces the memory that the C library keeps after a large picture.
+      // Reduces the memory that the C library keeps after a large image.
       MALLOC_ARENA_MAX: "2",
     },
   });

@@ -2,14 +2,14 @@ import type { Separator } from "../core/document-text.ts";
 import { runProgram } from "./run-program.ts";
 
 export interface RecognisedWord {
-  /** What separates the word from the previous one. */
+  /** The separator between this word and the previous word. */
   readonly separator: Separator;
   readonly text: string;
   /** How certain tesseract is, from 0 to 100. */
   readonly confidence: number;
 }
 
-/** Each further language costs time on every page. */
+/** The number of languages is limited, because each additional language slows down every page. */
 const languagesMax = 4;
 /** The first column of tesseract's TSV output says what a row describes. */
 const levels = { paragraph: "3", line: "4", word: "5" } as const;

@@ -1,4 +1,4 @@
-import { extensionOf, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { extensionOf, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
 import { outcomeOfRecord, type CacheRecord } from "./cache-record.ts";
@@ -22,11 +22,11 @@ import { Worker, type WorkerLimits } from "./worker.ts";
 
 export interface MakerLimits extends WorkerLimits {
   /**
-   * The number of workers for pictures and texts that people wait for; only one while `isYielding` returns true. Clients
-   * that have none of them can use `reserveWorkers` more.
+   * The number of workers for thumbnails and text that users are waiting for. Only one worker is used while
+   * `isYielding` returns true. Clients without a running job can use `reserveWorkers` additional workers.
    */
   readonly workersMax: number;
-  /** Maximum length of the queue; then the client with the most requests loses its oldest. */
+  /** The maximum length of the queue. When it is full, the client with the most requests loses its oldest request. */
   readonly waitingMax: number;
   /** Maximum time in the queue. It must be shorter than the timeouts of connections. */
   readonly waitMsMax: number;
@@ -56,11 +56,14 @@ const capabilitiesMs = 300_000;
  * link.
  */
 const lastPagesMs = 60_000;
-/** The last conversion is kept for this many owners, so that one owner's files do not displace those of another. */
+/**
+ * The most recent conversion is kept for each of this many owners, so that one owner's files do not displace another
+ * owner's.
+ */
 const lastPagesOwnersMax = 3;
 
 /**
- * Runs jobs in worker processes. Pictures, tags and all failures are cached on disk, but the content of documents is
+ * Runs jobs in worker processes. Images, tags and all failures are cached on disk, but the content of documents is
  * not.
  */
 export class ThumbnailMaker implements Thumbnails {
@@ -146,8 +149,8 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   /**
-   * Drops a request that nobody waits for. A running one continues so that its result is cached, unless it is a brief
-   * job or OCR, which would block its lane.
+   * Drops a request that nobody is waiting for. A running request continues so that its result is cached, unless it is
+   * a brief job or OCR, which would block its lane.
    */
   #forget(request: ThumbnailRequest): void {
     const lane = this.#queue.runningIn(request);
@@ -214,7 +217,7 @@ export class ThumbnailMaker implements Thumbnails {
       signal.addEventListener("abort", kill);
       request.started.resolve();
       const outcome = signal.aborted ? undefined : await worker.make(request.source, request.wanted, signal);
-      if (outcome === undefined || signal.aborted) throw new HoldfastError("cancelled", "The caller gave up.");
+      if (outcome === undefined || signal.aborted) throw new HoldfastError("cancelled", "The request was cancelled.");
       return outcome;
     } finally {
       signal.removeEventListener("abort", kill);
@@ -224,7 +227,10 @@ export class ThumbnailMaker implements Thumbnails {
     }
   }
 
-  /** If too many workers are idle, an owner who has several loses one first, because starting a worker is slow. */
+  /**
+   * Keeps a worker for reuse. If too many workers are idle, one is stopped. An owner with several idle workers loses
+   * one first, because starting a worker is slow.
+   */
   #keepIdle(worker: Worker): void {
     const { clock, limits } = this.#deps;
     this.#idle.push({ worker, sinceMs: clock.monotonicMs() });
@@ -239,7 +245,7 @@ export class ThumbnailMaker implements Thumbnails {
   async #readyWorker(owner: string): Promise<Worker> {
     for (let attempt = 1; ; attempt++) {
       if (this.#stopping.signal.aborted)
-        throw new HoldfastError("cancelled", "The gateway stops. Nothing was changed.");
+        throw new HoldfastError("cancelled", phrase("The server is shutting down. Try again in a moment."));
       const worker = this.#idleWorker(owner) ?? new Worker(owner, this.#deps.limits);
       this.#working.add(worker);
       try {
@@ -286,5 +292,8 @@ function recordOf(outcome: Outcome, { name, origin }: ThumbnailSource, nowMs: nu
 }
 
 function workersUnavailable(): HoldfastError {
-  return new HoldfastError("notFound", "This gateway can make no thumbnails at present; its log says why.");
+  return new HoldfastError(
+    "notFound",
+    phrase("Previews are currently unavailable. An administrator can find the reason in the gateway's log."),
+  );
 }

@@ -14,7 +14,7 @@ export class ThumbnailMeter {
     this.#cache = metrics.gauge({ name: "holdfast_thumbnails_cache_bytes", help: "Bytes of thumbnails kept on disk." });
     this.#waiting = metrics.gauge({
       name: "holdfast_thumbnails_waiting",
-      help: "Thumbnails asked for whose turn has not come.",
+      help: "Preview jobs that are waiting for a worker.",
     });
   }
 
@@ -30,13 +30,17 @@ export class ThumbnailMeter {
   outcome(wanted: Wanted, outcome: Outcome, ms: number): void {
     if (outcome.kind === "failed") {
       const { reason } = outcome;
-      const help = "Files of which no thumbnail could be made, by reason.";
+      const help = "Files for which no thumbnail could be created, by reason.";
       this.#metrics.counter({ name: "holdfast_thumbnails_failed_total", help, labels: { reason } }).add();
     }
     if (outcome.kind !== "made") return;
     const labels = { wanted };
-    this.#metrics.counter({ name: "holdfast_thumbnails_made_total", help: "Thumbnails made.", labels }).add();
-    const description = { name: "holdfast_thumbnails_duration_seconds", help: "Time from turn to thumbnail.", labels };
+    this.#metrics.counter({ name: "holdfast_thumbnails_made_total", help: "Thumbnails created.", labels }).add();
+    const description = {
+      name: "holdfast_thumbnails_duration_seconds",
+      help: "Time to create a thumbnail, excluding the wait in the queue.",
+      labels,
+    };
     durationHistogram(this.#metrics, description, durationBoundsMs).observe(ms);
   }
 }

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import type { Timer } from "@holdfast/runtime";
 import type { Outcome, ThumbnailSource, Wanted } from "../thumbnails.ts";
 
@@ -36,8 +36,8 @@ export class ThumbnailRequest {
   }
 
   /**
-   * Waits for the outcome. `limit` starts this caller's timeout, if any. Errors: cancelled, tooBusy, or the one passed to
-   * `reject`.
+   * Waits for the outcome. `limit` starts this caller's timeout, if it has one. Errors: cancelled, tooBusy, or the
+   * error that is passed to `reject`.
    */
   join(signal: AbortSignal, limit: (onExpired: () => void) => Timer | undefined): Promise<Outcome> {
     return new Promise((resolve, reject) => {
@@ -46,7 +46,7 @@ export class ThumbnailRequest {
         reject(error);
         if (this.#waiters.size === 0) this.#onAbandoned();
       };
-      const onAbort = (): void => leaveWith(new HoldfastError("cancelled", "The caller gave up. Nothing was changed."));
+      const onAbort = (): void => leaveWith(new HoldfastError("cancelled", "The request was cancelled."));
       const timer = limit(() => leaveWith(tooBusy()));
       const waiter: Waiter = {
         resolve,
@@ -78,7 +78,7 @@ export class ThumbnailRequest {
   }
 }
 
-/** The error of a request that waited too long. */
+/** Returns the error for a request that waited too long or was dropped from a full queue. */
 export function tooBusy(): HoldfastError {
-  return new HoldfastError("tooBusy", "Many files are being read for previews. Ask again in a moment.");
+  return new HoldfastError("tooBusy", phrase("The server is busy creating previews. Try again in a moment."));
 }

@@ -38,7 +38,7 @@ export class Worker {
   /** Settles when the process has ended. */
   readonly ended: Promise<void>;
   #isReady = false;
-  /** A process cannot regain its priority, so it gets no further job. */
+  /** Whether the process's priority was lowered. A process cannot regain its priority, so it gets no more jobs. */
   #isDemoted = false;
   #errorOutput = "";
 
@@ -76,12 +76,13 @@ export class Worker {
     if (this.#isReady) return;
     this.kill();
     const cause = /^\w*Error.*$/m.exec(this.#errorOutput)?.[0] ?? this.#errorOutput.trim().split("\n").at(-1);
-    const message = `The process that makes thumbnails does not start: ${cause ?? "no reason"}`;
+    const message = `The thumbnail worker process failed to start: ${cause ?? "no reason given"}`;
     throw new HoldfastError("precondition", message, { reason: "WorkerUnavailable" });
   }
 
   /**
-   * Does a job. Errors: those of reading the source. A crash or an exceeded limit is an outcome, not an error.
+   * Runs a job. Errors: the errors of reading the source. A crash or an exceeded limit is returned as an outcome
+   * instead.
    */
   async make(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal): Promise<Outcome> {
     const { name, sizeBytes } = source;

@@ -1,4 +1,7 @@
-/** Microsoft's container for Office files before 2007, for Outlook's messages, and for newer files with a password. */
+/**
+ * Reads compound files, Microsoft's container format for Office files before 2007, Outlook messages, and newer Office
+ * files with a password.
+ */
 import { CFB } from "@e965/xlsx";
 import { DecodeFailure } from "../decoders/source-file.ts";
 

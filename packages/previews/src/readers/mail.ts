@@ -4,7 +4,7 @@ import { writeMailHeaders } from "../core/mail-headers.ts";
 import { fileInMemory, type SourceFile } from "../decoders/source-file.ts";
 import { readHtml } from "./markup.ts";
 
-/** Writes the text of a mail, or of those in an mbox file. `readEmbedded` gets the attachments. */
+/** Writes the text of an e-mail, or of all e-mails in an mbox file. `readEmbedded` is called for each attachment. */
 export async function readMail(
   bytes: Uint8Array,
   collector: TextCollector,

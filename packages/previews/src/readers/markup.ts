@@ -10,7 +10,10 @@ export interface MarkupHandler {
   readonly close?: (name: string) => void;
 }
 
-/** A streaming parser that forgives mistakes, fetches nothing, and expands no entities that a document defines. */
+/**
+ * Creates a streaming parser that tolerates malformed markup, fetches nothing, and does not expand entities that a
+ * document defines.
+ */
 export function createParser(handler: MarkupHandler, syntax: "xml" | "html"): Parser {
   return new Parser(
     {
@@ -34,18 +37,18 @@ export function prefixed(attributes: Attributes, name: string): string | undefin
 /** Splits a space-separated list of names into a set. */
 export const names = (text: string): ReadonlySet<string> => new Set(text.split(" "));
 
-/** What the elements of a format mean for its text. */
+/** Describes how the elements of a markup format translate to plain text. */
 export interface Vocabulary {
   /** Only text inside these elements counts, at any depth. If it is undefined, all text counts. */
   readonly texts?: ReadonlySet<string>;
-  /** Elements that are left out, with all that is in them. */
+  /** Whether an element is skipped, together with its content. */
   readonly isSkipped: (name: string, attributes: Attributes) => boolean;
   readonly paragraphs: ReadonlySet<string>;
   readonly lines: ReadonlySet<string>;
   readonly cells: ReadonlySet<string>;
   /** Empty elements that stand for a character. */
   readonly signs?: ReadonlyMap<string, string>;
-  /** Whether white space in the markup stands for one blank, outside `pre`. */
+  /** Whether a run of white space outside `pre` is collapsed to one space. */
   readonly collapsesSpace: boolean;
 }
 

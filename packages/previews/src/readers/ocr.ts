@@ -14,12 +14,16 @@ import { closePage, mayBeScan } from "./pdf-text.ts";
 /** A4 at about 250 dpi. */
 const sidePxMax = 3000;
 const pdfDpi = 200;
-/** The least mean confidence, out of 100. Good pages have about 95, and photos and rotated pages less than 45. */
+/**
+ * The minimum mean confidence, out of 100. Good pages score about 95, while photos and rotated pages score less than
+ * 45.
+ */
 const confidenceMin = 60;
 
 /**
- * Recognises the text in an image, or on those pages of a PDF that have almost no text of their own. Returns undefined
- * for other files. Once `isTimeUp`, it returns what it has so far. Errors: those of the decoders and of tesseract.
+ * Recognises the text in an image, or on the pages of a PDF that contain almost no text. Returns undefined for other
+ * files. Once `isTimeUp` returns true, it returns the text found so far. Errors: the errors of the decoders and of
+ * tesseract.
  */
 export async function readScans(file: SourceFile, isTimeUp: () => boolean): Promise<DocumentText | undefined> {
   const container = recogniseContainer(file.head, file.name);
@@ -61,7 +65,8 @@ async function* scannedPages(file: SourceFile): AsyncGenerator<Scan> {
 }
 
 /**
- * Yields the pages of an image. A TIFF, such as a fax, may have several. A photo without anything like print has none.
+ * Yields the pages of an image. A TIFF, such as a fax, may have several pages. A photo that shows nothing like printed
+ * text yields no pages.
  */
 async function* pictures(file: SourceFile): AsyncGenerator<Scan> {
   const kind = recognise(file.head, file.name);
@@ -80,8 +85,8 @@ async function mayHaveText(photo: Uint8Array): Promise<boolean> {
 }
 
 /**
- * Recognises words, and tries the other three rotations if their confidence is low. Returns none if it is low in all
- * four.
+ * Recognises the words in an image, and tries the other three rotations if the confidence is low. Returns no words if
+ * the confidence is low in all four rotations.
  */
 async function readUpright(picture: Sharp, collector: TextCollector): Promise<readonly RecognisedWord[]> {
   const fitted = picture.resize(sidePxMax, sidePxMax, { fit: "inside", withoutEnlargement: true });

@@ -1,4 +1,4 @@
-/** What Word, Excel and PowerPoint files have in common. Source: ECMA-376, parts 1 and 2. */
+/** Reads the structures that Word, Excel and PowerPoint files have in common. Source: ECMA-376, parts 1 and 2. */
 import path from "node:path";
 import { names, textHandler, type TextOutput, type Vocabulary } from "./markup.ts";
 import { resolvePart, type ZippedParts } from "./zipped-parts.ts";
@@ -57,13 +57,18 @@ const attachedTypes = [
   ...names("header footer footnotes endnotes drawing chart chartEx diagramData notesSlide comments threadedComment"),
 ];
 
-/** Writes the text of what belongs to a body, sheet or slide: headers, notes, charts, comments. Each part is read once. */
+/**
+ * Writes the text of the parts that are attached to a body, sheet or slide: headers, notes, charts and comments. Each
+ * part is read only once.
+ */
 export async function readAttachedParts(parts: ZippedParts, from: string, seen: Set<string>): Promise<void> {
   const relationships = await relationshipsOf(parts, from);
-  for (const { path } of attachedTypes.flatMap((wanted) => relationships.filter(({ type }) => type === wanted))) {
-    if (seen.has(path)) continue;
-    seen.add(path);
-    await readPart(parts, path);
-    await readAttachedParts(parts, path, seen);
+  for (const { path: partPath } of attachedTypes.flatMap((wanted) =>
+    relationships.filter(({ type }) => type === wanted),
+  )) {
+    if (seen.has(partPath)) continue;
+    seen.add(partPath);
+    await readPart(parts, partPath);
+    await readAttachedParts(parts, partPath, seen);
   }
 }

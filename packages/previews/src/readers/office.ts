@@ -5,7 +5,7 @@ import type { ZippedParts } from "./zipped-parts.ts";
 
 const embeddedBytesMax = 16 * 1024 * 1024;
 
-/** Writes the text of a Word file. `readEmbedded` gets the HTML, RTF and Word files that it includes as they are. */
+/** Writes the text of a Word file. `readEmbedded` is called for each HTML, RTF or Word file that is embedded in it. */
 export async function readWordDocument(
   parts: ZippedParts,
   main: string,
@@ -25,7 +25,7 @@ export async function readWordDocument(
 /** Writes the text of a PowerPoint file, in the order of the show. */
 export async function readPresentation(parts: ZippedParts, main: string): Promise<void> {
   const pathById = new Map((await relationshipsOf(parts, main)).map(({ id, path }) => [id, path]));
-  // Sections list the slides once more, without a relationship.
+  // PowerPoint's sections list the slides a second time, but without a relationship id, so those entries are dropped.
   const ids = (await parts.elements(main, "sldId")).flatMap((slide) => prefixed(slide, "id") ?? []);
   const seen = new Set<string>();
   for (const [index, id] of ids.entries()) {
@@ -37,7 +37,9 @@ export async function readPresentation(parts: ZippedParts, main: string): Promis
   }
 }
 
-/** The main part of an Office file, and its program. Undefined for other zips. Errors: `DecodeFailure`. */
+/**
+ * Returns the main part of an Office file and the file's format, or undefined for other zips. Errors: `DecodeFailure`.
+ */
 export async function findMainPart(
   parts: ZippedParts,
 ): Promise<{ readonly path: string; readonly kind: "docx" | "xlsx" | "xlsb" | "pptx" } | undefined> {

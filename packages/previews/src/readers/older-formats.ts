@@ -10,7 +10,7 @@ import type { Streams } from "./compound-file.ts";
 const word97Signature = 0xa5ec;
 const wordParts = ["getBody", "getTextboxes", "getHeaders", "getFootnotes", "getEndnotes", "getAnnotations"] as const;
 
-/** Writes the text of a DOC file, without what was deleted. Errors: `DecodeFailure`, and those of the library. */
+/** Writes the text of a DOC file, without deleted text. Errors: `DecodeFailure`, and the errors of the library. */
 export async function readDoc(bytes: Uint8Array, streams: Streams, collector: TextCollector): Promise<void> {
   const writeLines = (text: string): void => {
     for (const line of text.split(/[\r\n]/)) {
@@ -36,7 +36,7 @@ async function textOfWord6(stream: Buffer): Promise<string> {
   // oxlint-disable-next-line no-control-regex
   const shown = raw.replaceAll(/\x13[^\x13-\x15]*|[\x01-\x06\x08\x0e-\x1f]/g, "").replaceAll("\x07", "\t");
   const text = isFastSaved ? undefined : await decodeText(Buffer.from(shown, "latin1"));
-  if (text === undefined) throw new DecodeFailure("unknown", "a form of Word before 97");
+  if (text === undefined) throw new DecodeFailure("unknown", "an unsupported format older than Word 97");
   return text;
 }
 
@@ -44,7 +44,7 @@ async function textOfWord6(stream: Buffer): Promise<string> {
 export function readPpt(streams: Streams, collector: TextCollector): void {
   const stream = (name: string): Uint8Array => streams.get(name) ?? new Uint8Array();
   const slides = readSlides(stream("powerpoint document"), stream("current user"));
-  if (slides === undefined) throw new DecodeFailure("unknown", "a form of PowerPoint before 97");
+  if (slides === undefined) throw new DecodeFailure("unknown", "a format older than PowerPoint 97");
   for (const [index, paragraphs] of slides.entries()) {
     collector.beginSection("slide", String(index + 1));
     for (const paragraph of paragraphs) {
@@ -70,10 +70,10 @@ export async function readRtf(bytes: Uint8Array, collector: TextCollector): Prom
 }
 
 /**
- * Corrects what anydoc skips. It wrongly skips headers, footers, and the rest of a group after the `\*` that OpenOffice
- * wrote before character styles, so these become unknown control words. It wrongly keeps text that was deleted with
- * tracked changes, so a group whose whole rest is deleted gets a `\*`. Every replacement keeps its length, because
- * binary data states its own length.
+ * Rewrites RTF to work around two bugs in the anydoc library. First, anydoc skips headers, footers, and the rest of a
+ * group after the `\*` that OpenOffice wrote before character styles. These are replaced with unknown control words.
+ * Second, anydoc keeps text that was deleted with tracked changes, so a `\*` is inserted where the rest of a group is
+ * deleted. Every replacement has the same length as the original, because binary data in RTF states its own length.
  */
 function withRightSkips(rtf: Uint8Array): Uint8Array {
   const skipping = /\\\\|\\(?:header|footer)[lrf]?(?![a-z])|(?<!\{\s{0,8})\\\*(?=\\cs\d)/g;

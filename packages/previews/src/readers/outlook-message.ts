@@ -20,7 +20,8 @@ const textIds = {
   fileName: "3707",
 } as const;
 const numberIds = { sentAt: 0x0039, attachmentFlags: 0x3714, codePage: 0x3ffd } as const;
-/** The flag of a picture that is a part of the HTML body. */
+
+/** The flag of an image that is a part of the HTML body. */
 const renderedInBody = 4n;
 /** The size of the header before a table of properties depends on what they describe. */
 const propertyHeaderBytes = { message: 32, embeddedMessage: 24, attachment: 8 } as const;
@@ -33,7 +34,7 @@ const asianCodePages: Readonly<Record<string, Encoding>> = {
 };
 /** The time between the Windows epoch (1601) and the Unix epoch. */
 const windowsEpochMs = 11_644_473_600_000;
-/** A message within a message within the file is read, but nothing deeper. */
+/** Attached messages are read up to two levels deep. */
 const depthMax = 2;
 
 /** Writes headers, body and attachments of a message. `readEmbedded` gets the attached files. */
@@ -46,7 +47,7 @@ export async function readOutlookMessage(
   const numbers = numbersOf(streams, propertyHeaderBytes[depth === 0 ? "message" : "embeddedMessage"]);
   const encoding = await encodingOf(streams, numbers.get(numberIds.codePage));
   const text = (name: keyof typeof textIds, from = streams): string => textOf(from, textIds[name], encoding);
-  // Within Exchange, the address is a path in its directory.
+  // For a sender within Exchange, the address is a directory path instead of an e-mail address, so it is skipped.
   const address = [text("senderSmtpAddress"), text("senderAddress")].find((one) => /^[^/].*@/.test(one)) ?? "";
   const name = text("senderName");
   const from = name && address && name !== address ? `${name} <${address}>` : name || address;
@@ -98,8 +99,8 @@ function numbersOf(streams: Streams, headerBytes: number): ReadonlyMap<number, b
 }
 
 /**
- * Returns the encoding of non-Unicode texts. Without a code page it is guessed from all of them, as a subject alone is
- * too short.
+ * Returns the encoding of non-Unicode text properties. If the message states no code page, the encoding is guessed from
+ * all these properties together, because a subject alone is too short.
  */
 async function encodingOf(streams: Streams, codePage: bigint | undefined): Promise<Encoding> {
   const named = asianCodePages[String(codePage)] ?? encodings.find((one) => one === `windows-${codePage}`);

@@ -6,7 +6,10 @@ import { convertToPdf } from "../node/libreoffice.ts";
 import { openDocument } from "./open-container.ts";
 
 const documentBytesMax = 100 * 1024 * 1024;
-/** LibreOffice supports many more formats, but gets only these. It tells the kinds of OpenDocument apart by itself. */
+/**
+ * The formats that are passed to LibreOffice, although it supports many more. "odt" stands for all OpenDocument
+ * formats, which LibreOffice tells apart automatically.
+ */
 const converted = new Set(["docx", "xlsx", "xlsb", "pptx", "doc", "xls", "ppt", "rtf", "odt", "fodt"]);
 
 /** Converts an Office, OpenDocument or RTF file to PDF. Returns undefined for other files. Errors: `DecodeFailure`. */
@@ -23,5 +26,5 @@ export async function makePages(file: SourceFile): Promise<Uint8Array | undefine
   // An old workbook reveals a password only in its records. SheetJS then throws an error that is reported as "locked".
   if (pdf === "unknown" && extension === "xls")
     await (await import("./workbook.ts")).readBinaryWorkbook(bytes, new TextCollector(() => true));
-  throw new DecodeFailure(pdf, "LibreOffice made no PDF");
+  throw new DecodeFailure(pdf, "LibreOffice produced no PDF");
 }

@@ -44,7 +44,9 @@ export function closePage(page: PDFiumPage): void {
   module._FPDF_ClosePage(pageIdx);
 }
 
-/** Writes the text of each page, then its comments and what was filled into its form. Errors: those of PDFium. */
+/**
+ * Writes the text of each page, followed by the page's comments and form field values. Errors: the errors of PDFium.
+ */
 export async function readPdf(file: SourceFile, collector: TextCollector): Promise<void> {
   const document = await openPdf(file);
   try {
@@ -63,7 +65,7 @@ export async function readPdf(file: SourceFile, collector: TextCollector): Promi
         collector.separate("paragraph");
       }
       for (const [, first, second] of text.matchAll(dividedWord)) collector.addHiddenWord(`${first}${second}`);
-      // The text stays as it is, because "´" and "`" also stand for apostrophes.
+      // The displayed text is left unchanged, because "´" and "`" are also used as apostrophes.
       for (const word of wordsWithJoinedAccents(text)) collector.addHiddenWord(word);
       closePage(page);
     }

@@ -6,7 +6,7 @@ import { fileInMemory } from "../decoders/source-file.ts";
 import { docxOf, pdfOf, relationships, run, zipOf } from "../testing/documents.ts";
 import { readText } from "./read-text.ts";
 
-/** The name tells nothing, unless a test gives one. */
+/** The default file name has no extension, so the format must be recognised from the content. */
 const read = (bytes: Uint8Array | string, name = "file"): Promise<DocumentText | undefined> =>
   readText(fileInMemory(name, Buffer.from(bytes)), () => false);
 const sectionsOf = async (bytes: Uint8Array | string, name?: string) =>
@@ -22,7 +22,7 @@ function compoundOf(streams: Record<string, Uint8Array>): Buffer {
   return library.write(file);
 }
 
-test("Word: the final text, with all that stands around it", async () => {
+test("Word: reads the final text together with its surrounding parts", async () => {
   const body = `<w:p><w:pPr><w:tabs><w:tab/></w:tabs></w:pPr>${run("Lon")}${run("don")}<w:r><w:br/></w:r>${run("10")}
     <w:r><w:noBreakHyphen/></w:r>${run("20")}<w:del>${run("deleted")}</w:del><w:moveFrom>${run("moved")}</w:moveFrom></w:p>
     <w:p><w:moveTo>${run("moved")}</w:moveTo><w:ruby><w:rt>${run("やまだ")}</w:rt><w:rubyBase>${run("山田")}</w:rubyBase></w:ruby></w:p>
@@ -169,7 +169,7 @@ test("PDF: Arabic is in the order of reading, and comments and filled fields cou
   expect(await sectionsOf(form)).toEqual(["page 1|Name:\n\nCheck\n\nAda"]);
 });
 
-test("mail: the HTML body and the attachments, of which a broken one costs nothing else", async () => {
+test("e-mail: reads the HTML body and the attachments, and a broken attachment does not affect the rest", async () => {
   const attached = (name: string, bytes: Buffer): string =>
     `--x\nContent-Disposition: attachment; filename=${name}\nContent-Transfer-Encoding: base64\nContent-Type: application/octet-stream\n\n${bytes.toString("base64")}\n`;
   const docx = docxOf(`<w:p>${run("Minutes")}</w:p>`);
@@ -232,12 +232,12 @@ test("texts, HTML and RTF are recognised by their content", async () => {
   expect(await read(zipOf({ "a.txt": "words" }), "a.docx")).toBeUndefined();
 });
 
-test("RTF: deleted text stays out, and takes nothing else with it", async () => {
+test("RTF: deleted text is omitted, and the text around it is kept", async () => {
   const rtf = String.raw`{\rtf1\ansi Lon{\b\deleted\revauthdel1 s\'e9cret}don {\deleted\deleted0 is} {\deleted\plain here}}`;
   expect(await sectionsOf(rtf)).toEqual(["body |London is here"]);
 });
 
-test("too much text and too little time give the start, and say so", async () => {
+test("when the length or time limit is reached, the start is returned and marked as truncated", async () => {
   const file = docxOf(`<w:p>${run("word ".repeat(1000))}</w:p>`.repeat(400));
   const long = await read(file);
   expect([long?.sections[0]?.text.length, long?.isTruncated]).toEqual([expect.closeTo(textLengthMax, -1), true]);

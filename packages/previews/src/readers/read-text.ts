@@ -12,14 +12,14 @@ import { openDocumentHandler, readOpenDocument } from "./open-document.ts";
 import { readOutlookMessage } from "./outlook-message.ts";
 import { declaredEncoding } from "./zipped-parts.ts";
 
-/** The most bytes that are read of each kind of text file. */
+/** The maximum number of bytes that are read from each kind of text file. */
 const bytesMaxByKind = { plain: 4 * textLengthMax, html: 16e6, flatOpenDocument: 32e6, mail: 48e6 } as const;
-/** An attachment of an attachment is read, but nothing deeper. */
+/** Attachments are read up to two levels deep. */
 const depthMax = 2;
 
 /**
- * Extracts the text of a document. Returns undefined if files of this kind have none. Once `isTimeUp`, it returns what
- * it has so far. Errors: `DecodeFailure`, and those of the libraries.
+ * Extracts the text of a document, or returns undefined if files of this kind have no text. Once `isTimeUp` returns
+ * true, it returns the text found so far. Errors: `DecodeFailure`, and the errors of the libraries.
  */
 export async function readText(file: SourceFile, isTimeUp: () => boolean): Promise<DocumentText | undefined> {
   const collector = new TextCollector(isTimeUp);
@@ -80,7 +80,8 @@ async function collectPlain(
     await (await import("./mail.ts")).readMail(bytes, collector, readEmbedded);
     return true;
   }
-  // Many files were converted to UTF-8, and still name their old encoding.
+  // Valid UTF-8 overrides the declared encoding, because many files were converted to UTF-8 but still declare their old
+  // encoding.
   const declared = kind === "plain" || isUtf8(bytes) ? undefined : declaredEncoding(bytes);
   let text = start;
   if (declared !== undefined) text = new TextDecoder(declared).decode(bytes);

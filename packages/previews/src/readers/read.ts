@@ -1,7 +1,7 @@
 import type { SourceFile } from "../decoders/source-file.ts";
 import type { DocumentJob } from "../thumbnails.ts";
 
-/** Readers stop after half of the time at which a worker is killed, and return what they have so far. */
+/** Readers stop after half of the time limit that would get their worker killed, and return the text found so far. */
 const cpuMsMax = 10_000;
 const workMsMax = 60_000;
 

@@ -22,7 +22,10 @@ interface Workbook {
   readonly date1904: boolean;
 }
 
-/** Writes the text of an XLSX file, also of hidden rows and sheets. It streams, so that a huge file gives its start. */
+/**
+ * Writes the text of an XLSX file, including hidden rows and sheets. The file is streamed, so even a huge file yields
+ * the text at its start.
+ */
 export async function readWorkbook(parts: ZippedParts, main: string): Promise<void> {
   const relationships = await relationshipsOf(parts, main);
   const pathOf = (wanted: string): string => relationships.find(({ type }) => type === wanted)?.path ?? "";
@@ -145,7 +148,7 @@ function writeNumber(
     // "General" would show 9783161484100 as 9.78316E+12.
     if (format !== 0 && format !== "General") shown = numberFormats.format(format, value, { date1904 });
   } catch {
-    // With a format that the library does not know, the plain number stays.
+    // If the library does not support the format, the plain number is shown.
   }
   writeCell(collector, shown);
   if (shown !== plain && !(typeof format === "string" && numberFormats.is_date(format))) collector.addHiddenWord(plain);

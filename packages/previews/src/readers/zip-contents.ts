@@ -2,7 +2,7 @@ import { recogniseContainer } from "../core/document-kind.ts";
 import { DecodeFailure, type SourceFile } from "../decoders/source-file.ts";
 import { ZipArchive } from "../decoders/zip-archive.ts";
 
-/** What a zip holds, in the order of its directory. */
+/** The contents of a zip, in the order of its directory. */
 interface ZipContents {
   readonly entries: readonly {
     /** The path as it is stored, so it may be absolute or contain "..". A folder's trailing "/" is removed. */
@@ -10,7 +10,10 @@ interface ZipContents {
     readonly isFolder: boolean;
     readonly sizeBytes: number;
     readonly isLocked: boolean;
-    /** Such as "2024-03-05T14:30:00", by the clock of whoever made the zip. Missing if the zip has no valid time. */
+    /**
+     * A time such as "2024-03-05T14:30:00", in the local time of the computer that created the zip. It is missing if
+     * the zip has no valid time.
+     */
     readonly modifiedAt?: string;
   }[];
   /** Whether the zip has more entries than are listed. */
@@ -28,7 +31,9 @@ export async function listZip(file: SourceFile): Promise<ZipContents | undefined
   const zip = await ZipArchive.open(file).catch((thrown: unknown) => {
     // The first part of a split zip has no directory.
     const isPart = Buffer.from(file.head.subarray(0, 4)).toString("hex") === "504b0708";
-    throw hasSignature && !isPart ? thrown : new DecodeFailure("unknown", "no zip, or a part of one");
+    throw hasSignature && !isPart
+      ? thrown
+      : new DecodeFailure("unknown", "the file is not a zip, or is only one part of a split zip");
   });
   const entries = zip.entries.slice(0, entriesMax).map(({ path, sizeBytes, isEncrypted, dosTime }) => ({
     path: path.replace(/\/$/, "").slice(0, pathLengthMax),

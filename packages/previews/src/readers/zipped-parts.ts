@@ -3,7 +3,7 @@ import type { TextCollector } from "../core/document-text.ts";
 import type { ZipArchive } from "../decoders/zip-archive.ts";
 import { createParser, type Attributes, type MarkupHandler } from "./markup.ts";
 
-/** The most bytes that are unpacked from all parts of a document together. */
+/** The maximum total number of bytes that are unpacked from the parts of a document. */
 const unpackedBytesMax = 256 * 1024 * 1024;
 
 /** The parts of a document that is a zip of XML files. */
@@ -32,7 +32,7 @@ export class ZippedParts {
     parser.end();
   }
 
-  /** The attributes of a part's elements of this name, in their order. */
+  /** Returns the attributes of each element with this name in a part, in document order. */
   async elements(partPath: string, wanted: string): Promise<readonly Attributes[]> {
     const found: Attributes[] = [];
     const open = (name: string, attributes: Attributes): void => {

@@ -6,7 +6,7 @@ import { quadrants } from "./quadrants.ts";
 const testdata = path.join(import.meta.dirname, "../../testdata");
 const fixture = (name: string) => (): Promise<Uint8Array> => readFile(path.join(testdata, name));
 
-/** A file with the test picture, and the expected sizes of its thumbnails. */
+/** A file with the test image, and the expected sizes of its thumbnails. */
 export interface ExampleFile {
   readonly name: string;
   readonly make: () => Promise<Uint8Array>;
@@ -15,7 +15,8 @@ export interface ExampleFile {
 }
 
 const photo = { small: "512x384", large: "1200x900" } as const;
-/** Small pictures are not enlarged. */
+
+/** Small images are not enlarged. */
 const little = { small: "320x240", large: "320x240" } as const;
 
 /** One file of each kind that has thumbnails. */
@@ -65,7 +66,9 @@ async function avifWithBrandOfAnimations(): Promise<Uint8Array> {
   return (await quadrants(320, 240).avif({ effort: 0 }).toBuffer()).fill("avis", 8, 12);
 }
 
-/** Rows go from the bottom up, and colours from blue to red: a mirrored picture, backwards. */
+/**
+ * BMP stores rows from the bottom up and colours from blue to red, which is a mirrored image with its bytes reversed.
+ */
 async function bitmap(): Promise<Uint8Array> {
   const mirrored = sharp(await quadrants(320, 240).png().toBuffer()).flop();
   const pixels = (await mirrored.removeAlpha().raw().toBuffer()).toReversed();

@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import sharp, { type Sharp } from "sharp";
 
-/** Colours of the test picture: top left, top right, bottom left, bottom right. */
+/** Colours of the test image: top left, top right, bottom left, bottom right. */
 export const quadrantColours = ["red", "green", "blue", "yellow"] as const;
 
 type Colour = (typeof quadrantColours)[number];
@@ -14,7 +14,7 @@ const rgbByColour: Readonly<Record<Colour, readonly [number, number, number]>> =
   yellow: [230, 215, 60],
 };
 
-/** A picture on which rotation, mirroring and wrong colours are visible. */
+/** An image on which rotation, mirroring and wrong colours are visible. */
 export function quadrants(widthPx: number, heightPx: number): Sharp {
   const quarter = { width: Math.floor(widthPx / 2), height: Math.floor(heightPx / 2) };
   return sharp({ create: { width: widthPx, height: heightPx, channels: 3, background: "black" } }).composite(
@@ -29,7 +29,7 @@ export function quadrants(widthPx: number, heightPx: number): Sharp {
   );
 }
 
-/** Returns a picture's size and the colour in the middle of each quarter: its name, or its values if unknown. */
+/** Returns an image's size and the colour in the middle of each quarter: its name, or its values if unknown. */
 export async function seen(
   picture: Uint8Array,
 ): Promise<{ readonly format: string | undefined; readonly size: string; readonly colours: readonly string[] }> {

@@ -1,4 +1,5 @@
 import { createRequire } from "node:module";
+import { phrase, type Phrase } from "@holdfast/base";
 import type * as commonLanguage from "@zxcvbn-ts/language-common";
 
 const require = createRequire(import.meta.url);
@@ -11,7 +12,7 @@ let commonPasswords: ReadonlySet<string> | undefined;
  * 49,000 most common passwords, the product's name and the account's e-mail address, each with up to four trailing
  * digits or symbols, as well as short repeated patterns. See NIST SP 800-63B, section 3.1.1.2.
  */
-export function checkCommonPassword(password: string, email: string): string | undefined {
+export function checkCommonPassword(password: string, email: string): Phrase | undefined {
   commonPasswords ??= loadCommonPasswords();
   const plain = password.normalize("NFKC").toLowerCase();
   const address = email.trim().toLowerCase();
@@ -20,7 +21,7 @@ export function checkCommonPassword(password: string, email: string): string | u
   const stems = Array.from({ length: suffixLength + 1 }, (_, cut) => plain.slice(0, plain.length - cut));
   const isCommon =
     /^(.{1,4})\1+$/u.test(plain) || stems.some((stem) => commonPasswords?.has(stem) || guessableWords.includes(stem));
-  return isCommon ? "This password is too common or too easy to guess. Try a few unrelated words." : undefined;
+  return isCommon ? phrase("This password is too common or too easy to guess. Try a few unrelated words.") : undefined;
 }
 
 function loadCommonPasswords(): ReadonlySet<string> {

@@ -14,20 +14,22 @@ interface Match extends Pick<Word, "start" | "end"> {
 const excerptLength = 200;
 /** The context before the first match is short, so that the match is visible on a phone. */
 const leadLength = 24;
-/** A match that ends within this length from the start of the first is in its excerpt. */
+/** A later match belongs to the excerpt if it ends within this length of the start of the first match. */
 const nearLength = excerptLength - leadLength;
 /** After the first match, this much more text is searched for a place that contains more of the phrases. */
 const laterLengthMax = 30_000;
 
 /**
  * Returns the part of an NFC text that contains the most phrases, on one line and with "…" where it is cut. The result
- * is empty if no phrase occurs. A form feed separates pieces that are not adjacent in the file, and an excerpt never
- * spans one.
+ * is empty if no phrase occurs. A form feed separates pieces of text that are not adjacent in the file, so an excerpt
+ * never spans a form feed.
  */
 export function excerptOf(text: string, phrases: readonly Phrase[]): ExcerptPart[] {
   let best: readonly Match[] = [];
   let triedLengthMax = Infinity;
-  /** The matches that could begin an excerpt, but whose following matches are not all known yet. */
+  /**
+   * The matches that could begin an excerpt, but have not been evaluated yet because more matches may follow nearby.
+   */
   const open: Match[] = [];
   for (const { matches, end } of matchesByPassage(text, phrases)) {
     open.push(...matches);
@@ -56,7 +58,10 @@ function phraseCount(matches: readonly Match[]): number {
   return new Set(matches.map(({ phrase }) => phrase)).size;
 }
 
-/** For each passage, the matches that begin in it, in order. Only passages that may have one are cut into words. */
+/**
+ * Yields the matches that begin in each passage, in order. A passage is split into words only if it may contain a
+ * match.
+ */
 function* matchesByPassage(text: string, phrases: readonly Phrase[]): Generator<{ matches: Match[]; end: number }> {
   const forms = new Map<string, string>();
   const wordAt = (offset: number) => wordFrom(text, offset, forms);

@@ -2,7 +2,7 @@ import { extensionOf, kindOf, type FileKind } from "@holdfast/base";
 
 const textKinds = new Set<FileKind>(["pdf", "document", "sheet", "slides", "text", "code"]);
 const scanExtensions = new Set("jpg jpeg png tif tiff webp heic heif".split(" "));
-/** Documents that have no kind of their own. */
+/** The extensions of documents that `kindOf` does not classify as documents. */
 const documentExtensions = new Set(
   "eml mbox msg mht mhtml dot docm dotx dotm xlsm xlsb xltx pps ppsx pptm potx ott ots otp odg fodt fods fodp".split(
     " ",
@@ -11,12 +11,15 @@ const documentExtensions = new Set(
 const binaryExtensions = new Set(
   "bin dat db sqlite exe dll so dylib o a class pyc wasm img pack idx parquet enc gpg tmp part lock map".split(" "),
 );
-/** Matches the names that programs give their data files: hashes, UUIDs and plain numbers. */
+/** Matches the names that applications give their data files: hashes, UUIDs and plain numbers. */
 const dataName = /[\da-f]{12}|^[\d.]+$/i;
-/** Up to this size a file of an unknown kind may be a text. */
+/** A file of an unknown kind is treated as a possible text file up to this size. */
 const unknownBytesMax = 4 * 1024 * 1024;
 
-/** Chooses from name and size how a file's words are extracted. Returns undefined if it is unlikely to have any. */
+/**
+ * Chooses how to extract a file's words, based on its name and size. Returns undefined if the file is unlikely to
+ * contain text.
+ */
 export function firstStepOf(name: string, sizeBytes: number): "text" | "scan" | undefined {
   const kind = kindOf({ kind: "file", name });
   const extension = extensionOf(name);

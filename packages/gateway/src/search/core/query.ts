@@ -1,18 +1,18 @@
 import { searchTerms } from "@holdfast/base";
 import { wordsOf } from "./words.ts";
 
-/** Words in their search form that must follow each other. */
+/** A sequence of words that must appear consecutively, in their normalised search form. */
 export interface Phrase {
   readonly words: readonly string[];
   /** Whether the last word also matches longer words that begin with it. */
   readonly isPrefix: boolean;
 }
 
-/** What a file must have to be found by its text. */
+/** The conditions that a file must meet to be found by a full-text search. */
 export interface TextQuery {
   /** The text must contain all of these phrases. */
   readonly phrases: readonly Phrase[];
-  /** The terms with wildcards, such as `*.pdf`, as a search by name; empty if there are none. */
+  /** The terms with wildcards, such as `*.pdf`, as a query for file names. It is empty if there are no such terms. */
   readonly nameText: string;
 }
 

@@ -14,20 +14,20 @@ const weights = [1, 2, 3, 4, 5, 6, 7, 8, 9];
 const lengthShare = 0.75;
 /** This constant replaces BM25's mean text length, which would depend on other files. */
 const usualWords = 500;
-/** Further words of a query must match, but don't count for the score. */
+/** Only this many words of a query count towards the score. Any additional words must still match. */
 const rankedWordsMax = 6;
 
-/** No score is higher. */
+/** The highest possible score. */
 export const scoreMax = rankedWordsMax * weights.length;
 
-/** A file that the index proposes. */
+/** A file that matches according to the index. The masters have not yet checked that the caller may see it. */
 export interface Hit {
   readonly entryId: number;
   readonly versionId: number;
   readonly score: number;
 }
 
-/** A place in the order of hits. */
+/** A position in the sorted list of hits. */
 export type Rank = Pick<Hit, "score" | "entryId">;
 
 /** Compares by descending score, and then puts the newest file first. */
@@ -35,7 +35,7 @@ export function bestFirst(one: Rank, other: Rank): number {
   return other.score - one.score || other.entryId - one.entryId;
 }
 
-/** The tokens of a text in NFC, with spaces between them, for FTS5's tokenizer `ascii`. */
+/** Converts an NFC text to space-separated tokens for the FTS5 tokenizer `ascii`. */
 export function tokensOf(text: string): string {
   const words = wordsOf(text);
   const counts = new Map<string, number>();
@@ -59,14 +59,14 @@ export interface Matcher {
   last(match: string, belowId: number, limit: number): readonly number[];
 }
 
-/** Which hits are wanted: the best that have all phrases, after a place in the order of `bestFirst`. */
+/** A request for the best hits that contain all phrases and come after a position in the order of `bestFirst`. */
 export interface HitsRequest {
   readonly phrases: readonly Phrase[];
   readonly after: Rank;
   readonly limit: number;
 }
 
-/** The wanted hits, in the order of `bestFirst`. */
+/** Returns the requested hits in the order of `bestFirst`. */
 export function bestRanks(matcher: Matcher, request: HitsRequest): Rank[] {
   const words = request.phrases.flatMap(({ words, isPrefix }) =>
     words.map((word, at) => ({ words: [word], isPrefix: isPrefix && at === words.length - 1 })),

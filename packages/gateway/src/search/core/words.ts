@@ -1,6 +1,6 @@
 /**
- * Cuts text of any script into words. SQLite's own tokenizers drop the vowels of Indian scripts and take a Japanese
- * sentence for one word. After a change here, raise `recipe` in `node/index-folder.ts`.
+ * Splits text of any script into words. SQLite's own tokenizers drop the vowels of Indian scripts and treat a Japanese
+ * sentence as one word. After a change here, raise `recipe` in `node/index-folder.ts`.
  */
 import { searchForm } from "@holdfast/base";
 
@@ -29,11 +29,14 @@ const restOfWord = String.raw`[${spaced}\p{M}\u00ad\u200c\u200d\u2060]*`;
 const wordPattern = new RegExp(String.raw`${unspaced}[\p{M}\uff9e\uff9f]*|${spaced}${restOfWord}`, "gv");
 /** Matches up to 100 characters, the rest of the word in which they end, and the separators that follow it. */
 const passagePattern = new RegExp(String.raw`.{1,100}${restOfWord}[^\p{L}\p{N}]*`, "gsv");
-/** Vowel marks of Hebrew and Arabic, the Arabic stretching stroke, variation selectors, and all that is no part of a word. */
+/**
+ * Matches Hebrew and Arabic vowel marks, the Arabic tatweel, variation selectors, and every character that is not part
+ * of a word.
+ */
 const ignored = /[\u0591-\u05c7\u064b-\u065f\u0670]|\u0640|\p{Variation_Selector}|[^\p{L}\p{N}\p{M}]/gu;
-/** Persian and Urdu keyboards have their own kaf and yeh, and texts mix them with the Arabic ones. */
+/** Persian and Urdu keyboards have their own letters kaf and yeh, and texts mix them with the Arabic letters. */
 const arabicLetters: Readonly<Record<string, string>> = { "\u06a9": "\u0643", "\u06cc": "\u064a", "\u0649": "\u064a" };
-/** Matches those variant letters, and digits other than 0 to 9. */
+/** Matches the variant letters in `arabicLetters`, and digits other than 0 to 9. */
 const otherSpelling = /[\u06a9\u06cc\u0649]|[\p{Nd}--[0-9]]/gv;
 /** Longer words are compared by their beginning. */
 const wordLengthMax = 64;
@@ -46,8 +49,8 @@ function folded(text: string): string {
 }
 
 /**
- * Returns a digit's value. Unicode encodes each script's digits consecutively from 0 to 9, and some of these runs
- * adjoin.
+ * Returns a digit's value. Unicode encodes each script's digits consecutively from 0 to 9. Some of these ranges are
+ * adjacent, so the count of preceding digits is taken modulo 10.
  */
 function valueOfDigit(digit: string): number {
   const code = digit.codePointAt(0) ?? 0;
@@ -81,7 +84,7 @@ export function wordFrom(text: string, offset: number, forms: Map<string, string
   return undefined;
 }
 
-/** Cuts a text in NFC into short passages, each of whole words. That is many times cheaper than `wordsOf`. */
+/** Splits an NFC text into short passages at word boundaries. This is many times cheaper than `wordsOf`. */
 export function* passagesOf(text: string): Generator<Passage, undefined> {
   for (const { 0: typed, index: start } of text.matchAll(passagePattern)) {
     const letters = /^\p{ASCII}*$/u.test(typed) ? typed.toLowerCase() : folded(typed);

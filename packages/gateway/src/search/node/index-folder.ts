@@ -28,7 +28,7 @@ import { IndexProcess, type IndexCall } from "./index-process.ts";
 const recipe = 3;
 /** The index may use this share of the free space beyond the masters' reserve. Its own size counts as free. */
 const shareOfFreeMax = 0.1;
-/** One batch may go beyond the limit by this much. */
+/** One batch may exceed the size limit by this many bytes. */
 const slackBytes = 16 * 1024 * 1024;
 /** Indexes are deleted once they exceed the limit by this factor. */
 const overshootMax = 1.25;
@@ -43,7 +43,10 @@ export interface IndexFolderOptions {
   readonly metrics: Metrics;
 }
 
-/** The search index on a gateway's disk. If it is turned off, what is left of it is deleted. */
+/**
+ * Opens the search index on a gateway's disk. If the index is turned off, deletes any remaining index files and returns
+ * undefined.
+ */
 export async function openSearchIndex(options: IndexFolderOptions): Promise<SearchIndex | undefined> {
   if (options.directory === "") return undefined;
   if (options.bytesMax > 0) return new IndexFolder(options);
@@ -58,14 +61,17 @@ async function removeIndexes(directory: string, keptName?: string): Promise<void
       await rm(path.join(directory, name), { recursive: true, force: true });
 }
 
-/** A folder `search-RECIPE-CLUSTER` with a file for each owner. A file that fails in any way is deleted. */
+/**
+ * Stores the index in a folder named `search-RECIPE-CLUSTER`, with one SQLite file for each owner. A file is deleted
+ * after any failure.
+ */
 class IndexFolder implements SearchIndex {
   readonly #options: IndexFolderOptions;
   readonly #process: IndexProcess;
   readonly #usedGauge: Gauge;
   readonly #ownerIds = new Set<number>();
   readonly #sizesBytes = new Map<number, number>();
-  /** The latest change of each owner's index, after which the next one starts. */
+  /** The latest change of each owner's index. The next change waits for it to finish. */
   readonly #turns = new Map<number, Promise<unknown>>();
   #listener: IndexListener | undefined;
   #folder = "";
@@ -91,7 +97,7 @@ class IndexFolder implements SearchIndex {
       for (const file of await readdir(this.#folder))
         if (/^\d+\.sqlite$/.test(file)) await this.#measure(Number.parseInt(file, 10));
     } catch (error) {
-      throw new HoldfastError("unavailable", `The folder of the search index can't be used: ${String(error)}`);
+      throw new HoldfastError("unavailable", `The search index folder cannot be used: ${String(error)}`);
     }
   }
 
@@ -148,7 +154,8 @@ class IndexFolder implements SearchIndex {
 
   async #deleteLargest(keptBytesMax: number): Promise<void> {
     for (const [ownerId] of [...this.#sizesBytes].sort(([, oneBytes], [, otherBytes]) => otherBytes - oneBytes))
-      if (this.#usedBytes() > keptBytesMax) await this.#inTurn(ownerId, () => this.#lose(ownerId, "no room"));
+      if (this.#usedBytes() > keptBytesMax)
+        await this.#inTurn(ownerId, () => this.#lose(ownerId, "not enough free space"));
   }
 
   #inTurn(ownerId: number, change: () => Promise<void>): Promise<void> {
@@ -169,7 +176,7 @@ class IndexFolder implements SearchIndex {
     const answer = await this.#process.call(client, { ...call, file: this.#fileOf(ownerId) });
     if ("result" in answer) return answer.result;
     await this.#lose(ownerId, answer.failure);
-    throw new HoldfastError("unavailable", `A file of the search index can't be used: ${answer.failure}`);
+    throw new HoldfastError("unavailable", `A search index file cannot be used: ${answer.failure}`);
   }
 
   async #lose(ownerId: number, reason: string): Promise<void> {
@@ -184,7 +191,7 @@ class IndexFolder implements SearchIndex {
     this.#sizesBytes.delete(ownerId);
     this.#usedGauge.set(this.#usedBytes());
     const file = this.#fileOf(ownerId);
-    // If that fails, the next use of the file fails too, and tries again.
+    // If the deletion fails, the next use of the file fails too, which retries the deletion.
     await Promise.allSettled([file, `${file}-journal`].map((one) => rm(one, { force: true })));
   }
 

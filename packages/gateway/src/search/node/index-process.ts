@@ -22,9 +22,11 @@ interface PendingCall extends PromiseWithResolvers<IndexAnswer> {
   readonly call: IndexCall;
 }
 
-/** One search makes a call for each owner who shares something with its caller. */
+/** The limits are high, because one search makes a call for each owner who shares something with the caller. */
 const waitingLimits = { perClientMax: 4096, totalMax: 16_384 };
-/** The process does one call at a time. A second one is sent ahead, so that it does not idle between calls. */
+/**
+ * The process handles one call at a time. A second call is sent ahead, so that the process does not idle between calls.
+ */
 const sentCallsMax = 2;
 const idleMsMax = 60_000;
 /** A process that has work and gives no answer for this long is killed. */
@@ -110,5 +112,5 @@ export class IndexProcess {
 }
 
 function processEnded(): HoldfastError {
-  return new HoldfastError("unavailable", "The process of the search index has ended.");
+  return new HoldfastError("unavailable", "The search index process has exited.");
 }

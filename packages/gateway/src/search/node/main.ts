@@ -1,5 +1,6 @@
 /**
- * This process holds the index files, because `node:sqlite` blocks its thread. It exits when the gateway disconnects.
+ * The child process that holds the index files. It is separate from the gateway because `node:sqlite` blocks its
+ * thread. It exits when the gateway disconnects.
  */
 import { existsSync, mkdirSync } from "node:fs";
 import { flushCompileCache } from "node:module";
@@ -9,15 +10,18 @@ import { errorMessageOf } from "@holdfast/base";
 import type { IndexAnswer, IndexCall } from "./index-process.ts";
 import { OwnerFile } from "./owner-file.ts";
 
-/** Few files stay open, and only briefly: each has a cache of up to 2 MB, and keeps its disk space if it is deleted. */
+/**
+ * Few files stay open, and only briefly, because each open file has a cache of up to 2 MB and keeps using disk space
+ * after it is deleted.
+ */
 const openFilesMax = 24;
 const openMs = 5000;
 const openFiles = new Map<string, { readonly index: OwnerFile; readonly timer: NodeJS.Timeout }>();
 
-// Node keeps compiled code only at a clean exit, and this process is killed.
+// Node saves its compile cache only on a clean exit, but this process is always killed, so the cache is saved now.
 flushCompileCache();
 process.umask(0o077);
-// Masters and transfers on the same machine come first. 19 is the lowest priority.
+// Lower the priority so that masters and transfers on the same machine run first. 19 is the lowest priority.
 setPriority(Math.min(19, getPriority() + 5));
 process.on("message", ({ id, ...call }: IndexCall & { readonly id: number }) => {
   // If the gateway has gone, nobody waits for the answer.

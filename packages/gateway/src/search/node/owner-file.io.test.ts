@@ -58,7 +58,7 @@ test("words of any script are found and marked, each in its own file", () => {
   expect(cases.map(([typed]) => excerpts(typed))).toEqual(cases.map(([, text]) => [text]));
 });
 
-test("an excerpt is the place with most of the words, on one line, and steers no terminal", () => {
+test("an excerpt shows the passage with the most search words, on one line and without control characters", () => {
   const filler = "lorem ipsum ".repeat(400);
   fill([`alpha ${filler} xalpha beta ${filler} hy\u00adphen alpha\n\u001b\u202e beta ${filler}`]);
   expect(excerpts("beta alpha hyphen")).toEqual([
@@ -157,7 +157,7 @@ test("the scrub finds every flipped bit in the words, texts and versions that ch
       index[Symbol.dispose]();
       writeFileSync(file, healthy.with(offset, healthy.readUInt8(offset) ^ 1));
       index = new OwnerFile(file, { isNew: false });
-      // An error is no silent damage, because the gateway rebuilds the index after any error.
+      // An error does not count as silent damage, because the gateway rebuilds the index after any error.
       if (attempt(answers) === healthyAnswers || attempt(answers) === "failed") continue;
       hiddenCount++;
       expect([offset - start, attempt(() => scrub(index))]).toEqual([offset - start, "failed"]);

@@ -4,7 +4,10 @@ import { excerptOf } from "../core/excerpt.ts";
 import { bestRanks, matchOf, tokensOf, type Matcher } from "../core/ranking.ts";
 import type { Backlog, DueFile, IndexChanges, IndexQueries, ScrubPosition, Version } from "../search-index.ts";
 
-/** No query needs this index. It is a second copy of the versions, with which the scrub compares them. */
+/**
+ * No query needs this SQL index. It stores a second copy of each version id, which lets the integrity check detect a
+ * damaged id.
+ */
 const versionsIndex = "CREATE INDEX IF NOT EXISTS versions ON files (entry_id, version_id);";
 
 /**
@@ -26,7 +29,7 @@ const schema = `
 const twinOfFile = `
   SELECT twin.entry_id FROM files twin WHERE twin.sha256 = files.sha256 AND twin.step IS NULL AND twin.extension = files.extension`;
 
-/** Pages of 4 KiB that one step of erasing writes: some tens of milliseconds. */
+/** The number of 4 KiB pages that one erase step writes, which takes some tens of milliseconds. */
 const erasePages = 250;
 /** The number of tokens that one step of a scrub looks up, which takes some tens of milliseconds. */
 const scrubStepTokens = 1000;
@@ -39,7 +42,7 @@ type Request<N extends keyof (IndexQueries & IndexChanges)> = Parameters<(IndexQ
 export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
-  /** The text that is being scrubbed. A long one takes many steps. */
+  /** The tokens of the text that is being scrubbed. They are cached because a long text takes many steps. */
   #scrubbed: { readonly entryId: number; readonly tokens: readonly string[] } | undefined;
   readonly #matcher: Matcher = {
     all: (match) => this.#numbers("SELECT rowid value FROM words WHERE words MATCH ? ORDER BY rowid", match),
@@ -177,8 +180,9 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   /**
-   * FTS5 only marks a row as deleted; its words go when its segment is merged. This merges all segments, a part with each
-   * call, until `backlog` says that it is done. Nothing else may be changed in between.
+   * Erases the words of deleted rows. FTS5 only marks a row as deleted, and removes its words when the row's segment is
+   * merged. Each call merges a part of the segments, until `backlog` reports that no erasing is left. Do not make other
+   * changes between the calls.
    */
   eraseSome(): void {
     const changeCount = () => this.#value<number>("SELECT total_changes()") ?? 0;
@@ -227,7 +231,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     ) as number[];
   }
 
-  /** The version that each file has here; 0 for an unknown one. */
+  /** Returns the indexed version id of each file, or 0 for a file that is not in the index. */
   #versionsOf(files: readonly Pick<Version, "entryId">[]): number[] {
     return this.#numbers(
       "SELECT ifnull(version_id, 0) value FROM json_each(?) id LEFT JOIN files ON entry_id = id.value ORDER BY id.rowid",

@@ -1,4 +1,4 @@
-import { checkName, nameBytesMax, phrase } from "@holdfast/base";
+import { checkName, invalidNameMessage, phrase } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -41,13 +41,7 @@ export function lineageOf(tables: TableReader, entryId: number): readonly Number
 
 /** Returns a refusal if a file or folder cannot have this name. */
 export function checkEntryName(name: string): Refused | undefined {
-  if (checkName(name) === undefined) return undefined;
-  return invalid(
-    phrase(
-      'This name is not allowed. A name must be 1 to {limit} bytes of valid Unicode (NFC), cannot be "." or "..", and cannot contain "/" or control characters.',
-      { limit: nameBytesMax },
-    ),
-  );
+  return checkName(name) === undefined ? undefined : invalid(invalidNameMessage);
 }
 
 /** Returns the refusal for a name that is already in use. */
