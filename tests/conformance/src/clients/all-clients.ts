@@ -32,5 +32,8 @@ export const s3Clients: readonly Client[] = [
   deltalake,
 ];
 
-/** Every real client, by the page of docs/how-to whose table has it, in its order. After a change, rewrite that: see CONTRIBUTING.md. */
-export const clientsByGuide = { "connect-devices.md": davClients, "use-s3.md": s3Clients } as const;
+/**
+ * The clients in each table of docs/reference/tested-clients.md, in the order of the rows. After a change, regenerate
+ * the tables as CONTRIBUTING.md describes.
+ */
+export const clientsByTable = { "WebDAV and sync clients": davClients, "S3 clients": s3Clients } as const;

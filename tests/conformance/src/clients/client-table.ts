@@ -1,35 +1,44 @@
-/** The tables of clients in docs/how-to. */
+/** Reads and writes the tables in docs/reference/tested-clients.md. */
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { clientsByGuide } from "./all-clients.ts";
+import { clientsByTable } from "./all-clients.ts";
 
-export type Guide = keyof typeof clientsByGuide;
+/** The heading above a table. */
+export type TableHeading = keyof typeof clientsByTable;
 
-const fileOf = (guide: Guide): string => path.resolve(import.meta.dirname, "../../../../docs/how-to", guide);
-const table = /(?<=^\| client \| version \| what works \|\n\|---\|---\|---\|\n)(?:\|.*\n)*/m;
+const pageFile = path.resolve(import.meta.dirname, "../../../../docs/reference/tested-clients.md");
+
+/** Captures the text from the heading to the end of the table's header, and then the table's rows. */
+function tablePattern(heading: TableHeading): RegExp {
+  return new RegExp(String.raw`(## ${heading}\n[^#]*?\|---\|\n)((?:\|.*\n)*)`);
+}
 
 export interface ClientRow {
   readonly name: string;
   readonly version: string;
-  /** The names of its checks that passed, with "; " between them. */
+  /** The names of the client's checks that passed, separated by "; ". */
   readonly works: string;
 }
 
-export async function readClientTable(guide: Guide): Promise<readonly ClientRow[]> {
-  const lines = table.exec(await readFile(fileOf(guide), "utf8"))?.[0].match(/.+/g) ?? [];
+export async function readClientTable(heading: TableHeading): Promise<readonly ClientRow[]> {
+  const lines =
+    tablePattern(heading)
+      .exec(await readFile(pageFile, "utf8"))?.[2]
+      ?.match(/.+/g) ?? [];
   return lines.map((line) => {
     const [, name = "", version = "", works = ""] = line.split("|").map((cell) => cell.trim());
     return { name, version, works };
   });
 }
 
-/** Replaces these rows. Those of clients that were not tried stay. */
-export async function writeClientTable(guide: Guide, tried: readonly ClientRow[]): Promise<void> {
-  const known = [...tried, ...(await readClientTable(guide))];
-  const rows = clientsByGuide[guide].flatMap(({ name }) => known.find((row) => row.name === name) ?? []);
+/** Replaces the rows of the clients in `tested`, and keeps the rows of all other clients. */
+export async function writeClientTable(heading: TableHeading, tested: readonly ClientRow[]): Promise<void> {
+  const known = [...tested, ...(await readClientTable(heading))];
+  const rows = clientsByTable[heading].flatMap(({ name }) => known.find((row) => row.name === name) ?? []);
   const lines = rows.map(({ name, version, works }) => `| ${name} | ${version} | ${works} |\n`);
+  const page = await readFile(pageFile, "utf8");
   await writeFile(
-    fileOf(guide),
-    (await readFile(fileOf(guide), "utf8")).replace(table, () => lines.join("")),
+    pageFile,
+    page.replace(tablePattern(heading), (_table, header: string) => header + lines.join("")),
   );
 }

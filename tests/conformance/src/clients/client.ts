@@ -8,7 +8,7 @@ import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
 /** By the words that the table has for them. They run in this order, with one `Workplace`, and throw if they fail. */
 type Checks = Readonly<Record<string, (workplace: Workplace) => Promise<void>>>;
 
-/** A row of the table in docs/how-to/connect-devices.md or docs/how-to/use-s3.md. */
+/** A client that has a row in docs/reference/tested-clients.md. */
 export interface Client {
   readonly name: string;
   /** What must exist, as absolute paths. Without one of them the client is skipped. */

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../../../packages/gateway/src/testing/http-gateway.ts";
 import { signIn } from "../edge-client.ts";
-import { clientsByGuide, davClients, s3Clients } from "./all-clients.ts";
-import { readClientTable, type Guide } from "./client-table.ts";
+import { clientsByTable, davClients, s3Clients } from "./all-clients.ts";
+import { readClientTable, type TableHeading } from "./client-table.ts";
 import { allChecksOf, type Drive } from "./client.ts";
 import { tryClient } from "./try-clients.ts";
 
@@ -18,13 +18,13 @@ afterAll(() => edge.stop());
 
 for (const client of [...davClients, ...s3Clients]) if (client.isCostly !== true) tryClient(client, () => drive);
 
-test.for(Object.keys(clientsByGuide) as Guide[])(
-  "the table in %s says what is checked, and nothing else",
-  async (guide) => {
-    const checked = clientsByGuide[guide].map((client) => ({
+test.for(Object.keys(clientsByTable) as TableHeading[])(
+  "the table of %s lists exactly the checks that are run",
+  async (heading) => {
+    const checked = clientsByTable[heading].map((client) => ({
       name: client.name,
       works: Object.keys(allChecksOf(client)).join("; "),
     }));
-    expect(await readClientTable(guide)).toMatchObject(checked);
+    expect(await readClientTable(heading)).toMatchObject(checked);
   },
 );

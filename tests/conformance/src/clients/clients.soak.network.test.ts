@@ -12,8 +12,8 @@ import { signIn } from "../edge-client.ts";
 import { freePort } from "../free-port.ts";
 import { startLocalCluster, type LocalCluster } from "../local-cluster.ts";
 import { documentedConfiguration, mustSkipProxy, proxyKinds, startProxy, type ReverseProxy } from "../reverse-proxy.ts";
-import { clientsByGuide, davClients, s3Clients } from "./all-clients.ts";
-import { writeClientTable, type Guide } from "./client-table.ts";
+import { clientsByTable, davClients, s3Clients } from "./all-clients.ts";
+import { writeClientTable, type TableHeading } from "./client-table.ts";
 import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 import { tryClient, versionOf } from "./try-clients.ts";
 
@@ -121,15 +121,15 @@ describe("over HTTPS", () => {
 
 afterAll(async () => {
   if (process.env["HOLDFAST_WRITE_CLIENT_TABLE"] !== "1") return;
-  for (const guide of Object.keys(clientsByGuide) as Guide[]) {
-    const wayCount = guide === "use-s3.md" ? 3 : 2;
-    const ofGuide = passed.filter(({ client }) => clientsByGuide[guide].includes(client));
-    const rows = [...Map.groupBy(ofGuide, ({ client }) => client)].map(([client, runs]) => {
+  for (const heading of Object.keys(clientsByTable) as TableHeading[]) {
+    const wayCount = heading === "S3 clients" ? 3 : 2;
+    const ofTable = passed.filter(({ client }) => clientsByTable[heading].includes(client));
+    const rows = [...Map.groupBy(ofTable, ({ client }) => client)].map(([client, runs]) => {
       const works = Object.keys(allChecksOf(client)).filter(
         (name) => runs.filter(({ check }) => check === name).length === wayCount,
       );
       return { name: client.name, version: versionOf(client), works: works.join("; ") };
     });
-    await writeClientTable(guide, rows);
+    await writeClientTable(heading, rows);
   }
 });

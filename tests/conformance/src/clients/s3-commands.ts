@@ -87,7 +87,7 @@ function awsCli(name: string, bin: string): Client {
         expect(await (await fetch(url.trim())).text()).toBe(smallFiles["a b"]);
       },
       async "Object Lock"(workplace) {
-        await shell(workplace, await guideSnippet("A backup that ransomware can't delete"));
+        await shell(workplace, await guideSnippet("Create a locked bucket", "protect-backups-with-object-lock.md"));
         await shell(workplace, "aws s3 sync --delete photos s3://vault/photos", "aws s3 rm --recursive s3://vault");
         const list = "aws s3api list-object-versions --bucket vault --prefix photos/a0 --query 'Versions[0].VersionId'";
         const version = `--bucket vault --key photos/a0 --version-id ${(await shell(workplace, `${list} --output text`)).trim()}`;

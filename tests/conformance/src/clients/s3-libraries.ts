@@ -66,7 +66,7 @@ export const pyarrow: Client = {
 
 export const deltalake: Client = {
   ...pythonLibrary("deltalake", {
-    async "four writers at once, compact, vacuum"(workplace) {
+    async "four concurrent writers, compact, vacuum"(workplace) {
       await runPython(workplace, await guideSnippet("deltalake"), "try_deltalake", "8");
       const names = Object.keys(await storedTree(workplace, "/data/events"));
       expect(names.filter((name) => name.startsWith("part-"))).toHaveLength(1);

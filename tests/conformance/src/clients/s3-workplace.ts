@@ -61,9 +61,9 @@ export function shell(workplace: Workplace, ...lines: readonly string[]): Promis
   return workplace.run("bash", ["--norc", "-euo", "pipefail", "-c", lines.join("\n")]);
 }
 
-/** The first block of code under a heading of docs/how-to/use-s3.md. */
-export async function guideSnippet(heading: string): Promise<string> {
-  const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/how-to/use-s3.md"), "utf8");
+/** Returns the first code block under a heading of a guide in docs/how-to. */
+export async function guideSnippet(heading: string, fileName = "use-s3.md"): Promise<string> {
+  const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/how-to", fileName), "utf8");
   const snippet = /```\w+\n(.*?)```/s.exec(guide.split(`# ${heading}\n`)[1] ?? "")?.[1];
   if (snippet === undefined) throw new Error(`The guide has no snippet under "${heading}".`);
   return snippet;

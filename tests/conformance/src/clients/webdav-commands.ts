@@ -33,12 +33,12 @@ export function runRclone(workplace: Workplace, ...words: readonly string[]): Pr
   return workplace.run("rclone", ["--retries", "1", "--low-level-retries", "1", ...words]);
 }
 
-/** Makes the remote `drive` with the command in the guide, as a reader does. */
+/** Creates the remote `drive` with the command from the how-to guide. */
 export async function configureRclone(workplace: Workplace): Promise<void> {
-  const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/how-to/connect-devices.md"), "utf8");
-  const section = guide.split("### rclone\n")[1] ?? "";
-  const command = /^rclone (config create .*)/m.exec(section.replaceAll("\\\n", ""))?.[1];
-  if (command === undefined) throw new Error('The guide has no "rclone config create" under "rclone".');
+  const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/how-to/connect-rclone.md"), "utf8");
+  const section = guide.split("## Configure the remote\n")[1] ?? "";
+  const command = /^ *rclone (config create .*)/m.exec(section.replaceAll("\\\n", ""))?.[1];
+  if (command === undefined) throw new Error('The guide has no "rclone config create" under "Configure the remote".');
   const filled = command
     .replace("https://drive.example.org", workplace.drive.url)
     .replaceAll("ada@example.org", workplace.api.email)
