@@ -1,7 +1,9 @@
+import { phrase } from "./phrase.ts";
+
 /** The party on whose behalf a request is made. */
 export type Principal = AccountPrincipal | LinkPrincipal | { readonly kind: "cluster" };
 
-/** The visitor of a link. See `holdfast.master.v1.LinkPrincipal`. */
+/** A visitor of a public link. See `holdfast.master.v1.LinkPrincipal`. */
 export interface LinkPrincipal {
   readonly kind: "link";
   readonly linkId: number;
@@ -12,28 +14,33 @@ export interface LinkPrincipal {
   readonly senderName: string;
 }
 
-/** The message for a link that is unknown or does not work. It does not reveal the reason. */
-export const linkGoneMessage = "This link does not exist, or it has ended. Ask the person who sent it for a new one.";
+/** The message for a public link that is unknown or no longer works. It deliberately does not reveal the reason. */
+export const linkGoneMessage = phrase(
+  "This link does not exist or is no longer available. Ask the person who sent it for a new one.",
+);
 
-/** What the visitor of a link is told while a restore has suspended it. */
-export const linkSuspendedMessage =
-  "This link is suspended because the server was restored from an earlier state. Ask the person who sent it to confirm it.";
+/** The message for a public link that was suspended after the cluster was restored. */
+export const linkSuspendedMessage = phrase(
+  "This link is suspended because the server was restored from an earlier state. Ask the person who sent it to confirm it.",
+);
 
-/** A person, or a program with one of their app passwords. */
+/** A signed-in user, or an app that uses one of the user's app passwords. */
 export interface AccountPrincipal {
   readonly kind: "account";
   readonly userId: number;
   /** The folder to which an app password is limited, or 0 if the whole account is accessible. */
   readonly folderId: number;
-  /** Set for a restricted app password, one that may not delete permanently. */
+  /** Set only if the request uses a restricted app password, which is not allowed to delete items permanently. */
   readonly appPasswordId?: number | undefined;
   /** Set for an S3 key with the Object Lock permission. */
   readonly mayLockObjects?: boolean | undefined;
-  /** The lock tokens that the request presents. */
+  /** The WebDAV lock tokens that the client sent. */
   readonly lockTokens?: readonly string[];
 }
 
-/** The numbers of `holdfast.model.v1.Role`. Each role includes the lower ones; 0 is none. */
+/**
+ * The values of `holdfast.model.v1.Role`. Each role includes the permissions of the lower roles, and 0 means no role.
+ */
 export const roles = { viewer: 1, editor: 2, manager: 3, owner: 4 } as const;
 
 /** Returns the name of a role, such as "viewer", or "unknown" for a role of a later release. */
@@ -41,10 +48,10 @@ export function roleName(role: number | undefined): string {
   return Object.entries(roles).find(([, number]) => number === role)?.[0] ?? "unknown";
 }
 
-/** The id of the folder "Shared with me", which every account has and no table stores. No entry reaches this id. */
+/** The id of the virtual folder "Shared with me", which every account has. Real ids never grow this large. */
 export const sharedWithMeId = 2 ** 52;
 
-/** The name of that folder in every root folder. */
+/** The name under which the "Shared with me" folder appears in every root folder. */
 export const sharedWithMeName = "Shared with me";
 
 /**
@@ -67,7 +74,7 @@ const roleNeeded: Readonly<Record<Action, number>> = {
   purge: roles.owner,
 };
 
-/** The role that somebody has on an entry and on all below it. */
+/** A role that an account has on an entry and on everything inside it. */
 export interface HeldShare {
   readonly entryId: number;
   readonly role: number;
@@ -88,7 +95,7 @@ export interface AccessTarget {
   readonly visitorId?: number | undefined;
 }
 
-/** `absent`: the principal must not learn that the entry exists. */
+/** The result of an access check. "absent" means that the principal must not even learn that the entry exists. */
 export type AccessVerdict = "allowed" | "denied" | "absent";
 
 /**
@@ -136,7 +143,10 @@ export function asAccount(userId: number, folderId = 0): AccountPrincipal {
   return { kind: "account", userId, folderId };
 }
 
-/** Applies the access rule to something that has only an owner, such as a trash, an upload, a zip or a feed message. */
+/**
+ * Applies the access rule to an object that has an owner but cannot be shared, such as a trash, an upload, a zip
+ * download or a message of the change feed.
+ */
 export function mayUseOwn(userId: number, action: Action, ownerId: number): boolean {
   return (
     judgeAccess(asAccount(userId), action, { entryId: -1, ancestorIds: [], ownerId, isInTrash: false }) === "allowed"

@@ -8,13 +8,13 @@ export function assert(condition: boolean, truth: string): asserts condition {
   if (!condition) throw new AssertionError(`invariant broken: ${truth}`);
 }
 
-/** Returns a value that cannot be missing because of the invariant `truth`. */
+/** Returns `value`, and throws an `AssertionError` if it is missing. `truth` explains why it cannot be missing. */
 export function must<T>(value: T | undefined | null, truth: string): T {
   if (value === undefined || value === null) throw new AssertionError(`invariant broken: ${truth}`);
   return value;
 }
 
-/** Put it into the `default` of a `switch`: a forgotten case of the union is then a type error. */
+/** Call this in the `default` branch of a `switch`, so that a missing case becomes a type error. */
 export function exhaustive(value: never): never {
   throw new AssertionError(`invariant broken: unexpected variant ${JSON.stringify(value)}`);
 }

@@ -1,6 +1,6 @@
 /**
- * A queue between producers and one consumer that iterates over it. It has no limit; to limit it, a producer can count
- * the items it pushed and subtract in `onTake`.
+ * An unbounded queue with any number of producers and one consumer, which iterates over it. To apply back-pressure, a
+ * producer can count the items that it pushes and decrement the count in `onTake`.
  */
 export class AsyncQueue<T> implements AsyncIterable<T> {
   readonly #items: T[] = [];

@@ -3,7 +3,7 @@ import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import { wireInteger } from "./ids.ts";
 
-test("everything is read as it was written, from a writer that is used again", () => {
+test("values round-trip through a reused writer", () => {
   const writer = new ByteWriter(1);
   writer.byte(255);
   writer.take();
@@ -25,13 +25,16 @@ test("everything is read as it was written, from a writer that is used again", (
   expect(reader.isComplete).toBe(true);
 });
 
-test.each(["text", "textUntilNul", "sized"] as const)("%s that is cut off fails and gives nothing", (kind) => {
-  const reader = new ByteReader(Uint8Array.of(3, 65, 66));
-  expect(reader[kind]()).toHaveLength(0);
-  expect([reader.isFailed, reader.varint(), reader.remaining]).toEqual([true, 0, 0]);
-});
+test.each(["text", "textUntilNul", "sized"] as const)(
+  "reading a truncated %s fails and returns an empty value",
+  (kind) => {
+    const reader = new ByteReader(Uint8Array.of(3, 65, 66));
+    expect(reader[kind]()).toHaveLength(0);
+    expect([reader.isFailed, reader.varint(), reader.remaining]).toEqual([true, 0, 0]);
+  },
+);
 
-test("a varint has the bytes of LEB128, on both sides of every power of two", () => {
+test("varints are encoded as LEB128 on both sides of every power of two", () => {
   for (let bits = 0; bits <= 53; bits++)
     for (const value of [2 ** bits - 1, 2 ** bits, 2 ** bits + 1].filter(Number.isSafeInteger)) {
       const expected = [];

@@ -37,8 +37,8 @@ export function compareBytes(left: Uint8Array, right: Uint8Array): number {
 }
 
 /**
- * Converts a Buffer to a plain `Uint8Array` on the same memory. `Buffer.slice` returns a view, `Uint8Array.slice` a
- * copy; ports therefore only return plain arrays.
+ * Converts a Buffer to a plain `Uint8Array` without copying it. Ports return only plain arrays, because `slice` behaves
+ * differently on the two types: it returns a view of a Buffer, but a copy of a `Uint8Array`.
  */
 export function plainBytes(bytes: Uint8Array): Uint8Array {
   if (Object.getPrototypeOf(bytes) === Uint8Array.prototype) return bytes;

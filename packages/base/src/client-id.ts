@@ -8,7 +8,7 @@ import type { Brand } from "./ids.ts";
  */
 export type ClientId = Brand<string, "ClientId">;
 
-/** The work that the cluster does on its own behalf, such as indexing. */
+/** The client for the cluster's own background work, such as indexing. */
 export const systemClient = "system" as ClientId;
 
 /** Returns the client for an account, including all of its sessions, app passwords and S3 keys. */

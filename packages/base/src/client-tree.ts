@@ -84,8 +84,8 @@ export class ClientTree<T> {
   }
 
   /**
-   * Removes and returns the next item of the first client in round-robin order whose next item `isReady`. `choose` selects
-   * the next among a client's items, by default the oldest.
+   * Removes and returns the next item, visiting clients in round-robin order. `choose` selects one of a client's items
+   * (by default the oldest), and the client is skipped if `isReady` returns false for that item.
    */
   takeInTurn(isReady: (item: T) => boolean, choose: Choice<T> = ([oldest]) => oldest): T | undefined {
     const item = firstReady(this.#root, isReady, choose);

@@ -1,8 +1,8 @@
 /**
- * Evaluates a JavaScript expression that sees the keys of `bindings` as variables. It is for codecs that are derived
- * from a declaration: V8 makes property access fast only where one place in the code meets few shapes of objects.
+ * Evaluates a JavaScript expression in which the keys of `bindings` are available as variables. It is used to generate
+ * a separate codec for each record type, because V8 optimises a property access only if it sees few object shapes.
  *
- * The expression must consist of our own declarations, never of anything that was received or stored.
+ * The expression must be built only from Holdfast's own declarations, never from received or stored data.
  */
 export function compile(expression: string, bindings: Readonly<Record<string, unknown>>): unknown {
   // oxlint-disable-next-line no-implied-eval -- see above

@@ -1,4 +1,4 @@
-/** A number with its noun, such as "1 file" or "1,200 files". The noun must form its plural with an "s". */
+/** Formats a number with a noun, such as "1 file" or "1,200 files". The noun must form its plural with an "s". */
 export function counted(count: number, noun: string): string {
   return `${groupDigits(count)} ${noun}${count === 1 ? "" : "s"}`;
 }

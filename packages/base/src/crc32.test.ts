@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { combineCrc32, crc32OfSmall } from "./crc32.ts";
 
 describe("crc32", () => {
-  it("is that of zlib", () => {
+  it("matches zlib", () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => crc32OfSmall(bytes) === crc32(bytes)));
   });
 

@@ -1,6 +1,6 @@
 import { sumOf } from "./sum-of.ts";
 
-/** What a node reports of one of its disks; see `Disk` in model.proto. */
+/** The figures that a node reports for one of its disks. See `Disk` in model.proto. */
 interface ReportedDisk {
   readonly path: string;
   readonly fileSystemId: string;
@@ -25,7 +25,7 @@ export interface DiskUse {
   readonly freeBytes: number;
 }
 
-/** Returns the use of the nodes' disks, counting shared ones once. Skips silent nodes and failed disks. */
+/** Returns the usage of each disk, counting a shared disk only once. Offline nodes and failed disks are skipped. */
 export function measureDisks(
   nodes: readonly { readonly isSilent: boolean; readonly disks: readonly ReportedDisk[] }[],
 ): readonly DiskUse[] {

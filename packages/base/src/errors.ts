@@ -1,4 +1,4 @@
-import { englishOf, type Phrase } from "./phrase.ts";
+import { englishOf, phrase, type Phrase } from "./phrase.ts";
 
 /**
  * All error kinds that may be sent between processes. They correspond to `holdfast.errors.v1.ErrorKind`, where each is
@@ -53,7 +53,7 @@ const s3Reasons = [
   "MethodNotAllowed",
 ] as const;
 
-/** The reasons for `precondition` that make a caller take another path. They are not part of the public API. */
+/** The reasons for a `precondition` error that callers handle specially. They are not part of the public API. */
 const preconditionReasons = [
   /** The first account already exists. */
   "AlreadySetUp",
@@ -90,7 +90,7 @@ const webReasons = [
 const errorReasons = [...s3Reasons, ...preconditionReasons, ...webReasons];
 
 export type PreconditionReason = (typeof preconditionReasons)[number];
-/** Tells errors of one kind apart. */
+/** Distinguishes between errors of the same kind. */
 export type ErrorReason = (typeof errorReasons)[number];
 
 /** Returns the reason if S3 clients may see it as an error code, and undefined otherwise. */
@@ -103,7 +103,7 @@ export function webReasonOf(reason: ErrorReason | undefined): (typeof webReasons
   return webReasons.find((each) => each === reason);
 }
 
-/** The reason that another process has sent; undefined if it is empty or unknown. */
+/** Parses a reason that another process has sent. Returns undefined if the reason is empty or unknown. */
 export function errorReasonOf(sent: string | undefined): ErrorReason | undefined {
   return errorReasons.find((reason) => reason === sent);
 }
@@ -119,9 +119,9 @@ export interface HoldfastErrorDetail {
 }
 
 /**
- * The only error that is sent between processes. `message` tells the user what happened, what is safe and what to do;
- * it must not contain secrets. Pure code returns refusals as values (`Result`); the application layer throws them as
- * this error.
+ * The only type of error that is sent between processes. `message` tells the user what happened, whether anything was
+ * changed and what to do next. It must not contain secrets. Pure code returns refusals as `Result` values, and the
+ * application layer throws them as this error.
  */
 export class HoldfastError extends Error {
   override readonly name = "HoldfastError";
@@ -155,9 +155,12 @@ export function isFailedPrecondition(thrown: unknown, reason: PreconditionReason
   return isHoldfastError(thrown, "precondition") && (thrown.reason ?? reason) === reason;
 }
 
-/** Ends every error message about a full cluster. */
-export const howToMakeRoom =
-  "Emptying the trash or deleting files permanently makes room; an administrator can free disk space or add a node.";
+/** The advice at the end of every error message about a full cluster. */
+export const howToMakeRoom = phrase(
+  "To free up space, empty the trash or delete files permanently. An administrator can also free up disk space or add a node.",
+);
 
-/** The message of `tooBusy` for a caller that lacks space which is being freed. */
-export const makingRoomMessage = "What was deleted is making room. Nothing was changed; retry in a moment.";
+/** The `tooBusy` message for a write that does not fit yet, but will fit once deleted files have been removed. */
+export const makingRoomMessage = phrase(
+  "The server is still freeing up the space of deleted files. Nothing was changed. Try again in a moment.",
+);

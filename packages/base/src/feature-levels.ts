@@ -2,8 +2,8 @@
 export const oldestFeatureLevel = 9;
 
 /**
- * The levels that were added since. A master stops at an event or field that it does not know, so a new one is only
- * written once the cluster has reached its level (ADR 26).
+ * The feature levels that were added after 0.1.0. A master stops when it reads an event or field that it does not know,
+ * so new events and fields are written only after the cluster has reached their level (ADR 26).
  */
 export const featureLevels = {
   isolation: 10,

@@ -18,7 +18,7 @@ test("a folder's name does not matter", () => {
   expect(kindOf({ kind: "folder", name: "holiday.jpg" })).toBe("folder");
 });
 
-test("an extension is in lower case, and a leading dot begins none", () => {
+test("extensions are lower-cased, and a leading dot does not start an extension", () => {
   expect([extensionOf("a.TAR"), extensionOf(".env")]).toEqual(["tar", ""]);
 });
 

@@ -13,7 +13,7 @@ export function wrapPieces(pieces: readonly string[], firstIndent = "", indent =
   return [...lines, line].join("\n");
 }
 
-/** Breaks text at spaces into lines of at most `helpColumns`. Its own line breaks stay. */
+/** Wraps text at spaces into lines of at most `helpColumns` characters. Existing line breaks are preserved. */
 export function wrapText(text: string): string {
   return text
     .split("\n")

@@ -21,13 +21,14 @@ const kindByStatus: Readonly<Record<number, ErrorKind>> = {
 };
 
 /**
- * Converts an HTTP error response to a `HoldfastError`. A gateway describes the error in the body. For other responses,
- * such as those of a proxy, the status decides. Status 0 means that the connection broke.
+ * Converts an HTTP error response to a `HoldfastError`. A gateway describes the error in the response body. For other
+ * responses, such as those of a proxy, the error kind is derived from the status. Status 0 means that the connection
+ * was lost.
  */
 export function errorFromHttp(status: number, body: string): HoldfastError {
   const { kind, message, requestId } = parseObject(body) ?? {};
   const sentKind = errorKinds.find((known) => known === kind);
-  const defaultMessage = status === 0 ? "The connection broke." : `The server answered ${status}.`;
+  const defaultMessage = status === 0 ? "The connection was lost." : `The server responded with status ${status}.`;
   return new HoldfastError(
     sentKind ?? kindByStatus[status] ?? (status >= 500 ? "unavailable" : "invalidArgument"),
     typeof message === "string" ? message : defaultMessage,

@@ -1,14 +1,14 @@
 import { assert } from "./assert.ts";
 
 declare const brand: unique symbol;
-/** Makes types distinct that have the same shape, so that ids cannot be confused. */
+/** Distinguishes types that have the same shape, so that the compiler rejects an id of the wrong kind. */
 export type Brand<T, Name extends string> = T & { readonly [brand]: Name };
 
 /** Id of a file or folder; assigned by the log and never reused. */
 export type EntryId = Brand<number, "EntryId">;
 /** Id of a chunk; assigned by the log and never reused. */
 export type ChunkId = Brand<number, "ChunkId">;
-/** Id of one content of a file. */
+/** Id of a version of a file. */
 export type VersionId = Brand<number, "VersionId">;
 /** Id of an account. */
 export type UserId = Brand<number, "UserId">;

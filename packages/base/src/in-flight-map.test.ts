@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { InFlightMap } from "./in-flight-map.ts";
 
-it("holds what a Map holds, in its order, however often it is renewed", () => {
+it("has the same entries in the same order as a Map, however often it is renewed", () => {
   const steps = fc.array(fc.tuple(fc.nat(9), fc.boolean()), { minLength: 300, maxLength: 400 });
   fc.assert(
     fc.property(steps, (changes) => {

@@ -1,5 +1,8 @@
-/** Files up to this size are stored in their event, and stay in the masters' tables. */
+/** The content of a file up to this size is stored in the masters' log and tables instead of in a chunk. */
 export const inlineContentBytesMax = 4096;
 
-/** Larger files up to this size may be staged: their event contains them, and the leader later moves them to a pack. */
+/**
+ * A file up to this size may be staged: its content is first stored in the log, and the leader later moves it to a
+ * pack.
+ */
 export const stagedContentBytesMax = 32 * 1024;

@@ -44,7 +44,7 @@ describe("a join token", () => {
     );
   });
 
-  it("fits into a line, and carries the beginnings of the cluster's id and of the fingerprint", () => {
+  it("fits on one line and contains prefixes of the cluster id and the fingerprint", () => {
     const masterAddresses = ["192.168.1.10:7300", "192.168.1.10:7302", "192.168.1.10:7304"];
     const whole = { ...token, masterAddresses, clusterId: "c1".repeat(16), authorityFingerprint: "ab".repeat(32) };
     const text = encodeJoinToken(whole);
@@ -59,7 +59,7 @@ describe("a join token", () => {
     expect(decodeJoinToken(forged({ v: 1, c, m, s, f }))).toEqual({ ok: true, value });
   });
 
-  it("is refused if its bytes end early, although the checksum fits", () => {
+  it("is refused if it is truncated, even with a matching checksum", () => {
     const text = encodeJoinToken({ ...token, authorityFingerprint: "ab".repeat(16) });
     const bytes = Buffer.from(text.slice(joinTokenPrefix.length + 7), "base64url");
     expect(decodeJoinToken(forged(bytes)).ok).toBe(true);
@@ -79,17 +79,17 @@ describe("a join token", () => {
   it.each([
     ["", "begins with hfj_"],
     ["hello", "begins with hfj_"],
-    ["hfj_", "not copied as a whole"],
-    [`hfj_${"A".repeat(100_000)}`, "not copied as a whole"],
+    ["hfj_", "incomplete or contains a typo"],
+    [`hfj_${"A".repeat(100_000)}`, "incomplete or contains a typo"],
     [forged("text"), "cannot be read"],
-    [forged({ v: 2, c: token.clusterId, m: token.masterAddresses, s: token.secret }), "another version"],
+    [forged({ v: 2, c: token.clusterId, m: token.masterAddresses, s: token.secret }), "different version"],
     [forged({ v: 1, c: "short", m: token.masterAddresses, s: token.secret }), "cluster id"],
-    [forged({ v: 1, c: token.clusterId, m: [], s: token.secret }), "no masters"],
+    [forged({ v: 1, c: token.clusterId, m: [], s: token.secret }), "between 1 and 9 masters"],
     [forged({ v: 1, c: token.clusterId, m: ["http://x/"], s: token.secret }), "host:port"],
     [forged({ v: 1, c: token.clusterId, m: ["host:0"], s: token.secret }), "host:port"],
     [forged({ v: 1, c: token.clusterId, m: ["host:70000"], s: token.secret }), "host:port"],
     [forged({ v: 1, c: token.clusterId, m: token.masterAddresses, s: 7 }), "secret"],
-  ])("refuses %.40j in words", (text, reason) => {
+  ])("refuses %.40j with an explanation", (text, reason) => {
     const decoded = decodeJoinToken(text);
     expect(decoded).toMatchObject({ ok: false });
     expect(!decoded.ok && decoded.error).toContain(reason);

@@ -5,13 +5,13 @@ import { ok, refused } from "./result.ts";
 import type { Result } from "./result.ts";
 
 /**
- * A new machine needs these fields to find the cluster and to be accepted. A token carries only the beginnings of the
- * cluster's id and of the fingerprint, so compare them with `startsWith`. Tokens of version 1 carry them whole.
+ * The information that a new machine needs to find the cluster and join it. A token contains only prefixes of the
+ * cluster id and the fingerprint, so compare them with `startsWith`. Tokens of version 1 contain the full values.
  */
 export interface JoinToken {
-  /** 8 or all 32 hex digits. It guards against mistakes: the node refuses any other cluster. */
+  /** The cluster id or its first 8 hex digits. The node refuses to join any other cluster. */
   readonly clusterId: string;
-  /** host:port of every master, 1 to 9. */
+  /** The host:port of each master. There are between 1 and 9. */
   readonly masterAddresses: readonly string[];
   /**
    * 32 or 64 hex digits; the only secret part. The node sends it as `join_credential`. Masters store only the SHA-256
@@ -66,16 +66,17 @@ export function encodeJoinToken(token: JoinToken): string {
 /** Decodes a token of version 1 or 2. The refusal explains what is wrong and never contains the token. */
 export function decodeJoinToken(text: string): Result<JoinToken, string> {
   const trimmed = text.trim();
-  if (!trimmed.startsWith(joinTokenPrefix)) return refused(`A join token begins with ${joinTokenPrefix}.`);
+  if (!trimmed.startsWith(joinTokenPrefix))
+    return refused(`Invalid token. A join token begins with ${joinTokenPrefix}.`);
   const body = trimmed.slice(joinTokenPrefix.length + checksumLength);
   const checksum = trimmed.slice(joinTokenPrefix.length, joinTokenPrefix.length + checksumLength);
   if (trimmed.length > textLengthMax || checksumOf(body) !== checksum)
-    return refused("The join token was not copied as a whole, or a character of it is wrong. Copy it again.");
+    return refused("The join token is incomplete or contains a typo. Copy it again.");
   const bytes = fromBase64Url(body) ?? [];
   const token = bytes[0] === formatVersion ? readPacked(bytes) : readJson(bytes);
   if (token === undefined)
     return refused(
-      "The join token cannot be read; another version of Holdfast may have made it. Use the same version on this machine.",
+      "The join token cannot be read. It may have been created by a different version of Holdfast. Install the same version on this machine.",
     );
   const problem = checkFields(token);
   return problem === undefined ? ok(token as JoinToken) : refused(`The join token cannot be used: ${problem}`);
@@ -93,12 +94,14 @@ function checkFields({ clusterId, masterAddresses, secret, authorityFingerprint 
   if (authorityFingerprint !== undefined && !isHex(authorityFingerprint, [32, 64]))
     return "the fingerprint of its authority is not 32 or 64 hex digits.";
   if (!Array.isArray(masterAddresses) || masterAddresses.length === 0 || masterAddresses.length > mastersMax)
-    return `it names no masters, or more than ${mastersMax}.`;
+    return `it must list between 1 and ${mastersMax} masters.`;
   const isAddress = (address: unknown): boolean => {
     const port = typeof address === "string" ? Number(addressPattern.exec(address)?.[1] ?? 0) : 0;
     return port > 0 && port < 65_536;
   };
-  return masterAddresses.every(isAddress) ? undefined : "an address of a master in it is not host:port.";
+  return masterAddresses.every(isAddress)
+    ? undefined
+    : "it contains a master address that is not in the form host:port.";
 }
 
 function isHex(value: unknown, lengths: readonly number[]): boolean {

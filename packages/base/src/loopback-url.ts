@@ -1,4 +1,4 @@
-/** Whether an HTTP or HTTPS address leads to the machine on which it is used. */
+/** Whether an HTTP or HTTPS URL points to localhost or another loopback address. */
 export function isLoopbackUrl(url: string): boolean {
   return /^https?:\/\/(127(\.\d+){3}|localhost|\[::1\])([:/]|$)/.test(url);
 }

@@ -1,12 +1,10 @@
 /** The last millisecond of the year 9999. */
 const modifiedAtMsMax = 253_402_300_799_999;
 
-/**
- * Returns what is wrong with a modification time (ms since 1970), for the person who sent it; undefined if it is valid.
- */
+/** Returns an error message if a modification time (in ms since 1970) is invalid, and undefined otherwise. */
 export function checkModifiedAt(atMs: number): string | undefined {
   if (Number.isSafeInteger(atMs) && atMs >= 0 && atMs <= modifiedAtMsMax) return undefined;
-  return `A modification time is a whole number of milliseconds since 1970, at most ${modifiedAtMsMax} (the end of the year 9999)`;
+  return `A modification time must be a whole number of milliseconds since 1970, at most ${modifiedAtMsMax} (the end of the year 9999)`;
 }
 
 /**

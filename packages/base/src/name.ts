@@ -11,11 +11,11 @@ export const nameBytesMax = 255;
  */
 export function checkName(name: string): string | undefined {
   if (name.length === 0) return "a name can't be empty";
-  if (!name.isWellFormed()) return "a name must be valid Unicode (it holds half of a surrogate pair)";
+  if (!name.isWellFormed()) return "a name must be valid Unicode (it contains an unpaired surrogate)";
   if (utf8Length(name) > nameBytesMax) return `a name can have at most ${nameBytesMax} bytes of UTF-8`;
   if (name === "." || name === "..") return `"${name}" can't be a name`;
-  if (name.includes("/")) return 'a name can\'t hold "/"';
-  if (hasControl(name)) return "a name can't hold control characters";
+  if (name.includes("/")) return 'a name can\'t contain "/"';
+  if (hasControl(name)) return "a name can't contain control characters";
   if (name.normalize("NFC") !== name) return "a name must be in Unicode form NFC";
   return undefined;
 }
@@ -48,7 +48,9 @@ const pathLengthMax = 16_384;
 
 /** Describes what is wrong with the syntax of a path, or returns undefined if it is valid. */
 export function checkPath(path: string): string | undefined {
-  if (!path.startsWith("/")) return 'A path begins with "/"';
-  if (path.length > pathLengthMax) return `A path has at most ${pathLengthMax} characters`;
-  return path.includes("\0") || !path.isWellFormed() ? "A path is valid Unicode without NUL" : undefined;
+  if (!path.startsWith("/")) return 'A path must begin with "/"';
+  if (path.length > pathLengthMax) return `A path can have at most ${pathLengthMax} characters`;
+  return path.includes("\0") || !path.isWellFormed()
+    ? "A path must be valid Unicode and cannot contain NUL"
+    : undefined;
 }

@@ -17,7 +17,7 @@ export function checkKey(key: string): { readonly message: string; readonly reas
   for (const name of keyNames(key).map(normaliseName)) {
     const problem = checkName(name);
     if (problem === undefined) continue;
-    const message = `A key is a path of names, and ${problem}`;
+    const message = `Each part of a key must be a valid file name, and ${problem}`;
     return utf8Length(name) > nameBytesMax ? { message, reason: "KeyTooLongError" } : { message };
   }
   return undefined;

@@ -14,9 +14,9 @@ const contentBytesMin = 1024;
 /** The size of the footer, which holds the number of entries and the magic number. */
 export const packIndexFooterBytes = 12;
 
-/** A run of bytes in a pack. The runs follow each other from offset 0. */
+/** Describes the content of one file in a pack. The contents are stored back to back, starting at offset 0. */
 export interface PackIndexEntry {
-  /** The oldest version that has these bytes. */
+  /** The oldest file version that has this content. */
   readonly versionId: bigint;
   readonly lengthBytes: number;
 }

@@ -1,2 +1,2 @@
-/** The highest maximum retention that an administrator can set for Object Lock: 100 years. */
+/** The longest Object Lock retention period that an administrator can allow: 100 years. */
 export const retentionDaysMax = 36_525;

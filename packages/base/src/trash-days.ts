@@ -1,2 +1,2 @@
-/** The longest time for which an administrator can have items kept in the trash, other than indefinitely. */
+/** The longest trash retention period that an administrator can set, apart from keeping items indefinitely. */
 export const trashDaysMax = 3650;

@@ -1,13 +1,18 @@
-/** What owners are told about a file that cannot be read: a label for lists, and a full message. */
+import { phrase } from "./phrase.ts";
+
+/** The texts for a file that cannot be read: a label for the CLI and the Admin pages, and an error message for users. */
 export const unreadableWords = {
   away: {
     label: "unavailable",
-    message: "This file can't be read now, because no running node has all of it. It may be back when all nodes are.",
+    message: phrase(
+      "This file is temporarily unavailable because the storage nodes that have its data are offline. Try again later.",
+    ),
   },
   lost: {
     label: "lost",
-    message:
-      "The content of this file is lost: no node has all of it. Upload it again, or restore an older version. Administrators list such files with `holdfast admin fsck`.",
+    message: phrase(
+      "The content of this file has been lost. Upload the file again, or restore an older version. An administrator can list all lost files with `holdfast admin fsck`.",
+    ),
   },
 } as const;
 

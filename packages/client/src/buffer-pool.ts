@@ -3,10 +3,11 @@ import { allocateAligned, type Timer, type Timers } from "@holdfast/runtime";
 /** Size of each buffer. */
 export const pooledBufferBytes = 1024 * 1024;
 /**
- * The most idle buffers to keep. This is enough for two downloads; under more load, buffers are reused as soon as they
- * return.
+ * The maximum number of idle buffers to keep, which is enough for two downloads. Under more load, buffers are reused as
+ * soon as they are returned.
  */
 const idleBuffersMax = 40;
+/** All idle buffers are dropped when the pool has not been used for this long. */
 const idleMsMax = 3000;
 
 /**

@@ -18,7 +18,7 @@ import type { ChunkRead } from "./chunk-plan.ts";
 import type { LocalReplicas, UnverifiedBytes } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";
-import { cancelledError, toHoldfastError } from "./request-scope.ts";
+import { cancelledError, nodesBusyError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 /** An extent up to this size is read with a single message. This covers every file that is stored in a pack. */
@@ -43,7 +43,7 @@ export interface ChunkReaderOptions {
   readonly replicas: ReplicaChoice;
   readonly localReplicas: LocalReplicas | undefined;
   readonly limits: ReadLimits;
-  /** Name of the reader in reports of damaged replicas. */
+  /** The name that identifies this gateway when it reports a damaged replica. */
   readonly owner: string;
 }
 
@@ -52,13 +52,13 @@ export interface WantedChunk {
   readonly layout: ChunkLayout;
   readonly read: ChunkRead;
   /**
-   * Whether to read from quarantined replicas, to salvage their intact files. The read must cover a whole extent, so
-   * that the client can verify it.
+   * Whether to read from quarantined replicas in order to salvage the intact files in them. The read must cover a whole
+   * extent, so that the client can verify it.
    */
   readonly isFromQuarantine?: boolean;
 }
 
-/** The data of a chunk in the frames in which it arrived. */
+/** The data of a chunk, split into the frames in which it arrived. */
 export type ChunkFrames = readonly Uint8Array[];
 
 /** Reads chunks from the replica that answers fastest. */
@@ -122,7 +122,7 @@ class HedgedRead {
     void this.#tryPlace(place, ongoing);
   }
 
-  /** Starts a read of the next replica after `ms`, unless there is none left or the newest read has ended by then. */
+  /** Schedules a read from the next replica after `ms`, replacing any read that was scheduled before. */
   #hedgeAfter(ms: number, place: ChunkPlace, onLate: () => void): void {
     this.#hedge?.timer.cancel();
     if (this.#untried.length === 0) return;
@@ -165,7 +165,7 @@ class HedgedRead {
       const bytes = await (read.lengthBytes <= smallExtentBytesMax
         ? this.#fetchSmall(place, call, ongoing)
         : this.#fetchLocal(place, call, onFirstByte));
-      // After a mismatch we read through the node, which then finds the damage and quarantines its replica.
+      // After a checksum mismatch, read through the node. It then detects the damage and quarantines its replica.
       if (bytes !== undefined && matchesChecksum(layout, bytes)) return bytes.frames;
     }
     return this.#fetchStream(place, call, onFirstByte);
@@ -182,8 +182,8 @@ class HedgedRead {
   }
 
   /**
-   * Reads a replica from the local disk. Returns undefined if the node is on another machine or the extent does not
-   * start the chunk.
+   * Reads a replica from the local disk. Returns undefined if the node is on another machine, or if the extent does not
+   * begin at the start of the chunk.
    */
   async #fetchLocal(
     { address }: ChunkPlace,
@@ -222,7 +222,7 @@ class HedgedRead {
       frames.push(data);
     }
     if (receivedBytes !== lengthBytes)
-      throw new HoldfastError("dataLoss", `A node gave ${receivedBytes} of ${lengthBytes} bytes.`);
+      throw new HoldfastError("dataLoss", `A node sent ${receivedBytes} bytes instead of ${lengthBytes}.`);
     if (read.isWhole && !matchesChecksum(layout, { frames })) {
       throw new HoldfastError("dataLoss", "A node's replica does not match the checksum of the file's chunk.");
     }
@@ -279,14 +279,14 @@ function matchesChecksum(layout: ChunkLayout, { frames, crc32: known }: Unverifi
   return equalBytes(frames.reduce((hash, frame) => hash.update(frame), createHash("sha256")).digest(), layout.sha256);
 }
 
-/**
- * The errors of a node that are passed on to the caller. Others, such as an unknown chunk, say nothing about the file.
- */
-const forwardedErrorKinds: readonly ErrorKind[] = ["dataLoss", "unavailable", "tooBusy"];
+/** The node errors that are passed on to the caller. Other errors, such as `notFound`, say nothing about the file. */
+const forwardedErrorKinds: readonly ErrorKind[] = ["dataLoss", "unavailable"];
 
 function noReadableReplica({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {
-  // Nodes that are known to be offline are tried too. Reporting that they are offline is more useful than their error.
-  const isAway = unreadableReason(unreadable) === "away";
-  if (!isAway && lastError !== undefined && forwardedErrorKinds.includes(lastError.kind)) return lastError;
+  // Offline nodes are tried too, but telling the user that they are offline is more useful than their errors.
+  if (lastError !== undefined && unreadableReason(unreadable) !== "away") {
+    if (lastError.kind === "tooBusy") return nodesBusyError(lastError);
+    if (forwardedErrorKinds.includes(lastError.kind)) return lastError;
+  }
   return new HoldfastError("unavailable", unreadableWords.away.message, { cause: lastError });
 }

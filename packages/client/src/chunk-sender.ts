@@ -15,13 +15,13 @@ import type { RequestScope } from "./request-scope.ts";
  */
 const frameBytes = 512 * 1024;
 
-/** Limits of one attempt. */
+/** The time limits of one attempt to send a chunk. */
 export interface SendLimits {
   /** The attempt fails if no node accepts a frame or sends an acknowledgement for this long. */
   readonly stallMs: number;
-  /** How long to wait for more replicas once the minimum is durable. */
+  /** How long to wait for the remaining replicas once the minimum number is durable. */
   readonly graceMs: number;
-  /** How long the call may continue in the background for those replicas. */
+  /** How long the remaining replicas may continue to be written in the background. */
   readonly lingerMs: number;
 }
 
@@ -32,7 +32,7 @@ export interface ChunkToSend {
   readonly generation: number;
   /** The data, in order. */
   readonly pieces: readonly Uint8Array[];
-  /** It must have been computed from `pieces`, because nodes in the same process do not hash the data again. */
+  /** The SHA-256 of `pieces`. It must be correct, because nodes in the same process do not hash the data again. */
   readonly sha256: Uint8Array;
   /** See `WriteHeader`. */
   readonly reserveReplicaCount?: number;
@@ -44,7 +44,7 @@ export interface ChunkSenderOptions {
   readonly limits: SendLimits;
 }
 
-/** A node that is to get a replica. */
+/** A node that will receive a replica. */
 type TargetNode = Pick<ChunkPlace, "nodeId" | "address">;
 
 export interface Destination {
@@ -60,9 +60,10 @@ export interface Destination {
   readonly onLateFailure?: (nodeId: number, error: HoldfastError) => void;
 }
 
+/** The result of one attempt to send a chunk. */
 export interface SendOutcome {
   readonly confirmedNodeIds: readonly number[];
-  /** Nodes that answered with an error, and the first one in each chain that did not answer. */
+  /** The nodes that answered with an error, and the first node in each chain that did not answer. */
   readonly failures: ReadonlyMap<number, HoldfastError>;
   /** CRC-32 of the data, as computed by a node. */
   readonly crc32: number | undefined;
@@ -70,8 +71,8 @@ export interface SendOutcome {
 
 /**
  * Makes one attempt to send a chunk to its nodes. Once the minimum number of replicas is durable, it waits up to
- * `graceMs` for the others, which then continue in the background. It also resolves when the attempt can no longer
- * succeed, so check the outcome. Errors: cancelled.
+ * `graceMs` for the other replicas and then lets them finish in the background. The promise also resolves when the
+ * attempt has failed, so the caller must check the outcome. Errors: cancelled.
  */
 export function sendChunk(
   options: ChunkSenderOptions,
@@ -176,7 +177,8 @@ class SendOnce {
 
   #takeAck(chain: Chain, ack: WriteChunkResponse): void {
     this.#noteProgress();
-    // Another node may have taken over the address. Its replica was not granted, so it does not count.
+    // A different node may now be running at this address. The masters did not grant it a replica, so its answer does
+    // not count.
     if (!chain.some(({ nodeId }) => nodeId === ack.nodeId)) this.#failFirstUnanswered(chain, wrongNodeAnswered);
     else if (ack.isDurable) {
       this.#confirmed.add(ack.nodeId);
@@ -195,7 +197,7 @@ class SendOnce {
     }
   }
 
-  /** The call of a chain has ended. Nodes that have not answered count as failed. */
+  /** Handles the end of a chain's call. The first node that has not answered counts as failed. */
   #end(chain: Chain, errorOf: () => HoldfastError): void {
     if (!this.#openChains.delete(chain)) return;
     this.#failFirstUnanswered(chain, errorOf);
@@ -205,8 +207,8 @@ class SendOnce {
   }
 
   /**
-   * Marks the first node that has not answered as failed. The nodes behind it may be healthy, because their
-   * acknowledgements pass through it.
+   * Marks the first node of a chain that has not answered as failed. The nodes after it may be healthy, because their
+   * acknowledgements have to pass through the failed node.
    */
   #failFirstUnanswered(chain: Chain, errorOf: () => HoldfastError): void {
     const stopped = chain.find(({ nodeId }) => !this.#confirmed.has(nodeId) && !this.#failures.has(nodeId));

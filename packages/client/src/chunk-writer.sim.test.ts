@@ -35,7 +35,7 @@ it("keeps a chunk's memory while a node is still writing it", () =>
     expect(await isMemoryReleased(client)).toBe(false);
   }));
 
-it("keeps a chunk's memory after an attempt that was given up", () =>
+it("keeps a chunk's memory after an abandoned attempt", () =>
   withClient(async (client) => {
     const { nodes, process } = client;
     for (const node of nodes.nodes) node.refusesWith = "checksumMismatch";
@@ -45,7 +45,7 @@ it("keeps a chunk's memory after an attempt that was given up", () =>
     expect(await isMemoryReleased(client)).toBe(false);
   }));
 
-it("keeps a chunk's memory after it had to wait for room", () =>
+it("keeps a chunk's memory after the write had to wait for free space", () =>
   withClient(async (client) => {
     for (const node of client.nodes.nodes) node.refusesWith = "noSpace";
     const makeRoom = async (): Promise<boolean> => {

@@ -6,7 +6,9 @@ import {
   HoldfastError,
   howToMakeRoom,
   isHoldfastError,
+  joinSentences,
   makingRoomMessage,
+  phrase,
 } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
@@ -17,9 +19,9 @@ import { isWorthFanningOut, lengthOf, sendChunk } from "./chunk-sender.ts";
 import type { ChunkSenderOptions, Destination, SendOutcome } from "./chunk-sender.ts";
 import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
-import { retryTransientErrors, type RequestScope } from "./request-scope.ts";
+import { nodesBusyError, retryTransientErrors, type RequestScope } from "./request-scope.ts";
 
-/** The most attempts to write one chunk, across all its grants. */
+/** The maximum number of attempts to write one chunk, across all of its grants. */
 const triesMax = 6;
 /** The backoff from the second failure on. After the first failure, other nodes are tried immediately. */
 const retryPauses = { minMs: 100, maxMs: 1000 };
@@ -30,16 +32,16 @@ const firstGeneration = 1;
 /** Errors that are not the node's fault, so later writes do not avoid it. */
 const blamelessErrorKinds: readonly ErrorKind[] = ["checksumMismatch", "cancelled"];
 
-/** Errors of a node that are useful to the caller. All others are reported as "unavailable". */
-const forwardedErrorKinds: readonly ErrorKind[] = ["cancelled", "unavailable", "noSpace", "tooBusy"];
+/** The node errors that are passed on to the caller unchanged. See `tooFewReplicas` for the other kinds. */
+const forwardedErrorKinds: readonly ErrorKind[] = ["cancelled", "unavailable"];
 
 export interface ChunkWriterOptions extends ChunkSenderOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly grants: GrantPool;
   /**
-   * Returns whether compaction is about to free space, in which case a write to full nodes waits. By default it never
-   * waits.
+   * Returns whether compaction is about to free space. If so, a write to full nodes waits and retries. Without this
+   * function, such a write fails immediately.
    */
   readonly willFreeSpace?: (scope: RequestScope) => Promise<boolean>;
 }
@@ -71,10 +73,10 @@ export class ChunkWriter {
   }
 
   /**
-   * Writes a chunk and waits for the minimum of durable replicas on different nodes. If the first node fails or hangs,
-   * the remaining nodes of the grant are tried in another order; existing replicas stay valid. After that a new grant is
-   * used. Full nodes are tried again while compaction makes room on them. Errors: cancelled, unavailable, noSpace,
-   * tooBusy, or those of requesting a grant.
+   * Writes a chunk and waits until the minimum number of replicas is durable. If a node fails or hangs, the write is
+   * retried with the remaining nodes of the grant, and the replicas written so far stay valid. When too few nodes
+   * remain, a new grant is used. Full nodes are retried while compaction frees space on them. Errors: cancelled,
+   * unavailable, noSpace, tooBusy, and the errors of requesting a grant.
    */
   async write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { willFreeSpace, timers } = this.#options;
@@ -113,12 +115,13 @@ export class ChunkWriter {
         if (attempt.isDone) {
           const written = attempt.writtenChunk(content);
           attempt = undefined;
-          // A node that has not answered, also in an earlier attempt, may still be writing from this memory.
+          // Keep the memory if any node may still be reading it: a node that has not answered, or a node from an
+          // earlier attempt.
           if (tries === 0 && written.confirmedNodeIds.length === written.nodeIds.length) content.onUnused?.();
           return written;
         }
         lastError = [...outcome.failures.values()].at(-1) ?? lastError;
-        if (attempt.hasAnotherOrder()) continue;
+        if (attempt.canRetry()) continue;
         this.release([attempt.granted]);
         attempt = undefined;
       }
@@ -184,7 +187,7 @@ class GrantAttempt {
   readonly writeCopiesMin: number;
   readonly #confirmed = new Set<number>();
   #places: readonly ChunkPlace[];
-  #mayReorder = true;
+  #isChunkIdUsable = true;
   #crc32: number | undefined;
 
   constructor(granted: GrantedChunk, defaultReplicasMin: number) {
@@ -205,9 +208,10 @@ class GrantAttempt {
   note({ confirmedNodeIds, failures, crc32 }: SendOutcome): FailedNode | undefined {
     this.#crc32 ??= crc32;
     for (const nodeId of confirmedNodeIds) this.#confirmed.add(nodeId);
-    // The chunk id is in use for other data, so only a new id can help.
-    if ([...failures.values()].some(({ kind }) => kind === "checksumMismatch")) this.#mayReorder = false;
-    // The nodes behind a dead one are reported as failed too. Only the first failed node is known to be at fault.
+    // This chunk id is already used for different data, so retrying with the same grant cannot succeed.
+    if ([...failures.values()].some(({ kind }) => kind === "checksumMismatch")) this.#isChunkIdUsable = false;
+    // When a node fails, the nodes after it in the chain are reported as failed too. Only the first is known to be at
+    // fault.
     const nodeId = this.#places.find((place) => failures.has(place.nodeId))?.nodeId;
     const error = nodeId === undefined ? undefined : failures.get(nodeId);
     if (nodeId === undefined || error === undefined) return undefined;
@@ -215,9 +219,9 @@ class GrantAttempt {
     return { nodeId, error };
   }
 
-  /** Whether enough nodes are left to try again without the failed one. */
-  hasAnotherOrder(): boolean {
-    return this.#mayReorder && this.#places.length >= this.writeCopiesMin;
+  /** Whether the write can be retried with the remaining nodes of this grant. */
+  canRetry(): boolean {
+    return this.#isChunkIdUsable && this.#places.length >= this.writeCopiesMin;
   }
 
   writtenChunk(content: ChunkContent): WrittenChunk {
@@ -233,15 +237,16 @@ class GrantAttempt {
   }
 }
 
-/** Turns the last node's error into one for the caller. */
+/** Converts the error of the last failed node into an error for the caller. */
 function tooFewReplicas(lastError: HoldfastError | undefined): HoldfastError {
   // The node's message is about its own disk; the user needs to know about the cluster.
-  if (lastError?.kind === "noSpace")
-    return new HoldfastError("noSpace", `The cluster is full. Nothing was stored. ${howToMakeRoom}`, {
-      cause: lastError,
-    });
+  if (lastError?.kind === "noSpace") {
+    const message = joinSentences(phrase("The cluster is full. Nothing was stored."), howToMakeRoom);
+    return new HoldfastError("noSpace", message, { cause: lastError });
+  }
+  if (lastError?.kind === "tooBusy") return nodesBusyError(lastError);
   if (lastError !== undefined && forwardedErrorKinds.includes(lastError.kind)) return lastError;
-  const detail = lastError === undefined ? "" : ` (last error: ${lastError.message})`;
-  const message = `Too few nodes took the chunk${detail}. Nothing became visible. Try again in a moment.`;
-  return new HoldfastError("unavailable", message, lastError === undefined ? {} : { cause: lastError });
+  const summary = phrase("The file was not stored because too few storage nodes are available. Try again in a moment.");
+  const message = lastError === undefined ? summary : joinSentences(summary, `(${lastError.message})`);
+  return new HoldfastError("unavailable", message, { cause: lastError });
 }

@@ -10,7 +10,7 @@ export interface ClusterInfo {
   readonly writeCopiesMin: number;
 }
 
-/** Asks the masters once and caches the answer. Failures are not cached. */
+/** Fetches the `ClusterInfo` from the masters once and caches it. Failures are not cached. */
 export class ClusterInfoSource {
   readonly #masters: Pick<MasterClient, "queries">;
   #clusterInfo: Promise<ClusterInfo> | undefined;
@@ -19,7 +19,7 @@ export class ClusterInfoSource {
     this.#masters = masters;
   }
 
-  /** Errors: those of a query. */
+  /** Returns the cluster's settings. Errors: those of a query to the masters. */
   get(): Promise<ClusterInfo> {
     this.#clusterInfo ??= this.#ask().catch((error: unknown) => {
       this.#clusterInfo = undefined;

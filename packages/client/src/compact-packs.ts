@@ -21,8 +21,8 @@ export interface CompactionOptions {
   readonly clusterInfo: ClusterInfoSource;
   readonly reader: ChunkReader;
   /**
-   * This writer must wait for all replicas, because the masters refuse a new pack with fewer replicas than the old
-   * ones.
+   * This writer must wait for all replicas, because the masters refuse a new pack that has fewer replicas than the
+   * packs it replaces.
    */
   readonly writer: ChunkWriter;
   readonly random: Random;
@@ -30,18 +30,19 @@ export interface CompactionOptions {
   readonly owner: string;
 }
 
+/** An extent that has been read from an old pack and will be written to a new one. */
 interface Copy {
   readonly layout: ChunkLayout;
   readonly bytes: Uint8Array;
 }
 
 /**
- * Copies the live files of packs into new packs, after which the masters delete the old ones. Packs that are mostly
- * dead are merged. On nodes that are low on space every pack with dead bytes is rewritten in place, one at
- * a time (ADR 35). If two gateways copy the same pack, the later one is refused and stops.
+ * Copies the live files of packs into new packs, after which the masters delete the old packs. Packs that consist
+ * mostly of deleted files are merged. On nodes that are low on space, every pack that contains a deleted file is
+ * rewritten in place, one at a time (ADR 35). If two gateways copy the same pack, the masters refuse the second copy.
  *
- * Returns whether to call it again soon, because a node is low on space. Errors: those of writing and of
- * `CompactPacks`.
+ * Returns true if a node is low on space, in which case the caller should call again soon. Errors: those of writing a
+ * chunk and of the `CompactPacks` command.
  */
 export async function compactPacks(options: CompactionOptions, signal: AbortSignal): Promise<boolean> {
   const skippedPackIds: bigint[] = [];
@@ -88,11 +89,11 @@ export async function isCompactionPending(masters: MasterClient, scope: RequestS
 }
 
 /**
- * Copies the intact files of packs whose replicas are all damaged into new packs, so that a flipped bit costs one file
- * and not its neighbours. Each is verified by its CRC-32 here and by its SHA-256 at the leader.
+ * Copies the intact files out of packs that have no undamaged replica, so that a flipped bit destroys only one file
+ * instead of the whole pack. This function verifies each file's CRC-32, and the leader verifies its SHA-256.
  *
- * `exhausted` remembers the replicas that have no intact file left, so that they are not read in every run. Errors: as
- * `compactPacks`.
+ * `exhausted` records the packs that have nothing left to salvage, so that later runs skip them. Errors: the same as
+ * for `compactPacks`.
  */
 export async function salvagePacks(
   options: CompactionOptions,
@@ -108,13 +109,13 @@ export async function salvagePacks(
     afterChunkId = nextAfterChunkId;
     const [first] = extents;
     if (first === undefined) continue;
-    const replicas = `${first.chunkId} on ${first.places
-      .map(({ nodeId }) => nodeId)
-      .toSorted((a, b) => a - b)
-      .join()}`;
-    if (exhausted.has(replicas)) continue;
+    const nodeIds = first.places.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b);
+    // The key includes the nodes, because a replica that appears on another node may have more intact files.
+    const packKey = `${first.chunkId} on ${nodeIds.join()}`;
+    if (exhausted.has(packKey)) continue;
     const { copies, damagedCount } = await readDamagedPack(options, extents, scope);
-    // If only the footer was damaged, all files plus a new index may not fit into one chunk. Then we salvage half now.
+    // If only the footer was damaged, all files plus a new index may not fit into one chunk. In that case, salvage half
+    // of the files now and the rest in the next run.
     const neededBytes = copies.reduce((sum, { bytes }) => sum + bytes.length, packIndexBytes(copies.length));
     const taken =
       neededBytes > (await options.clusterInfo.get()).chunkSizeBytes
@@ -128,7 +129,7 @@ export async function salvagePacks(
         damagedCount,
       });
     }
-    if (taken.length + damagedCount === extents.length) exhausted.add(replicas);
+    if (taken.length + damagedCount === extents.length) exhausted.add(packKey);
   }
 }
 
@@ -164,8 +165,8 @@ async function readExtent(
 }
 
 /**
- * Reads the live extents of a pack. If that fails, logs the error and returns none, so that other packs are still
- * compacted.
+ * Reads the live extents of a pack. If that fails, it logs the error and returns an empty list, so that the other packs
+ * are still compacted.
  */
 async function readPack(
   options: CompactionOptions,

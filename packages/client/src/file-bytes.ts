@@ -30,7 +30,7 @@ export interface FileBytesOptions {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
-  /** Name of this gateway or program, for grants and reports. */
+  /** The name that identifies this gateway or client in grants and damage reports. */
   readonly owner: string;
   /** Enables shortcuts for nodes on the same machine. Without it, all data is read over the network. */
   readonly machine?: OwnMachine;
@@ -43,9 +43,9 @@ export interface FileBytesOptions {
  */
 export interface FileBytes {
   /**
-   * Writes a stream as chunks. Settles when each chunk has its minimum of durable replicas. The file is only visible
-   * after a separate commit; chunks that are never committed are deleted when they are released or when their grant
-   * expires. Errors: those of the source, cancelled, noSpace, unavailable, tooBusy.
+   * Writes a stream as chunks, and resolves when each chunk has the minimum number of durable replicas. The file
+   * becomes visible only after a separate commit. Chunks that are never committed are deleted when they are released or
+   * when their grant expires. Errors: those of the source, cancelled, noSpace, unavailable, tooBusy.
    */
   write(
     source: AsyncIterable<Uint8Array>,
@@ -61,9 +61,9 @@ export interface FileBytes {
   /** See `salvagePacks`. */
   salvage(signal: AbortSignal): Promise<void>;
   /**
-   * Frees the space of uncommitted chunks in the background; the masters ignore committed ones. Call it after the last
-   * attempt to commit, even if that succeeded: a retried request returns its first outcome without using the new
-   * chunks.
+   * Frees the space of uncommitted chunks in the background. Committed chunks are not affected. Call it after the last
+   * attempt to commit, even if that attempt succeeded, because a retried request returns its first outcome without
+   * using the new chunks.
    */
   release(chunks: readonly WrittenChunk[]): void;
   /**
@@ -79,7 +79,9 @@ export interface FileBytes {
   read(file: LocatedFile, range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** Like `read`, but returns a single array. This is faster for ranges of up to `smallExtentBytesMax`. */
   readAtOnce(file: LocatedFile, range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
-  /** Returns the memory of a piece from `read` for reuse. Calling it is optional, and saves allocations. */
+  /**
+   * Returns the memory of a piece that `read` has yielded to the buffer pool. This is optional, but saves allocations.
+   */
   readonly recycle: (piece: Uint8Array) => void;
 }
 
@@ -91,7 +93,7 @@ const defaultLimits: SendLimits & ReadLimits = {
   tryTimeoutMs: 30_000,
 };
 
-/** Creates the reader and the writer. They share information about the load of nodes. */
+/** Creates a `FileBytes` whose reads and writes share one buffer pool and one pool of grants. */
 export function createFileBytes(options: FileBytesOptions): FileBytes {
   const { network, masters, clock, timers, random, logger, owner } = options;
   const limits = { ...defaultLimits, ...options.limits };

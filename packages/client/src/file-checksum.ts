@@ -7,7 +7,7 @@ import { crc32 } from "@node-rs/crc32";
 import { readBytes, type FileReaderOptions, type LocatedFile } from "./file-reader.ts";
 import type { RequestScope } from "./request-scope.ts";
 
-const chunksAtOnce = 8;
+const concurrentChunksMax = 8;
 const askTimeoutMs = 5000;
 
 export interface FileChecksumOptions extends FileReaderOptions {
@@ -15,8 +15,8 @@ export interface FileChecksumOptions extends FileReaderOptions {
 }
 
 /**
- * Computes the CRC-32 of a whole file. Nodes know the CRC-32 of their chunks; only chunks without one are read. Errors:
- * those of reading.
+ * Computes the CRC-32 of a whole file by combining the checksums that the nodes store for its chunks. A chunk is read
+ * only if no node can supply its checksum. Errors: those of `readBytes`.
  */
 export async function checksumOfFile(
   options: FileChecksumOptions,
@@ -34,10 +34,11 @@ export async function checksumOfFile(
       known[index] = { crc32: checksum, lengthBytes: chunk.lengthBytes };
     }
   };
-  await Promise.all(Array.from({ length: chunksAtOnce }, work));
+  await Promise.all(Array.from({ length: concurrentChunksMax }, work));
   return combineCrc32(known);
 }
 
+/** Returns the CRC-32 of a chunk from the first node that knows it, or undefined if no node does. */
 async function askNodes(
   { network }: FileChecksumOptions,
   { layout }: LocatedFile,

@@ -53,7 +53,7 @@ describe("reading", () => {
       }),
   );
 
-  it("hedges a slow replica with another, and asks the slow one last afterwards", () =>
+  it("tries a second replica when the first is slow, and ranks the slow node last afterwards", () =>
     withClient(async ({ bytes, scope, masters, nodes, process }) => {
       const content = sampleBytes(size);
       const layout = masters.layoutOf((await bytes.write(inPieces(content, 100_000), scope)).chunks);
@@ -71,7 +71,7 @@ describe("reading", () => {
       expect(process.clock.monotonicMs() - again, "no read waits for it again").toBeLessThan(100);
     }));
 
-  it("goes on when a node dies in the middle of a read", () =>
+  it("continues when a node crashes in the middle of a read", () =>
     withClient(async ({ bytes, scope, masters, nodes }) => {
       const content = sampleBytes(size);
       const layout = masters.layoutOf((await bytes.write(inPieces(content, 100_000), scope)).chunks);
@@ -83,7 +83,7 @@ describe("reading", () => {
       expect(Buffer.compare(Buffer.concat(parts), content)).toBe(0);
     }));
 
-  it("asks the masters again when all replicas it knew are gone", () =>
+  it("asks the masters for new locations when all known replicas are gone", () =>
     withClient(async ({ bytes, scope, masters, nodes }) => {
       const content = sampleBytes(1000);
       const written = await bytes.write(inPieces(content, 1000), scope);

@@ -19,7 +19,7 @@ import type { MasterClient } from "./master-client.ts";
 import { throwIfCancelled, retryTransientErrors } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
-/** The most data that is read ahead of the consumer. */
+/** The maximum amount of data that is read ahead of the consumer. */
 const readAheadBytesMax = 16 * 1024 * 1024;
 const chunksAheadMax = 8;
 /** How often the masters are asked for new locations after all known replicas of a chunk failed. */
@@ -35,9 +35,9 @@ export interface FileReaderOptions {
 /** A version of a file with the locations of its chunks. */
 export interface LocatedFile {
   readonly layout: GetFileLayoutResponse;
-  /** The user who reads. Later queries to the masters are made as the same user. */
+  /** The user who is reading the file. Later queries to the masters are made on behalf of this user. */
   readonly userId: bigint;
-  /** The visitor of a public link, if that is who reads. Later queries then use this principal instead of the user. */
+  /** Set if the reader is a visitor of a public link. Later queries then use this principal instead of `userId`. */
   readonly visitor?: Principal | undefined;
 }
 

@@ -115,7 +115,7 @@ describe("writing", () => {
     }),
   );
 
-  it("reports why there is no grant", () =>
+  it("passes on the masters' error when they refuse a grant", () =>
     withClient(async ({ bytes, scope, masters }) => {
       masters.grantError = new HoldfastError("noSpace", "full");
       await expect(bytes.write(inPieces(sampleBytes(10), 10), scope)).rejects.toMatchObject({ kind: "noSpace" });
@@ -185,7 +185,7 @@ describe("writing a small chunk", () => {
     }),
   );
 
-  it("finds the two nodes of four that answer, if one is dead and one hangs", () =>
+  it("succeeds with the two working nodes when one of four is offline and another hangs", () =>
     withClient(async (client) => {
       client.nodes.node(2).process.crash();
       client.hub.partition(["gateway"], ["node-3"]);

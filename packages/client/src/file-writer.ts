@@ -10,14 +10,14 @@ import type { OwnMachine } from "./local-replicas.ts";
 import { throwIfCancelled } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
-/** The most chunks of one file that are written at the same time. */
+/** The maximum number of chunks of one file that are written concurrently. */
 const chunksInFlightMax = 4;
 
 export interface WrittenBytes {
-  /** In file order. Each has its minimum of durable replicas. */
+  /** The chunks in file order. Each has the minimum number of durable replicas. */
   readonly chunks: readonly WrittenChunk[];
   readonly sizeBytes: number;
-  /** SHA-256 of the whole stream, unless the caller hashes it. */
+  /** The SHA-256 of the whole stream. See `isHashedByCaller` for the exception. */
   readonly sha256: Uint8Array;
 }
 
@@ -32,15 +32,17 @@ export interface FileWriterOptions {
    */
   readonly isHashedByCaller?: boolean;
   /**
-   * Reserves memory for a full chunk, so that the next one can be filled while it is being written. Returns the function
-   * that releases the memory, or undefined if there is none: the source is then not read until the chunk is written.
+   * Reserves memory for a full chunk, so that the next chunk can be filled while this one is being written. Returns a
+   * function that releases the memory. If no memory is available it returns undefined, and reading from the source
+   * pauses until the chunk has been written.
    */
   readonly tryReserve?: (bytes: number) => (() => void) | undefined;
 }
 
 /**
- * Writes a stream as chunks. Memory is limited to the chunks being written and the one being filled; the source is not
- * read faster than that. The caller has to commit the chunks. Errors: those of the source, of `ChunkWriter`, cancelled.
+ * Writes a stream as chunks, which the caller then has to commit. Only the chunks being written and the chunk being
+ * filled are held in memory, so a slow cluster slows down reading from the source. Errors: those of the source and of
+ * `ChunkWriter`, cancelled.
  */
 export async function writeBytes(
   options: FileWriterOptions,
@@ -107,8 +109,8 @@ class Upload {
   }
 
   /**
-   * Starts writing a chunk. The promise resolves when the write has ended, even if it failed; `#failure` then has the
-   * error.
+   * Starts writing a chunk. The promise resolves when the write has ended. It never rejects: an error is stored in
+   * `#failure` instead.
    */
   #startChunk(pieces: readonly Uint8Array[], release: (() => void) | undefined): Promise<void> {
     this.#sizeBytes += lengthOf(pieces);
@@ -153,7 +155,7 @@ class Upload {
   }
 }
 
-/** Copies a stream into buffers of the pool, and yields those of one chunk at a time. The last chunk may be shorter. */
+/** Copies a stream into pooled buffers and yields them one chunk at a time. The last chunk may be shorter. */
 async function* cutIntoChunks(
   source: AsyncIterable<Uint8Array>,
   chunkSizeBytes: number,

@@ -10,11 +10,10 @@ import { cancelledError } from "./request-scope.ts";
 export interface GrantedChunk {
   readonly chunkId: bigint;
   readonly places: readonly ChunkPlace[];
-  /** Replicas that must be durable; 0 from masters of earlier versions. */
+  /** The number of replicas that must be durable. Masters of earlier versions send 0. */
   readonly copiesMin: number;
   /**
-   * A time of the monotonic clock. A chunk that is taken before then can be written and committed before its grant
-   * expires.
+   * The last time, on the monotonic clock, at which a write can start and still be committed before the grant expires.
    */
   readonly usableUntilMs: number;
 }
@@ -23,7 +22,7 @@ export interface GrantPoolOptions {
   readonly masters: Pick<MasterClient, "execute">;
   readonly clock: Clock;
   readonly random: Random;
-  /** Name of the gateway or program that writes. */
+  /** The name of the gateway or client that writes the chunks. */
   readonly owner: string;
 }
 
@@ -31,7 +30,7 @@ export interface GrantPoolOptions {
 const avoidMs = 30_000;
 const batchCountMin = 4;
 const batchCountMax = 64;
-/** The most chunks that the masters grant or release with one command. */
+/** The maximum number of chunks that the masters grant or release with one command. */
 const commandChunksMax = 256;
 /**
  * The fraction of a grant's lifetime during which its chunks are handed out. The rest is left for writing and
@@ -91,8 +90,8 @@ export class GrantPool {
   }
 
   /**
-   * Tells the masters that these chunks will not be committed, so that their data is deleted. Does not wait; if the
-   * call fails, they are deleted when their grant expires.
+   * Tells the masters that these chunks will not be committed, so that their data can be deleted. It does not wait for
+   * an answer. If the call fails, the chunks are deleted when their grant expires.
    */
   release(chunkIds: readonly bigint[]): void {
     for (let start = 0; start < chunkIds.length; start += commandChunksMax) {
@@ -108,8 +107,8 @@ export class GrantPool {
   }
 
   /**
-   * Drops all unused grants, which the masters expire automatically. A batch that was already requested serves only the
-   * callers that are waiting.
+   * Drops all unused grants, which later expire on the masters. If a batch has already been requested, it is used only
+   * for the callers that are waiting now.
    */
   dropAll(): void {
     this.#free = [];
@@ -121,7 +120,10 @@ export class GrantPool {
     return (this.#avoidUntilMs.get(nodeId) ?? 0) > this.#options.clock.monotonicMs();
   }
 
-  /** Takes the oldest chunk among those with the fewest avoided nodes, and puts avoided nodes last. */
+  /**
+   * Takes the oldest of the free chunks that have the fewest avoided nodes, and moves those nodes to the end of its
+   * chain.
+   */
   #takeBest(): GrantedChunk | undefined {
     const avoidedCounts = this.#free.map(({ places }) => places.filter(({ nodeId }) => this.isAvoided(nodeId)).length);
     const [best] = this.#free.splice(avoidedCounts.indexOf(Math.min(...avoidedCounts)), 1);
@@ -144,7 +146,7 @@ export class GrantPool {
     void this.#fetchBatch();
   }
 
-  /** Never rejects; waiting callers get the error. */
+  /** Requests a batch of grants. It never rejects: the waiting callers receive the error instead. */
   async #fetchBatch(): Promise<void> {
     // Callers are waiting, so the last batch was too small.
     if (this.#waiters.length > 0) this.#batchCount = Math.min(batchCountMax, this.#batchCount * 2);
@@ -168,7 +170,7 @@ export class GrantPool {
     try {
       return await this.#ask({ count, avoidNodeIds });
     } catch (error) {
-      // Without the avoided nodes there are too few. A node that failed once is better than none.
+      // Too few nodes remain without the avoided ones, so ask again and accept nodes that failed recently.
       if (avoidNodeIds.length === 0 || !isHoldfastError(error, "unavailable", "noSpace")) throw error;
       return this.#ask({ count });
     }

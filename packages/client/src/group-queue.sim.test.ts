@@ -2,7 +2,7 @@ import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";
 import { GroupQueue } from "./group-queue.ts";
 
-/** Each sender sends its number of items, the next one a pause after the last is done. A group takes 20 ms. */
+/** Runs senders that each send their number of items, pausing after every answer. Each group takes 20 ms to run. */
 async function groupsOf(itemCounts: readonly number[], pauseMs = 1): Promise<{ sizes: number[]; tookMs: number }> {
   const world = createSimWorld(1);
   const ports = world.machine("gateway").startProcess();
@@ -22,7 +22,7 @@ async function groupsOf(itemCounts: readonly number[], pauseMs = 1): Promise<{ s
   return { sizes, tookMs: world.nowMs() };
 }
 
-it("a lone sender waits for nobody", async () => {
+it("a single sender never waits", async () => {
   expect(await groupsOf([3])).toEqual({ sizes: [1, 1, 1], tookMs: 3 * 21 });
 });
 
@@ -34,10 +34,10 @@ it("senders who pause for longer than a group takes stay in one group too", asyn
   expect((await groupsOf([1, 4, 4, 4], 30)).sizes).toEqual([1, 3, 3, 3, 3]);
 });
 
-it("a lone sender waits for nobody after a pause either", async () => {
+it("a single sender does not wait after a pause either", async () => {
   expect(await groupsOf([3], 30)).toEqual({ sizes: [1, 1, 1], tookMs: 3 * 50 });
 });
 
-it("a sender who does not come back is awaited only as long as the last group took", async () => {
+it("a group waits for a missing sender only as long as the previous group took", async () => {
   expect(await groupsOf([1, 1])).toEqual({ sizes: [1, 1], tookMs: 1 + 3 * 20 });
 });

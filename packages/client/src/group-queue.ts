@@ -12,6 +12,7 @@ export interface GroupQueuePorts {
 
 /** How long the next group waits for the current one, which may be stuck at an unresponsive node. */
 const waitMsMax = 200;
+/** The longest time for which a group waits for additional items. */
 const gatherMsMax = 50;
 /** A group with this many items starts without waiting for more, because larger groups save little. */
 const gatheredItemsMax = 32;
@@ -19,18 +20,19 @@ const gatheredItemsMax = 32;
 interface Lane<T> {
   readonly waiting: T[];
   waitingBytes: number;
-  /** How many items have been added since the first one. */
+  /** The number of items that have been added since the lane was created. */
   addedCount: number;
   onAdded?: () => void;
 }
 
 /**
- * Batches work in the manner of group commit. The first item for a key starts immediately, and the items that arrive
- * while it runs form the next group. A full group starts without waiting.
+ * Batches work in the same way as a database's group commit. The first item for a key starts immediately, and the items
+ * that arrive while it runs form the next group. A full group starts without waiting.
  *
- * Clients send their next file when the previous one is answered, so they would naturally split into two groups that
- * alternate. To merge them, a group waits for the senders of the previous group, at most as long as that group took. The
- * wait starts with the group's first item, because clients such as rclone make other requests between two files.
+ * Clients send their next file as soon as the previous one is answered, so they tend to split into two alternating
+ * groups. To merge these, a group waits for the senders of the previous group, but no longer than that group took to
+ * run. The wait starts when the group's first item arrives, because clients such as rclone make other requests between
+ * two files.
  */
 export class GroupQueue<T extends { readonly sizeBytes: number }> {
   readonly #ports: GroupQueuePorts;

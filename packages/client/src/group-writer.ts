@@ -16,7 +16,7 @@ import { GroupQueue, type GroupQueuePorts } from "./group-queue.ts";
 import type { CommandCase, CommandOptions, MasterClient } from "./master-client.ts";
 import { throwIfCancelled, cancelledError, type RequestScope } from "./request-scope.ts";
 
-/** The most commands that the masters accept in one group. */
+/** The maximum number of commands that the masters accept in one group. */
 const itemsMax = 128;
 const packBytesMax = 2 * 1024 * 1024;
 /** The largest file that is stored in a pack. For larger files, the overhead of a separate chunk is negligible. */
@@ -24,6 +24,7 @@ const packedFileBytesMax = 128 * 1024;
 
 /** A file counts as part of a series if it arrives within this time after the previous one was answered. */
 const seriesGapMsMax = 100;
+/** The maximum number of actors whose last answer is remembered. */
 const seriesCountMax = 1024;
 
 /** A command that may share a log entry with others. A file in such a command has no chunks of its own yet. */
@@ -44,14 +45,14 @@ interface Member {
 const noBytes = new Uint8Array(0);
 
 /**
- * Commits small files and folders efficiently. Those of one actor that arrive at the same time share one chunk (a pack)
- * and one log entry. Small files that arrive one after another are staged: their content goes into the log, and the
- * leader packs it later (ADR 62).
+ * Commits small files and folders efficiently. Commands that one actor sends at the same time share one chunk (a pack)
+ * and one log entry. Small files that arrive one after another are staged: their content is stored in the log, and the
+ * leader moves it to a pack later (ADR 62).
  */
 export class GroupWriter {
   readonly #options: GroupWriterOptions;
   readonly #queue: GroupQueue<Member>;
-  /** For each actor, when the last command that was not part of a group was answered. */
+  /** Maps each actor to the time at which its last ungrouped command was answered. */
   readonly #answeredAtMs = new Map<string, number>();
 
   constructor(options: GroupWriterOptions) {
@@ -65,8 +66,8 @@ export class GroupWriter {
   }
 
   /**
-   * Writes `content`, the bytes of a file that is not inline, and executes the command. Errors: those of
-   * `MasterClient.execute` and of `FileBytes.write`.
+   * Stores `content` and executes the command. Omit `content` for a folder or for a file with inline content. Errors:
+   * those of `MasterClient.execute` and of `FileBytes.write`.
    */
   async execute(
     command: SmallCommand,
@@ -102,7 +103,7 @@ export class GroupWriter {
       if (group.length === 1) await this.#commitAlone(first, chunk);
       else await this.#commit(dropCancelled(group), chunk, scope);
     } catch (error) {
-      // The masters ignore the release of a chunk that was committed after all.
+      // Releasing is safe even if the commit succeeded, because the masters never release a committed chunk.
       if (chunk !== undefined) this.#options.chunks.release([chunk]);
       for (const { answer } of group) answer.reject(error);
     } finally {
@@ -118,8 +119,8 @@ export class GroupWriter {
   }
 
   /**
-   * Sends the content inside the command. Returns false, without answering the member, if the masters require a chunk
-   * instead.
+   * Commits a file with its content inside the command. If the masters require a chunk instead, it returns false and
+   * leaves the request unanswered.
    */
   async #stage(member: Member): Promise<boolean> {
     const { command, content } = member;
@@ -148,7 +149,7 @@ export class GroupWriter {
     let offsetBytes = 0;
     for (const { command, content } of group) {
       if (command.case !== "commitFile") continue;
-      // A command that is sent again still has the fields of its earlier group.
+      // Set both fields, because a retried command still has the values from its earlier group.
       const isAlone = group.length === 1;
       command.value.chunks = isAlone ? [chunk] : [];
       command.value.extent = isAlone ? undefined : create(PackedExtentSchema, { offsetBytes, crc32: crc32(content) });

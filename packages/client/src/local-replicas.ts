@@ -86,8 +86,8 @@ export class LocalReplicas {
   }
 
   /**
-   * Returns the bytes, or undefined if they have to be asked from the node. `onLocated` is called when the
-   * node has answered. Errors: those of `LocateChunk`, cancelled.
+   * Reads a whole chunk from the local disk. Returns undefined if the caller has to request it from the node instead.
+   * `onLocated` is called when the node has returned the file's path. Errors: those of `LocateChunk`, cancelled.
    */
   async tryRead(wanted: WantedReplica, call: ReadCall, onLocated: () => void): Promise<UnverifiedBytes | undefined> {
     const { address, lengthBytes } = wanted;
@@ -100,7 +100,7 @@ export class LocalReplicas {
     return bytes;
   }
 
-  /** Returns undefined if the node is of a release that does not know the call. */
+  /** Asks the node for the path of a replica's file. Returns undefined if the node is too old to support this call. */
   async #locate(
     { address, clusterId, chunkId, generation }: ReplicaPlace,
     call: CallOptions,
@@ -110,7 +110,10 @@ export class LocalReplicas {
     return (await client.locateChunk(request, call).catch(ignoringKinds("precondition")))?.path;
   }
 
-  /** Returns undefined if the read is cancelled, stalls or fails, as it does for the files of another user. */
+  /**
+   * Reads a chunk file. Returns undefined if the read is cancelled, stalls or fails, for example because another
+   * operating system user owns the file.
+   */
   async #read(file: ChunkFile, signal: AbortSignal): Promise<UnverifiedBytes | undefined> {
     const { timers } = this.#options;
     if (signal.aborted) return undefined;
@@ -182,7 +185,7 @@ async function readFile(
   }
 }
 
-/** For a file that was only read, so that a failure loses nothing. */
+/** Closes a file without waiting. The file was only read, so a failure to close it loses no data. */
 function closeQuietly(file: DiskFile): void {
   file.close().catch(ignoreHoldfastError);
 }

@@ -16,7 +16,7 @@ import { describe, expect, it } from "vitest";
 import { createMasterClient } from "./master-client.ts";
 import type { MasterClient } from "./master-client.ts";
 
-/** A watch from this index gets no message, as from a master that is paused. */
+/** A watch that starts at this index receives no messages, which simulates a paused master. */
 const silentIndex = 99n;
 
 async function withMasters(
@@ -92,7 +92,7 @@ describe("MasterClient", () => {
       ]);
     }));
 
-  it("waits with a command until somebody leads again, for as long as proxies let a request wait", () =>
+  it("retries a command until there is a new leader, but stays within the timeouts of proxies", () =>
     withMasters(async ({ client, leader, executed, timers }) => {
       leader.name = "nobody";
       const waiting = client.execute(command, scope);
@@ -102,7 +102,7 @@ describe("MasterClient", () => {
       expect(executed).toHaveLength(1);
     }));
 
-  it("leaves a silent leader as soon as another one leads, and waits for one that is only slow", () =>
+  it("switches from an unresponsive leader as soon as a new one is elected, but waits for a slow leader", () =>
     withMasters(async ({ client, leader, executed, timers }) => {
       leader.delayMs = 4000;
       const waiting = client.execute(command, scope);
@@ -113,13 +113,13 @@ describe("MasterClient", () => {
       expect(executed.map(([name]) => name)).toEqual(["m2", "m1"]);
     }));
 
-  it("asks queries of the leader", () =>
+  it("sends queries to the leader", () =>
     withMasters(async ({ client }) => {
       const queries: ServiceClient<typeof QueryService> = client.queries;
       expect((await queries.getEntry(create(GetEntryRequestSchema, { entryId: 1n }))).index).toBe(8n);
     }));
 
-  it("watches, and asks another master after a break", () =>
+  it("streams changes, and switches to another master after the connection breaks", () =>
     withMasters(async ({ client }) => {
       for (const fromIndex of [4n, 5n]) {
         const seen: bigint[] = [];
@@ -131,7 +131,7 @@ describe("MasterClient", () => {
       }
     }));
 
-  it("ends a watch when another master turns out to lead", () =>
+  it("ends a watch when another master becomes the leader", () =>
     withMasters(async ({ client }) => {
       const seen: bigint[] = [];
       for await (const { index } of client.watch(4n, scope.signal)) {

@@ -28,22 +28,25 @@ import type { RequestScope } from "./request-scope.ts";
 export type CommandCase = Exclude<Command["command"], { case: undefined }>;
 
 export interface CommandOptions extends RequestScope {
-  /** "user:7", "gateway:gateway-1" or "setup". */
+  /** Identifies the sender in the log, for example "user:7", "gateway:gateway-1" or "setup". */
   readonly actor: string;
-  /** On whose behalf the command is executed. Absent if the gateway acts for itself. */
+  /** The account or link visitor on whose behalf the command runs. It is absent for the gateway's own commands. */
   readonly principal?: Principal;
   /** See `ExecuteRequest`. */
   readonly comparison?: ContentComparison;
 }
 
 /**
- * Sends requests to the leading master. If the leader changes or cannot be reached, they are repeated with the same
- * request id until a deadline; masters answer a repeated id with the first outcome.
+ * Sends requests to the leading master. If the leader changes or cannot be reached, a request is retried with the same
+ * id until its deadline. Retries are safe, because the masters answer a repeated id with the original outcome.
  */
 export interface MasterClient {
   /** Errors: those of the command, `cancelled`, and a retryable kind after the deadline. */
   execute(command: CommandCase, options: CommandOptions): Promise<ExecuteResponse>;
-  /** Whether the last answer to a file's commit said that files may be staged. */
+  /**
+   * Whether the masters currently accept staged files, according to the last answer to `execute` that included this
+   * flag. Only ungrouped commits can be staged, so the answers to `executeGroup` are not consulted.
+   */
   takesStaged(): boolean;
   /** Executes small commands as one log entry, and returns the answer or the refusal of each. Errors: see `execute`. */
   executeGroup(
@@ -60,11 +63,14 @@ export interface MasterClient {
   readonly fsck: ServiceClient<typeof FsckService>;
   readonly overview: ServiceClient<typeof OverviewService>;
   /**
-   * Streams changes after `fromIndex`. Ends when another master is known to lead, and throws when the connection breaks;
-   * the next call asks another master.
+   * Streams the changes after `fromIndex`. The stream ends when another master becomes the leader, and throws if the
+   * connection breaks. In both cases, the next call connects to a different master.
    */
   watch(fromIndex: bigint, signal: AbortSignal): AsyncIterable<WatchResponse>;
-  /** Streams an encrypted backup from the master that answered last. Errors: those of `BackupService`; it is not repeated. */
+  /**
+   * Streams an encrypted backup from the master that answered last. The call is not retried. Errors: those of
+   * `BackupService`.
+   */
   backup(recipient: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
@@ -149,17 +155,21 @@ function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {
 
 type UnaryCall = (request: Message, options?: CallOptions & Pick<RequestScope, "retryForMs">) => Promise<Message>;
 
+/** Creates a client that sends every call of a service to the leader. The service must have only unary methods. */
 function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, timeoutMs: number): ServiceClient<S> {
   const methods: Record<string, UnaryCall> = {};
   for (const { localName } of service.methods as readonly DescMethodUnary[]) {
-    methods[localName] = (request, options = {}) =>
-      caller.call(
-        service,
-        (client, call) =>
-          (client as unknown as Record<string, UnaryCall>)[localName]?.(request, call) ??
-          Promise.reject(new TypeError(localName)),
-        { ...options, timeoutMs: options.timeoutMs ?? options.retryForMs ?? timeoutMs },
-      );
+    methods[localName] = (request, options = {}) => {
+      const invoke = (client: object, call: CallOptions): Promise<Message> =>
+        must((client as Record<string, UnaryCall>)[localName], "a client has every method of its service")(
+          request,
+          call,
+        );
+      return caller.call(service, invoke, {
+        ...options,
+        timeoutMs: options.timeoutMs ?? options.retryForMs ?? timeoutMs,
+      });
+    };
   }
   // All methods of these services are unary, so the types match.
   return methods as unknown as ServiceClient<S>;

@@ -15,7 +15,7 @@ function start() {
   return { time, choice, firstOf };
 }
 
-test("a chunk is always read from the same local node, and the chunks are spread over these", () => {
+test("each chunk is always read from the same local node, and chunks are spread over all local nodes", () => {
   const { firstOf } = start();
   const firsts = (nodeIds: readonly number[]) => Array.from({ length: 300 }, (_, chunkId) => firstOf(chunkId, nodeIds));
   expect(firsts([4, 1, 2, 3])).toEqual(firsts([3, 2, 4, 1]));

@@ -1,7 +1,7 @@
 import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/content";
 import type { Clock } from "@holdfast/runtime";
 
-/** How long a node is asked last after a failed or unanswered read. */
+/** How long a node is ranked last after a read from it failed or was not answered in time. */
 const avoidanceMs = 5000;
 /** Weight of the newest measurement in a node's moving averages. */
 const averageWeight = 0.2;
@@ -17,7 +17,7 @@ interface NodeLoad {
   activeCount: number;
   /** The average duration of a complete read. */
   averageMs: number;
-  /** Time to the first byte. It distinguishes a node that hangs from one that has much to send. */
+  /** The average time to first byte. It distinguishes a node that hangs from a node that has a lot of data to send. */
   averageFirstByteMs: number;
   /** When the node last sent a first byte. */
   answeredAtMs: number;
@@ -25,11 +25,13 @@ interface NodeLoad {
 }
 
 export interface OngoingRead {
-  /** The first bytes have arrived. */
+  /** Records that the first bytes have arrived. */
   firstByte(): void;
-  /** No data has arrived in time and another replica was asked. The node is asked last until it answers. */
+  /** Records that no data arrived in time, so another replica was tried. The node is ranked last until it answers. */
   late(): void;
-  /** "givenUp": the reader stopped, which says nothing about the node. */
+  /**
+   * Records the end of the read. "givenUp" means that the reader cancelled it, which does not affect the node's rank.
+   */
   end(outcome: "read" | "failed" | "givenUp"): void;
 }
 
@@ -58,8 +60,9 @@ export class ReplicaChoice {
       const load = this.#loadOf(nodeId);
       const expectedMs = (load.activeCount + 1) * load.averageMs;
       if (load.avoidedUntilMs > nowMs) return avoidancePenaltyMs + expectedMs;
-      // A slow node is asked now and then, or its recovery would go unnoticed.
+      // Retry a slow node from time to time, because its recovery would otherwise go unnoticed.
       const isSlow = load.averageFirstByteMs > slowMs && nowMs - load.answeredAtMs < avoidanceMs;
+      // Negative costs sort before all remote nodes.
       return this.#isLocal(address) && !isSlow ? -1 - weightOf(chunkId, nodeId) : expectedMs;
     };
     return places

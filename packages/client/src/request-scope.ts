@@ -1,13 +1,13 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import type { Timer, Timers } from "@holdfast/runtime";
 
-/** Passed along with everything that is done for one request. */
+/** The context that is passed to every operation performed for one request. */
 export interface RequestScope {
   /** 32 random hex digits, sent with every call for this request. */
   readonly requestId: string;
-  /** Aborts when the caller does not want the result any more. */
+  /** Aborts when the caller no longer needs the result. */
   readonly signal: AbortSignal;
-  /** The lock tokens that the request presents. Every change that it makes carries them. */
+  /** The WebDAV lock tokens that the client sent. They are included in every command of the request. */
   readonly lockTokens?: readonly string[];
   /**
    * How long each step keeps retrying during an election, or while a node or the leader is unavailable. See
@@ -32,8 +32,8 @@ const retryPauseMs = 1000;
 const attemptsMs = 8000;
 
 /**
- * Retries an operation on nodes after `unavailable` or `tooBusy`, for up to the scope's `retryForMs`. Without that, it
- * makes one attempt.
+ * Retries an operation that fails with `unavailable` or `tooBusy` until the scope's `retryForMs` has passed. If
+ * `retryForMs` is not set, the operation runs only once.
  */
 export async function retryTransientErrors<T>(timers: Timers, scope: RequestScope, work: () => Promise<T>): Promise<T> {
   let isOver = false;
@@ -58,15 +58,18 @@ export function throwIfCancelled(scope: RequestScope): void {
   if (scope.signal.aborted) throw cancelledError();
 }
 
-/** The error of an aborted request. */
+/** Returns the error for a request that the caller has aborted. */
 export function cancelledError(): HoldfastError {
-  return new HoldfastError("cancelled", "The caller gave up; nothing became visible.");
+  return new HoldfastError("cancelled", "The request was cancelled.");
+}
+
+/** Returns the error for users when the nodes are overloaded. The node's own message is meant for administrators. */
+export function nodesBusyError(cause: HoldfastError): HoldfastError {
+  return new HoldfastError("tooBusy", phrase("The storage nodes are busy. Try again in a moment."), { cause });
 }
 
 /** Wraps an unexpected error as `internal`, because only HoldfastErrors may be sent to other processes. */
 export function toHoldfastError(thrown: unknown): HoldfastError {
   if (thrown instanceof HoldfastError) return thrown;
-  return new HoldfastError("internal", "Something went wrong inside the client library; nothing became visible.", {
-    cause: thrown,
-  });
+  return new HoldfastError("internal", "An unexpected error occurred while transferring data.", { cause: thrown });
 }

@@ -11,8 +11,9 @@ import type { RequestScope } from "./request-scope.ts";
 const askTimeoutMs = 2000;
 
 /**
- * Asks a file's nodes when they last verified its replicas, and sorts the nodes by name. A time of 0 means unknown. The
- * time for the whole file is known only if every online node answers. Errors: cancelled.
+ * Asks the nodes that store a file when they last verified its replicas, and returns the nodes sorted by name. As in
+ * the `FileReplicas` message, a time of 0 means unknown. The time for the whole file is known only if every online node
+ * answers. Errors: cancelled.
  */
 export async function addVerificationTimes(
   { network, clock }: { readonly network: Network; readonly clock: Clock },

@@ -1,16 +1,16 @@
-import { howToMakeRoom, isHoldfastError, masterReserveBytes, refused } from "@holdfast/base";
+import { howToMakeRoom, isHoldfastError, joinSentences, masterReserveBytes, phrase, refused } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { alignedInterval, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
-import type { Refusal } from "./domain/kernel/decision.ts";
+import { refuseVerbatim } from "./domain/kernel/refusals.ts";
 
 /** The disk is polled, because other programs can fill it without any notification. */
 const checkIntervalMs = 5000;
 
-const nearlyFull: Refusal = {
-  kind: "noSpace",
-  message: `The disk of the leading master is nearly full. Nothing was changed. ${howToMakeRoom}`,
-};
+const nearlyFull = refuseVerbatim(
+  "noSpace",
+  joinSentences(phrase("The disk of the leading master is nearly full. Nothing was changed."), howToMakeRoom),
+).error;
 
 export interface DiskGuardOptions {
   readonly disk: Disk;

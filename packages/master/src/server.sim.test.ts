@@ -88,7 +88,7 @@ describe("the master's own disk", () => {
     const room = disk.capacityBytes - disk.data.usedBytes();
     await cluster.world.settle(filler.write(new Uint8Array(room - (9 << 20)), 0), 60_000);
     await cluster.world.runFor(6000);
-    const refusal = { kind: "noSpace", message: expect.stringContaining("Emptying the trash") };
+    const refusal = { kind: "noSpace", message: expect.stringContaining("empty the trash") };
     expect(await cluster.execute(folder("new")).catch((error: unknown) => error)).toMatchObject(refusal);
     await cluster.execute({ case: "purgeEntry", value: create(PurgeEntrySchema, { entryId: old, userId }) });
     expect(cluster.masters.get(1)?.master.readiness()).toMatchObject({ isReady: false });

@@ -97,7 +97,7 @@ async function uploadUntilFull(client: EdgeClient, prefix: string): Promise<void
     const response = await client.put(`${prefix}-${number}`, randomBytes(fileBytes));
     if (response.status === 201) continue;
     expect(response.status).toBe(507);
-    expect(await response.text()).toContain("Emptying the trash");
+    expect(await response.text()).toContain("empty the trash");
     return;
   }
 }

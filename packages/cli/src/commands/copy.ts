@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { HoldfastError, must, unreadableReason, unreadableWords } from "@holdfast/base";
+import { englishOf, HoldfastError, must, unreadableReason, unreadableWords } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
@@ -48,7 +48,7 @@ export const cp = defineCommand({
       if (isFolder(entry) && !given.recursive)
         throw new UsageError(`${source} is a folder. Use -r to copy it with its contents.`);
       if (unreadableReason(entry.unreadable) === "lost") {
-        const message = `${source}: ${unreadableWords.lost.message}`;
+        const message = `${source}: ${englishOf(unreadableWords.lost.message)}`;
         if (given.source.length === 1) throw new HoldfastError("dataLoss", message);
         output.note(`skipped: ${message}`);
         lostCount++;

@@ -30,7 +30,7 @@ describe("node start", () => {
   it.each([
     [["--join", token], "--data DIR"],
     [["--data", ""], "--data DIR"],
-    [["--data", "/a", "--join", "hfj_nonsense"], "not copied as a whole"],
+    [["--data", "/a", "--join", "hfj_nonsense"], "incomplete or contains a typo"],
     [["--data", "/a", "--join", "secret-of-something-else"], "begins with hfj_"],
     [["--data", "/a", "--colour", "red"], "--colour"],
     [["--data", "/a", "extra"], "extra"],

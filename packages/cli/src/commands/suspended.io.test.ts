@@ -1,4 +1,4 @@
-import { linkSuspendedMessage } from "@holdfast/base";
+import { englishOf, linkSuspendedMessage } from "@holdfast/base";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { apiOf } from "../../../gateway/src/testing/calls.ts";
 import { ada, startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
@@ -41,7 +41,7 @@ test("after a restore without recovery records, access works only once it is con
   )();
 
   await vi.waitFor(() => expect(run(oldToken, "whoami")).rejects.toThrow("You were signed out"), { timeout: 30_000 });
-  expect(await (await download()).text()).toContain(linkSuspendedMessage);
+  expect(await (await download()).text()).toContain(englishOf(linkSuspendedMessage));
   const refused = await readByWebdav();
   expect([refused.status, await refused.text()]).toEqual([403, expect.stringContaining("holdfast suspended confirm")]);
   expect(await s3.send("GET", "/")).toMatchObject({ status: 403, text: expect.stringContaining("is suspended") });

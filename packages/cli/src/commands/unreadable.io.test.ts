@@ -73,7 +73,7 @@ test("a file whose nodes are all down is unavailable, not lost", async () => {
     const response = await other.get(entryId);
     expect([response.status, await response.json()]).toMatchObject([
       503,
-      { message: expect.stringContaining("no running node") },
+      { message: expect.stringContaining("temporarily unavailable") },
     ]);
   }, 30_000);
 });

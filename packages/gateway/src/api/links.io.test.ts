@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { Client } from "@connectrpc/connect";
-import { linkGoneMessage, must } from "@holdfast/base";
+import { englishOf, linkGoneMessage, must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { GetSealingKeysRequestSchema, GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/sign_in";
@@ -354,7 +354,7 @@ test("the masters refuse a visitor after the link has changed, even if a gateway
   await files.open({ id: fileId });
   await expect(files.replicas(fileId)).rejects.toMatchObject({ kind: "denied" });
   await links.updateLink({ linkId, password: "sesame" });
-  await expect(files.open({ id: fileId })).rejects.toMatchObject({ message: linkGoneMessage });
+  await expect(files.open({ id: fileId })).rejects.toMatchObject({ message: englishOf(linkGoneMessage) });
 });
 
 test("unknown, revoked, trashed and expired links look alike, and trashed and expired links can work again", async () => {
@@ -374,7 +374,7 @@ test("unknown, revoked, trashed and expired links look alike, and trashed and ex
     ]);
     seen.add(answers.map(({ status, json }) => `${status} ${(json["message"] as string | undefined) ?? ""}`).join("|"));
   }
-  expect([...seen]).toEqual([`404 ${`|404 ${linkGoneMessage}`.repeat(3)}`]);
+  expect([...seen]).toEqual([`404 ${`|404 ${englishOf(linkGoneMessage)}`.repeat(3)}`]);
   await drive.restoreEntry({ entryId: trashed.folderId });
   await links.updateLink({ linkId: expired.linkId, expiresAtMs: expiresAtMs + BigInt(dayMs) });
   expect([await visitorOf(trashed.link).status(), await visitorOf(expired.link).status()]).toEqual([200, 200]);

@@ -36,7 +36,7 @@ test("a file's replica list covers the running nodes, with the verification time
 
   for (const node of cluster.nodes.slice(1)) node.kill();
   await world.runFor(15_000);
-  expect(await textOf(late)).toBe("Unavailable: its nodes are not running");
+  expect(await textOf(late)).toBe("Unavailable: the nodes that store it are offline");
 
   // The restarted nodes have forgotten when they wrote the replicas, so only a scrub can supply a time.
   for (const node of cluster.nodes) node.start();

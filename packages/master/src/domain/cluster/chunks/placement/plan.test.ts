@@ -140,7 +140,8 @@ describe("planPlacement", () => {
         kind: "noSpace",
         message:
           "The cluster is full (node-2 is 95 % full, node-3 is 91 % full). Nothing was changed. " +
-          "Emptying the trash or deleting files permanently makes room; an administrator can free disk space or add a node.",
+          "To free up space, empty the trash or delete files permanently. An administrator can also free up disk space or add a node.",
+        phrase: expect.anything(),
       },
     });
     const dead = planPlacement(request([node(1), node(2, { liveness: "dead" }), node(3, { isWritable: false })]));

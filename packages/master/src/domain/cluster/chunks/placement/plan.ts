@@ -1,4 +1,14 @@
-import { assert, howToMakeRoom, ok, refused, type Result } from "@holdfast/base";
+import {
+  assert,
+  englishOf,
+  howToMakeRoom,
+  joinSentences,
+  ok,
+  phrase,
+  refused,
+  type Result,
+  type Phrase,
+} from "@holdfast/base";
 import type { PlacementNode } from "../../nodes/placement-nodes.ts";
 import { drawKey, mix } from "./draw.ts";
 import { leastOf, rankOf } from "./partner-order.ts";
@@ -20,6 +30,7 @@ export interface PlacementRequest {
 export interface PlacementRefusal {
   readonly kind: "noSpace" | "unavailable";
   readonly message: string;
+  readonly phrase?: Phrase;
 }
 
 /** Nodes that are fuller than this take no new replicas. */
@@ -174,8 +185,10 @@ function explainRefusal(request: PlacementRequest): PlacementRefusal {
   const more = obstacles.length > namedNodesMax ? `, and ${obstacles.length - namedNodesMax} more` : "";
   const nodes = obstacles.length === 0 ? "no other node has joined" : words.join(", ") + more;
   const isFull = usableCount + fullCount >= request.replicasMin;
-  if (isFull)
-    return { kind: "noSpace", message: `The cluster is full (${nodes}). Nothing was changed. ${howToMakeRoom}` };
+  if (isFull) {
+    const full = joinSentences(phrase("The cluster is full ({nodes}). Nothing was changed.", { nodes }), howToMakeRoom);
+    return { kind: "noSpace", message: englishOf(full), phrase: full };
+  }
   return {
     kind: "unavailable",
     message:
