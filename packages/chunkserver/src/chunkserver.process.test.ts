@@ -18,7 +18,7 @@ import { chunkFrames } from "./testing/chunk-frames.ts";
 
 const mebibyte = 1024 * 1024;
 
-/** A chunkserver in a process of its own; a fake leader in the test gives its orders. */
+/** A chunkserver in its own process. It receives its commands from a fake leader in the test. */
 interface Node {
   readonly name: string;
   readonly nodeId: number;
@@ -128,7 +128,7 @@ describe("the chunkserver process", () => {
     }
   });
 
-  it("lets no second process into its directory, and stops cleanly when asked", async () => {
+  it("locks its directory against a second process, and stops cleanly", async () => {
     const { process: child } = await startNode("a");
     const options = [
       "--name",

@@ -19,9 +19,9 @@ export interface ChunkserverConfig {
   readonly masterAddresses: readonly string[];
   /** Absolute path. No other node may use this directory. */
   readonly dataDirectory: string;
-  /** Absolute paths, one for each further disk. */
+  /** The absolute path of a data directory on each additional disk. */
   readonly moreDataDirectories: readonly string[];
-  /** Secret of a join token, or the cluster's join secret. Only needed for the first contact. */
+  /** The secret of a join token, or the cluster's join secret. It is needed only until the node has joined. */
   readonly joinCredential: string;
   /** The id of the only cluster that the node may join, or a prefix of it. If empty, any cluster is accepted. */
   readonly expectedClusterId: string;
@@ -43,7 +43,7 @@ export interface ChunkserverConfig {
 const mebibyte = 1024 * 1024;
 const openFilesShare = 1 / 32;
 
-/** Limits and intervals of a node; `main.ts` changes a few of them by settings. */
+/** The default limits and intervals of a node. The settings in `main.ts` override some of them. */
 export const chunkserverDefaults = {
   store: {
     capacityBytesMax: undefined,
@@ -96,8 +96,8 @@ export function scrubPolicyFor(periodMs: number): ScrubPolicy {
 }
 
 /**
- * How many files a node keeps open on each of its disks, if its process may open `openFilesMax`. A node takes a small
- * share, because the other nodes, the masters and the gateway's connections may be in the same process.
+ * Returns how many files a node keeps open on each disk if its process may open `openFilesMax` files. A node uses only
+ * a small share of the limit, because other nodes, the masters and the gateway may run in the same process.
  */
 export function keptFilesMaxFor(openFilesMax: number, diskCount: number): number {
   return Math.min(chunkserverDefaults.store.keptFilesMax, Math.floor((openFilesMax * openFilesShare) / diskCount));

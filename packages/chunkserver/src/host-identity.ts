@@ -1,6 +1,6 @@
 import type { HostIdentity } from "./ports.ts";
 
-/** The fields that we use of Node's `NetworkInterfaceInfo`. */
+/** The fields of Node's `NetworkInterfaceInfo` that this module uses. */
 export interface InterfaceAddress {
   readonly address: string;
   readonly mac: string;
@@ -13,8 +13,9 @@ export interface InterfaceAddress {
 export type NetworkInterfaces = Readonly<Record<string, readonly InterfaceAddress[] | undefined>>;
 
 /**
- * Picks the IP and MAC address that the admin page shows: those of the interface the node serves on. If it serves on a
- * wildcard or loopback address, the first external interface is taken, IPv4 first; loopback is the last resort.
+ * Chooses the IP and MAC address that the Admin pages show for this node, normally those of the interface that it
+ * listens on. If it listens on a wildcard or loopback address, the first external interface is used, preferring IPv4.
+ * Loopback is the last resort.
  */
 export function hostIdentityFrom(interfaces: NetworkInterfaces, listenHost: string): HostIdentity {
   const all = Object.values(interfaces).flatMap((infos) => infos ?? []);

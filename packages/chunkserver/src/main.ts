@@ -34,54 +34,54 @@ const settings = defineSettings({
   name: {
     type: "text",
     default: "",
-    help: "Name shown to people; empty = the one it had before, else one made from its identity.",
+    help: "The node's display name. By default, the node keeps its previous name or generates one from its identity.",
   },
   listen: {
     type: "text",
     default: "",
-    help: "host:port to serve on; port 0 takes a free one; empty = loopback when all masters are on it, else everywhere.",
+    help: "The host:port to listen on. Port 0 selects a free port. By default, the node listens on loopback if all masters do, and on all interfaces otherwise.",
   },
   advertise: {
     type: "text",
     default: "",
-    help: "host:port others reach this node at; empty = the one it listens on.",
+    help: "The host:port at which other machines reach this node. The default is the listen address.",
   },
   masters: {
     type: "list",
     default: [],
-    help: "host:port of every master, with commas; empty = as the join token says or the directory remembers.",
+    help: "The host:port of each master, separated by commas. By default, they are read from the join token or the data directory.",
   },
-  data: { type: "text", help: "Data directory of this node alone." },
+  data: { type: "text", help: "The node's data directory. No other node may use it." },
   moreData: {
     type: "list",
     default: [],
-    help: "Further directories of this node, one for each further disk, with commas.",
+    help: "Additional data directories, one for each additional disk, separated by commas.",
   },
   join: {
     type: "text",
     default: "",
     isSecret: true,
-    help: "Join token of the cluster; needed at the first start only.",
+    help: "A join token for the cluster. It is required only when the node starts for the first time.",
   },
   joinSecretFile: {
     type: "text",
     default: "",
-    help: "File with the cluster's join secret, for nodes beside their masters.",
+    help: "The file that contains the cluster's join secret, for nodes on the same machine as the masters.",
   },
   authority: {
     type: "text",
     default: "",
-    help: "File with the certificate of the cluster's authority, for nodes beside their masters: everything inside speaks TLS.",
+    help: "The file that contains the cluster's CA certificate, for nodes on the same machine as the masters. It enables TLS.",
   },
   trustedNetwork: {
     type: "boolean",
     default: false,
-    help: "Speak in the clear, because nobody else is on this network and this machine.",
+    help: "Allow unencrypted connections. Use this only if you trust everyone on this network and this machine.",
   },
   exitOnRefusal: {
     type: "boolean",
     default: false,
-    help: "End with the reason when the cluster refuses this node, instead of asking again.",
+    help: "Exit with an error if the cluster refuses this node, instead of retrying.",
   },
   healthPort: {
     type: "integer",
@@ -89,20 +89,20 @@ const settings = defineSettings({
     default: 0,
     min: 0,
     max: 65_535,
-    help: "Port of /healthz, /readyz and /metrics; 0 takes a free one.",
+    help: "The port for /healthz, /readyz and /metrics. Port 0 selects a free port.",
   },
   clusterId: {
     type: "text",
     default: "",
-    help: "Refuse any other cluster; empty = whichever welcomes it first.",
+    help: "The id of the only cluster that the node may join. By default, it joins the first cluster that accepts it.",
   },
-  zone: { type: "text", default: "", help: "Failure domain." },
-  rack: { type: "text", default: "", help: "Failure domain inside the zone." },
+  zone: { type: "text", default: "", help: "The node's failure domain, such as a building." },
+  rack: { type: "text", default: "", help: "The node's failure domain within its zone." },
   preset: {
     type: "choice",
     choices: presetChoices,
     default: "auto",
-    help: "demo and test keep trimmed replicas 10 minutes, production a day; auto = as the leader says.",
+    help: "Sets how long deleted replicas are kept: 10 minutes for demo and test, and one day for production. With auto, the leader decides.",
   },
   capacityBytes: {
     type: "integer",
@@ -110,7 +110,7 @@ const settings = defineSettings({
     default: 0,
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    help: "Bytes chunk files may use; 0 = what the file system has.",
+    help: "The maximum disk space for chunk files. With 0, only the file system limits it.",
   },
   scrubPeriodSeconds: {
     type: "integer",
@@ -118,13 +118,13 @@ const settings = defineSettings({
     default: chunkserverDefaults.scrub.periodMs / secondMs,
     min: 10,
     max: (365 * dayMs) / secondMs,
-    help: "Every replica is read and checked once in this time.",
+    help: "The period in which every replica is read and verified once.",
   },
   logLevel: {
     type: "choice",
     choices: ["debug", "info", "warn", "error"],
     default: "info",
-    help: "Lines below are dropped.",
+    help: "The lowest level of messages to log.",
   },
 });
 
@@ -164,7 +164,7 @@ async function readSecret(path: string): Promise<string> {
   }
 }
 
-/** Refusals that only a person can resolve; retrying does not help. */
+/** The refusals that only an administrator can resolve, so retrying is pointless. */
 const finalKinds = [
   "denied",
   "wrongCluster",
@@ -174,7 +174,7 @@ const finalKinds = [
   "nameTaken",
 ] as const;
 
-/** Exiting at once loses nothing: every acknowledged chunk is already on disk. */
+/** Exits immediately. No data is lost, because every acknowledged chunk is already on disk. */
 function exitRefused(error: HoldfastError): void {
   process.stderr.write(`holdfast-chunkserver was refused by the cluster: ${error.message}\n`);
   process.exit(1);
@@ -215,7 +215,7 @@ function configOf(
   };
 }
 
-/** The chunkserver. Without `--processes` the supervisor runs it in its own process. */
+/** The chunkserver program. Unless `--processes` is given, it runs inside the supervisor's process. */
 export const program = defineProgram({
   name: "holdfast-chunkserver",
   settings,

@@ -1,9 +1,11 @@
-/** Chooses the master to contact next: the leader if one was named, otherwise the next one in the list. */
+/**
+ * Chooses the master to contact next: the leader if a redirect has named it, and otherwise the next master in the list.
+ */
 export class MasterSelector {
   readonly #addresses: () => readonly string[];
   #next = 0;
   #namedLeader: string | undefined;
-  /** Redirects since the last welcome. Limits how often masters that name each other are asked without a pause. */
+  /** The number of redirects since the last welcome. It prevents a busy loop when masters redirect to each other. */
   #redirectCount = 0;
 
   constructor(addresses: () => readonly string[]) {
@@ -22,8 +24,8 @@ export class MasterSelector {
   }
 
   /**
-   * Records the leader that a master named; the address is empty if it knows none. Returns whether that leader may be
-   * contacted without a pause.
+   * Records a redirect. `leaderAddress` is empty if the master does not know the leader. Returns whether the leader may
+   * be contacted without a pause.
    */
   noteRedirect(leaderAddress: string): boolean {
     if (leaderAddress === "") return false;

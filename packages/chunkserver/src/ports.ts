@@ -31,6 +31,6 @@ export interface ChunkserverPorts {
   }) => Promise<void>;
   /** Called with the uuids of all nodes whose certificates are revoked. */
   readonly onNodesRefused?: (nodeUuids: readonly string[]) => void;
-  /** Called each time a leader refuses this node. The node keeps asking. */
+  /** Called each time a leader refuses this node. The node continues to retry. */
   readonly onRefused?: (error: HoldfastError) => void;
 }

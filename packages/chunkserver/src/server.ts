@@ -171,7 +171,7 @@ async function claimDirectories(
   return { directories, identity, term: await openHighestTerm(directories) };
 }
 
-/** The data about this process that every heartbeat repeats. */
+/** Collects the information about this process that is included in every heartbeat. */
 function senderOf(
   config: ChunkserverConfig,
   ports: ChunkserverPorts,
@@ -238,15 +238,18 @@ function reachableAddress(listenedAddress: string, ip: string): string {
   return joinAddress(ip, port);
 }
 
-/** The default address: loopback if all masters are on this machine, else all interfaces. */
+/**
+ * Returns the configured listen address. The default is loopback if all masters use loopback, and all interfaces
+ * otherwise.
+ */
 function listenAddressOf(config: ChunkserverConfig, masterAddresses: readonly string[]): string {
   if (config.listenAddress !== "") return config.listenAddress;
   return isOnLoopback({ masterAddresses }) ? "127.0.0.1:0" : "0.0.0.0:0";
 }
 
 /**
- * Returns a function that lists the masters: the configured and the stored ones at first, and later those that a leader
- * announced.
+ * Returns a function that lists the masters' addresses. It returns the configured and stored addresses until a leader
+ * announces the current list.
  */
 function mastersOf(config: ChunkserverConfig, identity: NodeIdentity): () => readonly string[] {
   const remembered = identity.masterAddresses;

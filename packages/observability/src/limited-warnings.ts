@@ -5,8 +5,8 @@ const periodMs = 60_000;
 const linesMax = 20;
 
 /**
- * Limits warnings that outsiders can trigger to 20 a minute, so that nobody can fill the disk with log lines. The next
- * line after that minute has the number of omitted ones (`omittedCount`).
+ * Limits warnings that outsiders can trigger to 20 a minute, so that an attacker cannot fill the disk with log lines.
+ * The first warning after that minute reports how many were skipped in `omittedCount`.
  */
 export function limitWarnings(logger: Logger, clock: Pick<Clock, "monotonicMs">): Logger["warn"] {
   let periodStartMs = Number.NEGATIVE_INFINITY;

@@ -2,8 +2,8 @@
 export type LogFields = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /**
- * Port for structured logs. `event` is a constant name ("raft.term_advanced"); data belongs into the fields. Use
- * `error` only if an administrator must act.
+ * The port for structured logging. `event` is a constant name, such as "raft.term_advanced", and variable data belongs
+ * in the fields. Use `error` only if an administrator must act.
  */
 export interface Logger {
   debug(event: string, fields?: LogFields): void;

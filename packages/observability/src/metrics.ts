@@ -25,7 +25,9 @@ export interface Metrics {
   counter(description: MetricDescription): Counter;
   gauge(description: MetricDescription): Gauge;
   histogram(description: MetricDescription, bounds: readonly number[]): Histogram;
-  /** Calls `update` before every `render`, for gauges that need not be set while nobody reads them. */
+  /**
+   * Registers `update` to run before every `render`. Use it for gauges that only need a value when they are scraped.
+   */
   beforeRender(update: () => void): void;
   /** Prometheus text format. */
   render(): string;

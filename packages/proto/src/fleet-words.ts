@@ -1,4 +1,4 @@
-/** The words by which the command line and the web app name the states of nodes and the kinds of drills. */
+/** The identifiers that the CLI and the web app use for the states of nodes and the kinds of drills. */
 import { DrillKind } from "./gen/holdfast/fleet/v1/fleet_pb.ts";
 import { Intent, Liveness } from "./gen/holdfast/model/v1/model_pb.ts";
 

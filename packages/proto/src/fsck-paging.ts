@@ -60,7 +60,10 @@ export async function listAllOrphans(
 
 type GivenUp = Pick<GiveUpResponse, "deletedFileCount" | "revertedFileCount" | "olderVersionCount" | "uploadCount">;
 
-/** Gives up unreadable versions and uploads, and returns the totals. An upload is identified by one of its chunks. */
+/**
+ * Tells the masters to discard these unreadable versions and uploads, and returns the totals. An upload is identified
+ * by one of its chunks.
+ */
 export async function giveUpAll(
   call: (request: { versionIds: bigint[] } | { uploadChunkIds: bigint[] }) => Promise<GiveUpResponse>,
   { versionIds, uploadChunkIds }: Readonly<Record<"versionIds" | "uploadChunkIds", readonly bigint[]>>,
@@ -80,7 +83,7 @@ export async function giveUpAll(
   return total;
 }
 
-/** Frees replicas, given by node id. Returns how many were freed. */
+/** Deletes orphaned replicas, which `byNode` groups by node id. Returns how many were deleted. */
 export async function freeAllOrphans(
   call: (request: { nodeId: number; orphans: Orphan[] }) => Promise<FreeOrphansResponse>,
   byNode: ReadonlyMap<number, readonly Orphan[]>,

@@ -9,7 +9,10 @@ import {
 } from "@bufbuild/protobuf";
 import { compile, HoldfastError, must } from "@holdfast/base";
 
-/** A message as plain data: no type names, safe integers for 64-bit ones, numbers for enums; oneofs stay `{ case, value }`. */
+/**
+ * The plain-data form of a protobuf message. It has no `$typeName`, and 64-bit integers and enums are numbers. A oneof
+ * keeps its `{ case, value }` form.
+ */
 export type PlainOf<T> = T extends bigint | number
   ? number
   : T extends Uint8Array
@@ -25,7 +28,10 @@ interface OneofCase {
   readonly value?: unknown;
 }
 
-/** The cases of a oneof of messages as one union: the fields of each, and its name as `kind`. */
+/**
+ * Converts a oneof of messages to a discriminated union. Each member has the fields of one case, and the case's name in
+ * `kind`.
+ */
 export type CasesOf<O extends OneofCase> = O extends { readonly case: infer C extends string; readonly value: infer V }
   ? { readonly kind: C } & PlainOf<V>
   : never;

@@ -42,7 +42,7 @@ test("a master that gives up at the end of its start releases its folder, and is
   const readLog = (): Promise<string> => readFile(path.join(runPath, "master-1.log"), "utf8").catch(() => "");
   await expect.poll(async () => crashes.length > 1 || (await readLog()).includes('"process.started"')).toBe(true);
   expect(crashes).toEqual([
-    { name: "master-1", reason: expect.stringContaining("cannot serve health"), isRestarted: true },
+    { name: "master-1", reason: expect.stringContaining("health endpoint cannot listen"), isRestarted: true },
   ]);
 
   await master.stop(10_000);

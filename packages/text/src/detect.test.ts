@@ -37,7 +37,7 @@ test.for<Encoding>(["utf-8", "utf-16le", "utf-16be", "utf-32le", "utf-32be"])("a
   expect(await decodeText(bytesOf("\ufeff山😀", encoding))).toBe("山😀");
 });
 
-test("ISO-2022-JP is told from ASCII with terminal colours", async () => {
+test("ISO-2022-JP is distinguished from ASCII with terminal colours", async () => {
   expect(await decodeText(bytesOf("\u001b$B;3ED\u001b(B", "utf-8"))).toBe("山田");
   expect(await detectEncoding(bytesOf("\u001b[31mred\u001b(B", "utf-8"))).toBe("utf-8");
 });
@@ -48,11 +48,11 @@ test("UTF-8 stays UTF-8 when it is cut off or has a broken character", async () 
   expect(await detectEncoding(bytes.with(3, 0xff))).toBe("utf-8");
 });
 
-test("letters after a long beginning in ASCII decide", async () => {
+test("detection uses the letters that follow a long ASCII prefix", async () => {
   expect(await detectEncoding(bytesOf("1;2\n".repeat(30_000) + russian, "windows-1251"))).toBe("windows-1251");
 });
 
-test("programs, zeros and noise are no text", async () => {
+test("executables, zeros and random bytes are not detected as text", async () => {
   const noise = Uint8Array.from({ length: 4096 }, (_, at) => Math.imul(at * at, 0x9e3779b1) >>> 24);
   for (const bytes of [Uint8Array.of(0x7f, 0x45, 0x4c, 0x46, 2, 1, 0, 0), new Uint8Array(64), noise])
     expect(await detectEncoding(bytes)).toBeUndefined();

@@ -3,7 +3,7 @@ import { createDecoder, type Encoding } from "./encodings.ts";
 /** The size of the sample that is examined. */
 const sampleBytes = 64 * 1024;
 
-/** UTF-32 comes first, because its mark begins like that of UTF-16. */
+/** UTF-32 comes first, because its byte order mark begins with that of UTF-16. */
 const byteOrderMarks: readonly (readonly [Encoding, readonly number[]])[] = [
   ["utf-32le", [0xff, 0xfe, 0, 0]],
   ["utf-32be", [0, 0, 0xfe, 0xff]],
@@ -12,7 +12,10 @@ const byteOrderMarks: readonly (readonly [Encoding, readonly number[]])[] = [
   ["utf-8", [0xef, 0xbb, 0xbf]],
 ];
 
-/** Maps jschardet's names to ours. Rare encodings are left out, because it would often choose them for short texts. */
+/**
+ * Maps jschardet's encoding names to Holdfast's. Rare encodings are omitted, because jschardet often chooses them
+ * wrongly for short texts.
+ */
 const guessable: Readonly<Record<string, Encoding>> = {
   "utf-16-le": "utf-16le",
   "utf-16-be": "utf-16be",
@@ -93,7 +96,10 @@ function hasJapaneseEscape(bytes: Uint8Array): boolean {
   return text.includes("\u001b$B") || text.includes("\u001b$@");
 }
 
-/** Whether at least 80 % of the non-ASCII characters are valid UTF-8. In other encodings, only a few are by chance. */
+/**
+ * Whether at least 80 % of the non-ASCII characters are valid UTF-8. In other encodings, only a few would be valid by
+ * chance.
+ */
 function isUtf8(bytes: Uint8Array): boolean {
   const text = createDecoder("utf-8").decode(bytes, { stream: true });
   // A U+FFFD that is stored in the file is not a decoding error. Its three bytes read as "ï¿½" in Windows-1252.

@@ -1,4 +1,4 @@
-/** The encodings that can be read, with their names for people. The keys are WHATWG labels, except for UTF-32. */
+/** The supported encodings with their display names. The keys are WHATWG labels, except for UTF-32. */
 export const encodingNames = {
   "utf-8": "UTF-8",
   "utf-16le": "UTF-16 LE",

@@ -16,16 +16,16 @@ import { pemBlock } from "./pem.ts";
 /** Lifetime of all certificates except the authority's. They are renewed after two thirds of it. */
 export const certificateLifetimeMs = 90 * dayMs;
 /**
- * All certificates are valid from 1970 on. A later start would protect from nothing, but it would stop the cluster if a
- * clock was wrong when the certificate was made.
+ * All certificates are valid from 1970 onwards. A later start date would add no security, but would stop the cluster if
+ * a clock was wrong when a certificate was issued.
  */
 const notBeforeMs = 0;
 /** The authority's certificate never expires: "no well-defined expiration date" in RFC 5280, 4.1.2.5. */
 const neverMs = Date.UTC(9999, 11, 31, 23, 59, 59);
 
 /**
- * Issues the certificates of one cluster. Only masters have its private key, because whoever has it can pretend to be
- * any process.
+ * Issues the certificates of one cluster. Only masters have its private key, because anyone who has the key can
+ * impersonate any process.
  */
 export interface CertificateAuthority {
   /** The authority's own certificate in PEM; not secret. */
@@ -58,8 +58,8 @@ export function isSoundAuthorityCertificate(text: string): boolean {
 }
 
 /**
- * Whether a private key belongs to a certificate (both in PEM). This makes a test signature, because a key file also
- * contains the public key, so comparing public keys would miss damage to the private part.
+ * Whether a private key belongs to a certificate (both in PEM). It checks this with a test signature. Comparing public
+ * keys would not detect damage to the private part, because a key file stores the public key separately.
  */
 export function isKeyOf(certificate: string, privateKey: string): boolean {
   try {
@@ -92,7 +92,7 @@ function issue(
   const proven = provenKey(request, identity);
   if (proven === undefined) {
     const message =
-      "The request's key is not of the kind that is used here, or is not proven by its signature. Nothing was done.";
+      "The key in the certificate request is of an unsupported type, or the request's signature is invalid. No certificate was issued.";
     throw new HoldfastError("invalidArgument", message);
   }
   return signCertificate(
@@ -112,6 +112,6 @@ function issue(
 
 function noAuthority(): HoldfastError {
   const message =
-    "The file of the cluster's authority holds no certificate and key of one. Nothing was changed. Restore it.";
+    "The cluster's certificate authority file does not contain a valid certificate and key. Nothing was changed. Restore the file from another master or a backup.";
   return new HoldfastError("precondition", message);
 }

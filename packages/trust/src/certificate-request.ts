@@ -14,8 +14,8 @@ export interface CertificateRequest {
 }
 
 /**
- * Creates a key and a certificate request for it. The private key (PEM, PKCS #8) is only written to this process's own
- * file.
+ * Creates a key pair and a certificate request for it. The private key (PKCS #8 in PEM) must never be sent to another
+ * process.
  */
 export function createCertificateRequest(identity: PeerIdentity): CertificateRequest & { readonly privateKey: string } {
   const keys = generateKeys();

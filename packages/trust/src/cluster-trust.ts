@@ -31,7 +31,7 @@ export class ClusterTrust implements NetworkSecurity {
     for (const listener of this.#listeners) listener();
   }
 
-  /** Replaces the list of refused nodes: uuid to reason. */
+  /** Replaces the list of refused nodes. `reasons` maps each node's uuid to the message that it receives. */
   refuse(reasons: ReadonlyMap<string, string>): void {
     this.#refusals = reasons;
   }

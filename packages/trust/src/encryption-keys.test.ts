@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { createAuthority } from "./authority.ts";
 import { deriveEncryptionKeys } from "./encryption-keys.ts";
 
-test("encryption keys follow from the cluster's secrets, and older ones stay after an authority came", () => {
+test("encryption keys are derived from the cluster's secrets, and older keys remain after an authority is added", () => {
   const authority = createAuthority("0123456789abcdef0123456789abcdef");
   const joinSecret = "the secret of this cluster, long enough";
   const [before] = deriveEncryptionKeys({ authority: "", joinSecret });

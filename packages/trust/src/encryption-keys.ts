@@ -4,9 +4,10 @@ import { pemBlock } from "./pem.ts";
 const keyBytes = 32;
 
 /**
- * Derives the keys with which gateways encrypt what must be readable later, such as the seeds of authenticator apps. They
- * are never in the log, and every master derives the same ones. The first one encrypts, the others only decrypt: a
- * cluster that got an authority later still reads what it encrypted before. Empty if there is no secret at all.
+ * Derives the keys that gateways use to encrypt secrets they need to read later, such as the seeds of authenticator
+ * apps. The keys are never stored in the log, and every master derives the same keys. The first key encrypts new data.
+ * The other keys only decrypt, so that older data stays readable after the cluster gets a new secret or an authority.
+ * The list is empty if the cluster has no secrets.
  */
 export function deriveEncryptionKeys(secrets: {
   /** The content of the file that `holdfast admin new-encryption-key` writes: one secret per line, newest first. */

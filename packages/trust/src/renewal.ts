@@ -11,7 +11,7 @@ const checkIntervalMs = 300_000;
 /** A certificate is renewed when this share of its lifetime is left. */
 const leftShareMin = 1 / 3;
 
-/** Wall-clock ms at which a certificate should be renewed. */
+/** Returns the wall-clock time, in ms, at which a certificate should be renewed. */
 export function renewalAtMs(certificate: string): number {
   return new X509Certificate(certificate).validToDate.getTime() - certificateLifetimeMs * leftShareMin;
 }

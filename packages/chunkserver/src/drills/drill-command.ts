@@ -4,7 +4,7 @@ import type { DrillOrder as WireDrillCommand } from "@holdfast/proto/master/v1/n
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { HeldChunk } from "../store/chunk-store.ts";
 
-/** Kinds of failure that can be injected. Documents and metrics use the same words. */
+/** The kinds of failure that a drill can inject. The documentation and the metrics use the same names. */
 export const drillKinds = ["stop", "partition", "slow", "corrupt"] as const;
 
 export type DrillName = (typeof drillKinds)[number];
@@ -14,9 +14,9 @@ export interface DrillCommand {
   readonly kind: DrillName;
   /** The time until the drill ends. It is a duration because the clocks of machines differ. */
   readonly remainingMs: number;
-  /** Only for "slow": added to every disk operation. */
+  /** The delay that a "slow" drill adds to every disk operation. */
   readonly delayMs: number;
-  /** Only for "corrupt": the replica to damage. */
+  /** The replica that a "corrupt" drill damages. */
   readonly chunk: HeldChunk | undefined;
 }
 

@@ -2,7 +2,10 @@ import { HoldfastError } from "@holdfast/base";
 import type { CallOptions } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 
-/** "stopped": calls fail at once, as if the process had died. "partitioned": calls hang, as if packets were lost. */
+/**
+ * In "stopped" mode, calls fail immediately, as if the process had crashed. In "partitioned" mode they hang, as if
+ * packets were being lost.
+ */
 export type GateMode = "open" | "stopped" | "partitioned";
 
 /** The ways in which a caller can end a call early. */
@@ -49,7 +52,7 @@ export class GatedCall {
   readonly #inner = new AbortController();
   readonly #rejects = new Set<(error: HoldfastError) => void>();
   readonly #deadline: Timer | undefined;
-  readonly #onCallerAbort = (): void => this.cut(new HoldfastError("cancelled", "The call was given up."));
+  readonly #onCallerAbort = (): void => this.cut(new HoldfastError("cancelled", "The call was cancelled."));
   #cutError: HoldfastError | undefined;
 
   constructor(
@@ -60,13 +63,13 @@ export class GatedCall {
     this.#gate = gate;
     this.#onEnd = onEnd;
     this.#callerSignal = signal;
-    const late = (): void => this.cut(new HoldfastError("deadline", "The call took longer than it may."));
+    const late = (): void => this.cut(new HoldfastError("deadline", "The call timed out."));
     this.#deadline = timeoutMs === undefined ? undefined : timers.after(timeoutMs, late);
     if (signal?.aborted === true) this.#onCallerAbort();
     else signal?.addEventListener("abort", this.#onCallerAbort, { once: true });
   }
 
-  /** Aborts when the call has ended. During a partition the other side learns of that only after the partition. */
+  /** Aborts when the call has ended. During a partition, this is delayed until the partition ends. */
   get signal(): AbortSignal {
     return this.#inner.signal;
   }
@@ -83,7 +86,7 @@ export class GatedCall {
     if (this.#gate.mode === "stopped") throw stoppedByDrill();
   }
 
-  /** Settles as `promise` does, or rejects as soon as the call is cut. */
+  /** Settles like `promise`, but rejects early if `cut` is called. */
   race<T>(promise: Promise<T>): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       if (this.#cutError !== undefined) reject(this.#cutError);
@@ -122,5 +125,5 @@ export class GatedCall {
 const callEnded = new HoldfastError("cancelled", "The call is over.");
 
 function stoppedByDrill(): HoldfastError {
-  return new HoldfastError("unavailable", "This node does not answer: a failure drill has stopped it.");
+  return new HoldfastError("unavailable", "This node is not responding because a failure drill has stopped it.");
 }

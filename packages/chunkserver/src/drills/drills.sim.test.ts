@@ -16,7 +16,7 @@ import { FleetInWorld, sendChunk } from "../testing/fleet-in-world.ts";
 import type { NodeInWorld } from "../testing/fleet-in-world.ts";
 
 const metrics = createMetrics();
-/** The scrubber rests, so that only the end of the drill can find the damage. */
+/** Pauses the scrubber, so that only the check at the end of the drill can find the damage. */
 const restingScrub = { ...chunkserverDefaults.scrub, idleMs: 3_600_000 };
 
 async function withNode(body: (fleet: FleetInWorld, node: NodeInWorld) => Promise<void>): Promise<void> {
@@ -86,7 +86,7 @@ function active(kind: string): string | undefined {
 }
 
 describe("a stop drill", () => {
-  it("makes the node fail its calls at once and report nothing, until the leader's poll says that it is over", () =>
+  it("fails all calls immediately and stops reports until the leader says that the drill has ended", () =>
     withNode(async (fleet, node) => {
       sendCommand(fleet, node, [{ kind: DrillKind.STOP }]);
       await untilOutcome(fleet, node, "unavailable");
@@ -102,7 +102,7 @@ describe("a stop drill", () => {
       await fleet.until(() => fleet.leader.reports.length > reportCount, 5000);
     }));
 
-  it("ends by the node's own clock when nobody says anything", () =>
+  it("ends by the node's own clock if the leader does not end it", () =>
     withNode(async (fleet, node) => {
       sendCommand(fleet, node, [{ kind: DrillKind.STOP, remainingMs: 7000 }]);
       await untilOutcome(fleet, node, "unavailable");
@@ -133,7 +133,7 @@ describe("a stop drill", () => {
 });
 
 describe("a partition drill", () => {
-  it("has callers wait instead of fail, and lets them through when it ends", () =>
+  it("makes callers wait instead of failing, and lets them continue when it ends", () =>
     withNode(async (fleet, node) => {
       sendCommand(fleet, node, [{ kind: DrillKind.PARTITION }]);
       await untilOutcome(fleet, node, "deadline");
@@ -148,7 +148,7 @@ describe("a partition drill", () => {
       await fleet.until(() => node.chunkserver.readiness().isReady, 10_000);
     }));
 
-  it("holds back a write on its way, which then ends as it should", () =>
+  it("delays a write in progress, which then completes normally", () =>
     withNode(async (fleet, node) => {
       const bytes = sampleBytes(2_000_000);
       let isCut = false;
@@ -190,7 +190,7 @@ describe("a slow drill", () => {
       await fleet.until(() => active("slow") === "1");
       await read();
       await fleet.until(() => (fleet.leader.reports.at(-1)?.latency?.readP95TenthMs ?? 0) >= 3000, 5000);
-      // A report is made as a second begins, so it covers nine.
+      // A report is created at the start of a second, so it covers nine full seconds.
       expect(Number(fleet.leader.reports.at(-1)?.latency?.readBytesPerSecond)).toBe(Math.round(2000 / 9));
       sendCommand(fleet, node, []);
       await fleet.until(() => active("slow") === "0");
@@ -228,7 +228,7 @@ describe("a corrupt drill", () => {
     }));
 });
 
-describe("a command to drill", () => {
+describe("a drill command", () => {
   it.each([
     ["another node", { nodeId: 77 }],
     ["a term that is over", { term: 0 }],

@@ -23,11 +23,17 @@ export interface DrillsOptions {
   readonly dataDirectories: readonly string[];
 }
 
-/** What a node needs in order to ask a master whether its drill has ended while the drill cuts it off. */
+/**
+ * The information that a node needs to ask the masters whether its drill has ended while the drill blocks its
+ * heartbeats.
+ */
 export interface DrillPoll {
   readonly masterAddresses: () => readonly string[];
   readonly nodeUuid: string;
 }
+
+/** Why a drill ended, as it appears in the log. */
+type EndReason = "ordered" | "time is over" | "process ends";
 
 interface RunningDrill {
   readonly command: DrillCommand;
@@ -40,9 +46,9 @@ const pollTimeoutMs = 900;
 const endedMax = 256;
 
 /**
- * Injects failures into this node on an administrator's command. The rest of the node uses `disk` and `network` of
- * this class and does not know about drills. A drill ends when its time is over, when the leader says so, or when
- * the process ends.
+ * Injects failures into this node when an administrator starts a drill. The rest of the node uses the `disk` and
+ * `network` wrappers of this class and is unaware of drills. A drill ends when its time is up, when the leader ends it,
+ * or when the process exits.
  */
 export class Drills {
   readonly disk: Disk;
@@ -105,11 +111,11 @@ export class Drills {
     if (kind === "corrupt" && command.chunk !== undefined) this.#corrupt(drillId, command.chunk);
   }
 
-  #endOthers(wanted: ReadonlySet<number>, reason: string): void {
+  #endOthers(wanted: ReadonlySet<number>, reason: EndReason): void {
     for (const drillId of [...this.#running.keys()]) if (!wanted.has(drillId)) this.#end(drillId, reason);
   }
 
-  #end(drillId: number, reason: string): void {
+  #end(drillId: number, reason: EndReason): void {
     const running = this.#running.get(drillId);
     if (running === undefined) return;
     running.timer.cancel();

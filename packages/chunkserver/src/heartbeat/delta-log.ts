@@ -22,13 +22,13 @@ interface Delta {
   isRepeated: boolean;
 }
 
-/** Further changes wait for the next report. */
+/** The maximum number of changes in one report. The remaining changes wait for the next report. */
 const deltasPerReportMax = 20_000;
 
 /**
- * Changes of the inventory that the leader may not know yet. Only the last change of each replica is kept. A change is
- * sent once per stream and forgotten when a later report has certainly arrived. A new stream sends all remaining
- * changes again, which is harmless: they describe the state of a replica.
+ * Tracks the inventory changes that the leader may not know about yet, keeping only the latest change of each replica.
+ * A change is sent once per stream, and is forgotten when its report is known to have arrived. A new stream resends all
+ * remaining changes, which is harmless because each one describes the current state of a replica.
  */
 export class DeltaLog implements InventoryListener {
   readonly #deltas = new Map<string, Delta>();

@@ -38,8 +38,8 @@ export class LeaderCommands {
   }
 
   /**
-   * Stores the identity that a leader gave this node, durably. Returns false if the leader's term is over. Errors:
-   * wrongCluster, those of the disk.
+   * Durably stores the identity that a leader has assigned to this node. Returns false if that leader has been deposed.
+   * Errors: wrongCluster, those of the disk.
    */
   async welcome(welcome: Welcome): Promise<boolean> {
     const { identity, term, sender, logger } = this.#options;
@@ -106,7 +106,7 @@ export class LeaderCommands {
         logger.warn("chunkserver.trim_refused", { ...key, nodeId, term: commandTerm, highestTerm: term.term });
         return;
       }
-      // Cancel a fetch of this replica first; it would bring the replica back after the removal.
+      // Cancel any fetch of this replica first, because it would bring the replica back after the removal.
       await replicator.cancel(key);
       await this.#trims.run(() => store.trim(key, commandTerm));
     } catch (error) {

@@ -15,11 +15,11 @@ import { reportToWire, type ReportSender } from "./report.ts";
 /** The first report of a stream and every tenth one carry digests. */
 const digestEveryReports = 10;
 const bucketsPerReportMax = 16;
-/** If a master has not read this many reports, the stream is closed. */
+/** The stream is closed when this many reports are waiting for the master to read them. */
 const waitingReportsMax = 5;
 /**
- * A report counts as received once this many later ones were sent on the same open stream. If it had been lost, the
- * stream would have broken by then; the digests would also show a difference.
+ * A report counts as received once this many later reports have been sent on the same stream. If it had been lost, the
+ * stream would have broken by then, and the bucket digests would also reveal the difference.
  */
 const confirmAfterReports = 15;
 
@@ -46,11 +46,11 @@ export interface ReportStreamOptions {
   readonly intervals: ReportIntervals;
   /** Returns the next report's sequence number, which increases across all streams of this process. */
   readonly nextSequence: () => number;
-  /** Is aborted to close the stream when the master is too slow to respond or to read. */
+  /** Aborting this closes the stream. It is used when the master is too slow to respond or to read reports. */
   readonly cancel: AbortController;
 }
 
-/** The reports of one heartbeat stream. They are sent at the start, at every interval, and soon after a change. */
+/** Sends the reports of one heartbeat stream: when the stream starts, at every interval, and soon after a change. */
 export class ReportStream {
   readonly requests = new AsyncQueue<HeartbeatRequest>();
   readonly #options: ReportStreamOptions;

@@ -66,7 +66,7 @@ describe("Reporter", () => {
       expect(new Set(fleet.leader.reports.map(({ nodeUuid }) => nodeUuid)).size).toBe(1);
     }));
 
-  it("follows a redirect, and finds the leader itself when nobody knows it", () =>
+  it("follows a redirect, and searches for the leader when no master knows it", () =>
     inEmptyFleet(async (fleet) => {
       for (const [name, redirectTo] of [
         ["master-2", "master-1:6000"],
@@ -86,7 +86,7 @@ describe("Reporter", () => {
       );
     }));
 
-  it("comes back after the leader was away", () =>
+  it("reconnects after the leader was offline", () =>
     inFleet(2, async (fleet, nodes) => {
       fleet.world.machine("master-1").processes()[0]?.crash();
       await fleet.until(() => nodes.every(({ chunkserver }) => !chunkserver.readiness().isReady));
@@ -95,7 +95,7 @@ describe("Reporter", () => {
       await fleet.until(() => nodes.every(({ chunkserver }) => chunkserver.readiness().isReady), 5000);
     }));
 
-  it("leaves a silent master and asks another", () =>
+  it("switches to another master when one does not respond", () =>
     inEmptyFleet(async (fleet) => {
       await fleet.startLeader();
       fleet.hub.partition(["node-1"], ["silent"]);
@@ -181,7 +181,7 @@ describe("Reporter", () => {
       await expect(fleet.startNode("node-1")).rejects.toMatchObject({ kind: "dataLoss" });
     }));
 
-  it("stops in the middle of everything", () =>
+  it("stops cleanly while work is in progress", () =>
     inFleet(2, async (fleet, nodes) => {
       const outcome = sendChunk(fleet.client, { chunkId: 1, bytes: sampleBytes(3_000_000), nodes }).catch(
         (error: unknown) => error,

@@ -15,7 +15,7 @@ import { ReportStream, type ReportIntervals, type ReportStreamOptions } from "./
 export interface ReporterIntervals extends ReportIntervals {
   /** Pauses between attempts when no master accepts this node. */
   readonly retryPauses: BackOff;
-  /** Pause after a refusal that only a person can resolve. */
+  /** The pause after a refusal that only an administrator can resolve. */
   readonly refusedDelayMs: number;
 }
 
@@ -28,7 +28,7 @@ export interface ReporterOptions extends Omit<ReportStreamOptions, "nextSequence
   readonly drills: Pick<Drills, "run" | "runningIds">;
   readonly scrubber: Pick<Scrubber, "progress" | "requestPass">;
   readonly intervals: ReporterIntervals;
-  /** Called with the time for which the leader wants trimmed replicas kept. */
+  /** Called when the leader announces how long trimmed replicas should be kept. */
   readonly onTrashRetention: (retentionMs: number) => void;
   /** Called each time a leader refuses this node. */
   readonly onRefused?: (error: HoldfastError) => void;

@@ -22,9 +22,9 @@ const ownNames = new Set([
 /** Matches the suffixes of spare copies and of unfinished writes. */
 const ownSuffixes = /(\.spare)?(\.new|\.tmp)?$/;
 
-/** What to do when `node.json` and its spare copy are both lost. */
+/** The advice for an administrator when both `node.json` and its spare copy are lost. */
 export const lostIdentityAdvice =
-  "Copy node.json from another disk of this node, or write it anew (docs/reference/formats/node-files.md). If other nodes hold every chunk, replace the node instead.";
+  "Copy node.json from another disk of this node, or recreate it (see docs/reference/formats/node-files.md in the Holdfast source code). If other nodes have a replica of every chunk, you can replace this node instead.";
 
 export interface FoundFile {
   readonly directory: string;
@@ -75,7 +75,10 @@ export class DataDirectories {
     await this.#writeAll(name, (path) => this.#spareCopies.write(path, content));
   }
 
-  /** Gives a valid file a spare copy wherever it lacks one. Errors: those of the disk if no directory can be read. */
+  /**
+   * Creates the spare copy of a valid file in each directory that lacks one. Errors: those of the disk if this fails in
+   * every directory.
+   */
   async protect(name: string): Promise<void> {
     await this.#writeAll(name, (path) => this.#spareCopies.protect(path));
   }
@@ -125,13 +128,13 @@ export class DataDirectories {
     if (foreign.length > 0) {
       throw new HoldfastError(
         "precondition",
-        `${directory} holds something that is not a chunkserver's (${foreign.slice(0, 3).join(", ")}). Nothing was changed. Choose an empty directory.`,
+        `${directory} contains files that do not belong to a storage node (${foreign.slice(0, 3).join(", ")}). Nothing was changed. Choose an empty directory.`,
       );
     }
     if (names.includes("chunks") && (await this.#list(`${directory}/chunks`)).length > 0) {
       throw new HoldfastError(
         "dataLoss",
-        `${directory} holds chunks but has no node.json, so it cannot be told whose they are. Nothing was changed. ${lostIdentityAdvice}`,
+        `${directory} contains chunks but no node.json, so Holdfast cannot tell which node they belong to. Nothing was changed. ${lostIdentityAdvice}`,
       );
     }
   }

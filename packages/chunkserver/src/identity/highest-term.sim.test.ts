@@ -26,7 +26,7 @@ function fill({ disk }: SimMachine): void {
   disk.foreignBytes = disk.capacityBytes;
 }
 
-test("a term is durable once it is observed, and a lower one is refused ever after", async () => {
+test("an observed term is durable, and lower terms are refused from then on", async () => {
   const node = await start(createSimWorld(1));
   expect(await node.world.settle(node.term.observe(7), 1000)).toBe(true);
   expect(await node.world.settle(node.term.observe(6), 1000)).toBe(false);
@@ -43,7 +43,7 @@ test("on a full disk a later term overwrites the earlier one in place", async ()
   expect((await startAnew(node)).term.term).toBe(10);
 });
 
-test("a term that a full disk refused is written at the next attempt, and obeyed only then", async () => {
+test("a term that could not be saved on a full disk is accepted only after a later attempt saves it", async () => {
   const node = await start(createSimWorld(3));
   fill(node.machine);
   const refusals = [node.term.observe(4), node.term.observe(4), node.term.observe(5)].map((asked) =>
@@ -61,7 +61,7 @@ test.each([
   ["a digit of the term", '"term":2', '"term":6'],
   ["its format", '"formatVersion":1', '"formatVersion":3'],
   ["a brace", "{", "["],
-])("a file with damage in %s shuts no leader out", async (_, sound, damaged) => {
+])("damage in %s of the file does not make the node reject leaders", async (_, sound, damaged) => {
   const node = await start(createSimWorld(4));
   await node.world.settle(node.term.observe(2), 1000);
   const directories = new DataDirectories(node.machine.startProcess().disk, ["/data"]);

@@ -10,8 +10,8 @@ const fileName = "term.json";
 const fileBytes = 64;
 
 /**
- * The highest Raft term that any master has shown this node, durable in `term.json`. Commands of a lower term come
- * from a deposed leader and are refused, also after a restart.
+ * The highest Raft term that this node has seen, stored durably in `term.json`. A command with a lower term comes from
+ * a deposed leader and is refused, even after a restart.
  */
 export class HighestTerm {
   readonly #directories: DataDirectories;
@@ -30,8 +30,8 @@ export class HighestTerm {
   }
 
   /**
-   * Records a term and waits until it is durable. Returns false if a higher one was seen before. Errors: those of
-   * the disk; the next call tries to write again.
+   * Records a term and waits until it is durable. Returns false if a higher term has already been seen. Errors: those
+   * of the disk, in which case the next call retries the write.
    */
   async observe(term: number): Promise<boolean> {
     this.#term = Math.max(this.#term, term);
@@ -50,9 +50,9 @@ export class HighestTerm {
 }
 
 /**
- * Reads the highest term of all directories; 0 if there is none. A damaged file counts as missing: the next heartbeat
- * brings the term back, whereas one that is too high would shut out every leader. Errors: those of the disk,
- * `invalidArgument` (written by a newer version).
+ * Reads the highest term stored in any data directory, or 0 if there is none. A damaged file is ignored, because the
+ * next heartbeat restores the term, whereas a corrupted term that is too high would make the node reject every leader.
+ * Errors: those of the disk, `invalidArgument` (written by a newer version).
  */
 export async function openHighestTerm(directories: DataDirectories): Promise<HighestTerm> {
   const terms = (await directories.read(fileName)).map(({ text }) => termFrom(text));

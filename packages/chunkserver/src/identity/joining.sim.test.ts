@@ -74,7 +74,7 @@ describe("joining", () => {
       await ready(fleet, node);
     }));
 
-  it("refuses the welcome of another cluster than it is meant for", () =>
+  it("refuses a welcome from a cluster other than the expected one", () =>
     inWorld(async (fleet) => {
       const refusals: string[] = [];
       const onRefused = ({ kind }: { readonly kind: string }): number => refusals.push(kind);
@@ -97,7 +97,7 @@ describe("joining", () => {
     }));
 
   it.each([
-    ["/data/holiday.jpg", "not a chunkserver's (holiday.jpg)"],
+    ["/data/holiday.jpg", "do not belong to a storage node (holiday.jpg)"],
     ["/data/chunks/00/00/0000000000000001.1", "no node.json"],
     ["/data/node.json", "cannot be read"],
   ])("refuses a directory with %s and leaves it as it is", (path, reason) =>
@@ -119,7 +119,7 @@ describe("joining", () => {
       expect(await read(fleet, "/data/node.json")).toBe(sound);
     }));
 
-  it("accepts an empty second directory, and refuses one of another node", () =>
+  it("accepts an empty second directory, but refuses a directory of another node", () =>
     inWorld(async (fleet) => {
       const first = await fleet.startNode("node-1");
       await ready(fleet, first);

@@ -28,7 +28,10 @@ interface SavedIdentity {
 
 const fileName = "node.json";
 
-/** A node's identity, stored in `node.json` (docs/reference/formats/node-files.md). It never changes cluster. */
+/**
+ * A node's identity, stored in `node.json` (docs/reference/formats/node-files.md). Once a node has joined a cluster, it
+ * cannot join another.
+ */
 export class NodeIdentity {
   /** Whether this start created the identity. */
   readonly isNew: boolean;
@@ -77,12 +80,12 @@ export class NodeIdentity {
 }
 
 /**
- * Repairs the identity in one directory from its spare copy. Returns whether it had to. Errors: invalidArgument (written
- * by a newer version), those of the disk.
+ * Repairs the identity file in one directory from its spare copy. Returns whether a repair was needed. Errors:
+ * invalidArgument (written by a newer version), those of the disk.
  */
 export function repairNodeIdentity(directories: DataDirectories, directory: string): Promise<boolean> {
   return directories.repair(directory, fileName, (found, spare) => {
-    const advice = ` If none ran here, ${directory}/${fileName} is damaged: delete it, and its spare copy takes its place.`;
+    const advice = ` If no newer version has run here, ${directory}/${fileName} is damaged: delete it, and it will be restored from its spare copy.`;
     refuseNewer(fileName, parseObject(found), advice);
     return spare;
   });
@@ -152,6 +155,6 @@ function assertCluster(ours: string, theirs: string): void {
   if (theirs.startsWith(ours)) return;
   throw new HoldfastError(
     "wrongCluster",
-    `This data directory belongs to cluster ${ours}, not ${theirs}. Nothing was changed. Use the right masters or another directory.`,
+    `This data directory belongs to cluster ${ours}, not ${theirs}. Nothing was changed. Connect to the masters of its own cluster, or use a different directory.`,
   );
 }

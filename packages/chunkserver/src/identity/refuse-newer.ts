@@ -3,7 +3,9 @@ import { HoldfastError } from "@holdfast/base";
 /** The newest format of a node's files, including chunk files, that this version can read. */
 const formatVersion = 1;
 
-/** Throws `invalidArgument` if a newer version of Holdfast has written the file. `advice` ends the message. */
+/**
+ * Throws `invalidArgument` if a newer version of Holdfast wrote the file. `advice` is appended to the error message.
+ */
 export function refuseNewer(
   fileName: string,
   content: Readonly<Record<string, unknown>> | undefined,
@@ -13,6 +15,6 @@ export function refuseNewer(
   if (typeof found !== "number" || found <= formatVersion) return;
   throw new HoldfastError(
     "invalidArgument",
-    `${fileName} was written by a newer version of Holdfast (layout ${found}; this one knows ${formatVersion}). Nothing was changed; start the newer version again.${advice}`,
+    `${fileName} was written by a newer version of Holdfast (format ${found}, but this version supports only format ${formatVersion}). Nothing was changed. Start the newer version again.${advice}`,
   );
 }

@@ -21,7 +21,7 @@ describe("LatencyMeter", () => {
     });
   });
 
-  it("takes the slowest 1 % of reads and writes together", () => {
+  it("computes the 99th percentile over both reads and writes", () => {
     const { meter } = meterAt();
     for (let count = 0; count < 99; count++) meter.noteRead(1);
     meter.noteWrite(500);
@@ -30,7 +30,7 @@ describe("LatencyMeter", () => {
     expect(meter.summary().p99Ms).toBeGreaterThan(499);
   });
 
-  it("counts the time in which the disks were busy once, also while an operation still runs", async () => {
+  it("counts overlapping disk operations once, including those still running", async () => {
     const { meter, advance } = meterAt();
     advance(44);
     await meter.whileBusy(() => meter.whileBusy(async () => advance(950)));
@@ -40,7 +40,7 @@ describe("LatencyMeter", () => {
     expect(meter.summary().busyShare).toBe(1900 / 9500);
   });
 
-  it("knows median and 95th percentile to within its buckets, also over several seconds", () => {
+  it("computes the median and 95th percentile to bucket precision across several seconds", () => {
     const { meter, advance } = meterAt();
     for (let index = 0; index < 100; index++) {
       meter.noteWrite(index < 90 ? 2 : 400);
@@ -55,7 +55,7 @@ describe("LatencyMeter", () => {
     expect(readP50Ms).toBe(readP95Ms);
   });
 
-  it("shows a steady rate as it is, at any moment of a second", () => {
+  it("reports a steady rate accurately at any point within a second", () => {
     const { meter, advance } = meterAt();
     advance(44);
     for (let step = 0; step < 120; step++) {
@@ -65,7 +65,7 @@ describe("LatencyMeter", () => {
     }
   });
 
-  it("forgets after ten seconds, also when nothing came since", () => {
+  it("forgets measurements after ten seconds, even without new requests", () => {
     const { meter, advance } = meterAt();
     meter.noteWrite(50);
     meter.addWrittenBytes(1000);

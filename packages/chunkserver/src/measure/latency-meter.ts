@@ -79,7 +79,7 @@ export class LatencyMeter {
     this.#currentWindow().readBytes += bytes;
   }
 
-  /** Counts the time of an operation of the disks as busy. Operations that overlap count once. */
+  /** Runs a disk operation and counts its duration as busy time. Overlapping operations are counted only once. */
   async whileBusy<T>(operation: () => Promise<T>): Promise<T> {
     this.#noteBusy(1);
     try {
@@ -102,7 +102,7 @@ export class LatencyMeter {
   summary(): LatencySummary {
     this.#noteBusy(0);
     const windows = this.#latestWindows(windowCount);
-    // The newest window has only begun.
+    // The newest window is incomplete, so count only the part of it that has elapsed.
     const coveredMs = windowMs * (windowCount - 1) + (this.#clock.monotonicMs() % windowMs);
     const writes = mergeHistograms(windows.map((window) => window.writes));
     const reads = mergeHistograms(windows.map((window) => window.reads));

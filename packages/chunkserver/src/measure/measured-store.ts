@@ -92,7 +92,7 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.readQuarantined(range);
   }
 
-  /** Counts as a read, because the caller goes on to read the file itself. The caller accounts for the bytes. */
+  /** Counts as a read, because the caller then reads the file directly. The caller records the number of bytes. */
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const beganMs = this.#clock.monotonicMs();
     const located = await this.#store.locate(key);

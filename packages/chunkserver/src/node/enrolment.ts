@@ -17,11 +17,11 @@ import type { ChunkserverPorts } from "../ports.ts";
 /** Where a node can get its certificate from. */
 export interface EnrolmentSources {
   readonly directories: readonly string[];
-  /** From the command line; undefined if none was given. */
+  /** The join token from the command line, if one was given. */
   readonly token: JoinToken | undefined;
-  /** Path of the authority's certificate, for nodes on the masters' machine. Empty: none. */
+  /** The path of the authority's certificate, for nodes on the same machine as the masters. It is empty otherwise. */
   readonly authorityFile: string;
-  /** The node may run without certificates. */
+  /** Whether the node may run without certificates. */
   readonly isTrustedNetwork: boolean;
   /** Secret of a join token, or the cluster's join secret. */
   readonly credential: string;
@@ -35,10 +35,10 @@ export interface Enrolment {
 }
 
 /**
- * Finds out which certificate authority this node trusts: that of its stored certificate, of the join token, or of
- * `authorityFile`. Returns undefined on a trusted network if there is none of these; the node then uses no
- * encryption. Errors: `denied` (the masters do not match the token), `unavailable`, `precondition` (no certificate
- * and no trusted network, or an unreadable file).
+ * Determines which certificate authority this node trusts, from its stored certificate, the join token or
+ * `authorityFile`, in that order. If there is none and the network is trusted, it returns undefined and the node runs
+ * without encryption. Errors: `denied` (the masters do not match the token), `unavailable`, `precondition` (no
+ * certificate and no trusted network, or an unreadable file).
  */
 export async function openEnrolment(sources: EnrolmentSources, ports: EnrolmentPorts): Promise<Enrolment | undefined> {
   const credentials = (await readCertificateFiles(sources.directories)) ?? (await authorityOf(sources));
@@ -72,7 +72,7 @@ export async function openEnrolment(sources: EnrolmentSources, ports: EnrolmentP
       stopRenewal = keepRenewed(trust, () => obtain(enroll), ports);
     },
     onNodesRefused: (nodeUuids) => {
-      const reason = "This node was removed from the cluster; its certificate counts no longer.";
+      const reason = "This node was removed from the cluster, so its certificate is no longer valid.";
       trust.refuse(new Map(nodeUuids.map((uuid) => [uuid, reason])));
     },
     stop: () => stopRenewal(),
@@ -90,15 +90,13 @@ async function authorityOf({ token, authorityFile }: EnrolmentSources): Promise<
   return { authority };
 }
 
-/**
- * Clusters on one machine had no certificates in early releases, so the message also explains how such a node gets one.
- */
+/** Early releases used no certificates on a single machine, so the message also explains how to upgrade such a node. */
 function noCertificate(): HoldfastError {
   return new HoldfastError(
     "precondition",
-    "This node has no certificate, and everything inside a cluster is encrypted, also on one machine. Nothing was changed. " +
-      "A new node needs a join token: --join TOKEN. One that joined on this machine before needs, once, the data folder of " +
-      "the cluster's npm start: holdfast node start --data ... --cluster-data FOLDER.",
+    "This node has no certificate, but all connections within a cluster are encrypted, even on a single machine. Nothing was changed. " +
+      "To add a new node, pass a join token with --join TOKEN. If the node has already joined a cluster on this machine, " +
+      "start it once with that cluster's data folder: holdfast node start --data ... --cluster-data FOLDER.",
   );
 }
 

@@ -36,7 +36,10 @@ async function read(fleet: FleetInWorld, { address }: NodeInWorld, chunkId: numb
   for await (const { data } of fleet.client.client(ChunkDataService, address).readChunk(request)) void data;
 }
 
-/** Virtual ms to fetch four chunks. `isRead`: a client reads from the source node all the time. */
+/**
+ * Returns the simulated time needed to fetch four chunks. With `isRead`, a client reads from the source node
+ * continuously.
+ */
 async function fetchMs({ isRead, slowness }: { isRead: boolean; slowness: number }): Promise<number> {
   let tookMs = 0;
   await inFleet(
@@ -65,13 +68,13 @@ async function fetchMs({ isRead, slowness }: { isRead: boolean; slowness: number
   return tookMs;
 }
 
-test("copying keeps its rate where nobody reads, or where readers do not notice", async () => {
+test("copying runs at full speed when there are no readers, or when it does not slow them down", async () => {
   const aloneMs = await fetchMs({ isRead: false, slowness: 1 });
   expect(aloneMs).toBeLessThan(3000);
   expect(await fetchMs({ isRead: true, slowness: 1 })).toBeLessThan(aloneMs * 1.5);
 });
 
-test("copying slows down at a source whose readers wait long", async () => {
+test("copying slows down when reads from the source node become slow", async () => {
   // The disk gets slow when copying begins, so reads take longer than before.
   const aloneMs = await fetchMs({ isRead: false, slowness: 200 });
   const besideReadersMs = await fetchMs({ isRead: true, slowness: 200 });

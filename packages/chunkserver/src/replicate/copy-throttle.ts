@@ -14,7 +14,7 @@ export interface CopyThrottleOptions {
 const checkIntervalMs = 500;
 const quietChecksMin = 4;
 
-/** Slows copying between nodes down while clients read or write here, so that they hardly notice it. */
+/** Slows down replication between nodes while clients are using this node, so that their requests stay fast. */
 export class CopyThrottle {
   readonly #options: CopyThrottleOptions;
   readonly #checks: OnDemandWork;

@@ -4,7 +4,7 @@ export interface ForegroundView {
   readonly isActive: boolean;
   /** Open streams of clients. */
   readonly streamCount: number;
-  /** 95th percentile of the time to the first byte in the last two seconds; 0 = no reads. */
+  /** The 95th percentile of the time to first byte in the last two seconds, or 0 if there were no reads. */
   readonly readP95Ms: number;
   /** The same percentile while no chunks were being copied; undefined until it has been measured. */
   readonly quietReadP95Ms: number | undefined;
@@ -18,13 +18,13 @@ export interface ThrottlePolicy {
   readonly crowdedShareMax: number;
   /** Copying slows down when reads take this many times longer than without copying. */
   readonly slowdownMax: number;
-  /** Reads faster than this never count as slow; at that scale they vary by chance. */
+  /** Reads faster than this never count as slow, because such short times are mostly noise. */
   readonly readMsIgnored: number;
 }
 
 /**
- * Computes which share of its rate copying may use next. It is halved when client reads are slow, raised by a
- * quarter when they are not, and doubled when there are no clients.
+ * Computes the fraction of its rate limit that copying may use next. The fraction is halved when client reads are slow,
+ * increased by a quarter when they are not, and doubled when there are no clients.
  */
 export function nextShare(share: number, view: ForegroundView, policy: ThrottlePolicy): number {
   if (!view.isActive) return Math.min(1, share * 2);
@@ -35,7 +35,7 @@ export function nextShare(share: number, view: ForegroundView, policy: ThrottleP
   return Math.min(shareMax, Math.max(policy.shareMin, wanted));
 }
 
-/** Moving average of the read latency without copying. A new value weighs one fifth. */
+/** Updates the moving average of the read latency without copying. The new measurement has a weight of 20 %. */
 export function nextQuietMs(quietMs: number | undefined, readP95Ms: number): number | undefined {
   if (readP95Ms === 0) return quietMs;
   return quietMs === undefined ? readP95Ms : quietMs * 0.8 + readP95Ms * 0.2;

@@ -4,7 +4,7 @@ import type { Clock, Timers } from "@holdfast/runtime";
 /** After an idle period, the bytes allowed for this much time may be sent in one burst. */
 const burstMs = 250;
 
-/** Delays bytes so that their rate stays below a limit. */
+/** Limits a transfer rate by making the caller wait. */
 export class RateLimiter {
   readonly #clock: Clock;
   readonly #timers: Timers;
@@ -16,7 +16,7 @@ export class RateLimiter {
     this.#timers = timers;
   }
 
-  /** Waits until the next `bytes` may be sent. `bytesPerSecond` 0 = no limit. Errors: cancelled. */
+  /** Waits until the next `bytes` may be sent. A `bytesPerSecond` of 0 means unlimited. Errors: cancelled. */
   async pass(bytes: number, bytesPerSecond: number, signal: AbortSignal): Promise<void> {
     if (bytesPerSecond <= 0) return;
     const nowMs = this.#clock.monotonicMs();

@@ -25,8 +25,8 @@ export interface ReplicateCommand {
 export function replicateCommandFromWire(wire: ReplicateChunk): ReplicateCommand {
   const chunk = { ...chunkKeyFromWire(wire), lengthBytes: wire.lengthBytes, sha256: wire.sha256 };
   checkNewChunk(chunk);
-  if (chunk.sha256.length !== sha256Bytes) throw invalid("a SHA-256 has 32 bytes");
+  if (chunk.sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
   const sources = wire.sources.slice(0, sourcesMax).map(({ nodeId, address }) => ({ nodeId, address }));
-  if (sources.length === 0) throw invalid("a command to fetch names at least one source");
+  if (sources.length === 0) throw invalid("a replicate command must have at least one source");
   return { chunk, sources, bytesPerSecondMax: safeInteger(wire.bytesPerSecondMax) };
 }

@@ -52,7 +52,7 @@ describe("a command to fetch a replica", () => {
       expect(third.chunkserver.status()).toMatchObject({ chunkCount: 1, activeWriteCount: 0 });
     }));
 
-  test("takes the next source when one has no replica, has died, or gives other bytes; other bytes are never kept", () =>
+  test("tries the next source if one lacks the replica, is offline or sends wrong data, which is never stored", () =>
     inFleet(3, async (fleet, nodes) => {
       const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes: bytes.map((byte) => byte ^ 1), nodes: [first] });

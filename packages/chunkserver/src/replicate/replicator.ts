@@ -13,13 +13,16 @@ import type { ReplicaSource, ReplicateCommand } from "./replicate-command.ts";
 import type { CopyThrottle } from "./copy-throttle.ts";
 
 export interface ReplicateLimits {
-  /** Replicas fetched at the same time. */
+  /** The maximum number of replicas that are fetched concurrently. */
   readonly pullsMax: number;
-  /** Further commands are dropped; the leader repeats them. */
+  /**
+   * The maximum number of queued and running fetches. Additional commands are dropped, and the leader repeats them
+   * later.
+   */
   readonly waitingMax: number;
   /** A source that sends nothing for this long is abandoned. */
   readonly stallMs: number;
-  /** Replicas that other nodes may fetch from here at the same time. */
+  /** The maximum number of replicas that other nodes may fetch from this node concurrently. */
   readonly sourceReadsMax: number;
   /** Rate limit for copying while clients use this node, if no command sets a lower one. */
   readonly bytesPerSecondMax: number;
@@ -33,7 +36,7 @@ export interface ReplicatorOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Is notified again when a requested replica turns out to exist already. */
+  /** Notified when a requested replica already exists, so that the replica is reported to the leader again. */
   readonly listener: InventoryListener;
   readonly clusterId: () => string;
   readonly throttle: CopyThrottle;
@@ -51,7 +54,7 @@ export interface FetchProgress {
 interface Pull extends FetchProgress {
   fetchedBytes: number;
   readonly stop: AbortController;
-  /** False while it waits in the queue. */
+  /** False while the fetch is waiting in the queue. */
   isRunning: boolean;
   ended: Promise<void>;
 }
@@ -152,7 +155,10 @@ export class Replicator {
         if (kind === "checksumMismatch") this.#options.onBadSource({ chunkId: chunk.chunkId, nodeId: source.nodeId });
       }
     }
-    throw new HoldfastError("unavailable", "No source could give the replica. It will be requested again.");
+    throw new HoldfastError(
+      "unavailable",
+      "The replica could not be fetched from any source. The leader will request it again.",
+    );
   }
 
   /**
@@ -165,7 +171,10 @@ export class Replicator {
     const info = await store.info(chunk);
     if (info === undefined || !(await store.verify(chunk)) || !store.has(chunk)) return false;
     if (!equalBytes(info.sha256, chunk.sha256))
-      throw new HoldfastError("precondition", "The replica that is here has other bytes. It was left as it is.");
+      throw new HoldfastError(
+        "precondition",
+        "This node already has the replica, but with different content. It was not changed.",
+      );
     listener.added(chunk);
     return true;
   }

@@ -19,7 +19,7 @@ const view = (changes: Partial<ScrubView>): ScrubView => ({
 });
 
 describe("a requested pass", () => {
-  it("takes the buckets that were verified before the request, however lately, and ends with the last", () => {
+  it("verifies every bucket that was last verified before the request, however recently, and then ends", () => {
     const begun = view({ verifiedAtMs: [9950, 9800, 9700, 9990], requestedAtMs: 9900 });
     expect(planScrub(begun, policy)).toEqual({ kind: "verify", bucket: 2 });
     expect(scrubProgress(begun, policy)).toMatchObject({ requestedPerMille: 500, verifiedPerMille: 1000 });
@@ -30,7 +30,7 @@ describe("a requested pass", () => {
 });
 
 describe("scrubProgress", () => {
-  it("does not count buckets that were never verified, too long ago, or by a clock that was ahead", () => {
+  it("does not count buckets that were never verified, were verified too long ago, or have a future timestamp", () => {
     const progress = scrubProgress(view({ verifiedAtMs: [0, 1000, 99_000, 9000] }), { periodMs: 5000 });
     expect(progress).toMatchObject({ verifiedPerMille: 250, oldestVerifiedAtMs: 0, requestedPerMille: 0 });
   });

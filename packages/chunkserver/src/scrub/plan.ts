@@ -1,11 +1,13 @@
 import { secondMs } from "@holdfast/base";
 
-/** Times are wall-clock ms, because they are stored over restarts. */
+/**
+ * The state from which the next scrub step is planned. Times are wall-clock times, because they must survive restarts.
+ */
 export interface ScrubView {
   readonly nowMs: number;
   /**
-   * For each of the 256 buckets, when its last complete verification began; 0 = never. Replicas that came later were
-   * verified as they were written.
+   * For each of the 256 buckets, the time at which its last complete verification began, or 0 if it was never verified.
+   * Replicas that were added later were verified when they were written.
    */
   readonly verifiedAtMs: readonly number[];
   readonly usedBytes: number;
@@ -24,13 +26,13 @@ export interface ScrubProgress {
   readonly requestedPerMille: number;
 }
 
-/** Minimum speed of a pass that an administrator asked for. */
+/** The minimum speed of a pass that an administrator has requested. */
 export const requestedBytesPerSecondMin = 32 * 1024 * 1024;
 
 export interface ScrubPolicy {
-  /** Time in which every replica is read once. */
+  /** The period in which every replica is read once. */
   readonly periodMs: number;
-  /** Minimum speed, also if `periodMs` would allow less. */
+  /** The minimum speed, which applies even if a lower speed would finish within `periodMs`. */
   readonly bytesPerSecondMin: number;
   /** Scrubbing pauses while there are this many client requests. */
   readonly foregroundCountMax: number;
@@ -47,7 +49,7 @@ export function pastOrNever(atMs: number, nowMs: number): number {
   return atMs > nowMs ? 0 : atMs;
 }
 
-/** A `delayMs` of Infinity means waiting until the node has a replica. */
+/** The scrubber's next action. A `delayMs` of Infinity means that it waits until the node has a replica. */
 export type ScrubStep =
   | { readonly kind: "wait"; readonly delayMs: number }
   | { readonly kind: "verify"; readonly bucket: number };
@@ -80,7 +82,7 @@ export function scrubProgress(
   };
 }
 
-/** Pause after verifying `verifiedBytes`, so that the speed fits the period. */
+/** Returns how long to pause after verifying `verifiedBytes`, so that a full pass takes about `periodMs`. */
 export function scrubRestMs(verifiedBytes: number, usedBytes: number, policy: ScrubPolicy): number {
   const bytesPerMs = Math.max(policy.bytesPerSecondMin / secondMs, usedBytes / policy.periodMs);
   return verifiedBytes / bytesPerMs;

@@ -1,13 +1,13 @@
 import type { Clock } from "@holdfast/runtime";
 import type { HeldChunk, InventoryListener } from "../store/chunk-store.ts";
 
-/** The number of remembered writes stays between this and twice this. */
+/** The size of each of the two maps of write times. When the newer map is full, the older map is discarded. */
 const rememberedMin = 16_384;
 
 /**
- * Remembers in memory when the most recent replicas were written, which is also when they were checked against their
- * SHA-256. For older replicas, the scrubber's time for their bucket applies. Inventory changes are forwarded to the
- * next listener.
+ * Remembers when the most recent replicas were written. A write verifies the SHA-256, so this is also their last
+ * verification time. For older replicas, the scrubber's time for their bucket applies. All inventory changes are
+ * forwarded to the next listener.
  */
 export class RecentWrites implements InventoryListener {
   readonly #clock: Clock;

@@ -20,8 +20,8 @@ export interface ScrubberOptions {
 }
 
 /**
- * Reads all replicas regularly to find damage, oldest verification first. It is slow, and pauses while clients are
- * active.
+ * Periodically reads all replicas to detect damage, starting with those that were verified longest ago. It reads
+ * slowly, and pauses while the node is busy with clients.
  */
 export class Scrubber {
   readonly #options: ScrubberOptions;
@@ -121,14 +121,17 @@ export class Scrubber {
 
   async #verifyBucket(bucket: number): Promise<void> {
     const { clock, timers, store, policy } = this.#options;
-    const hurried = { ...policy, bytesPerSecondMin: Math.max(policy.bytesPerSecondMin, requestedBytesPerSecondMin) };
+    const requestedPolicy = {
+      ...policy,
+      bytesPerSecondMin: Math.max(policy.bytesPerSecondMin, requestedBytesPerSecondMin),
+    };
     const requestedAtMs = this.#requestedAtMs;
     const startedAtMs = clock.wallMs();
     const chunks = store.listBucket(bucket);
     for (const chunk of chunks) {
       await this.#verify(chunk);
       this.#verifiedBytes.add(chunk.lengthBytes);
-      const pace = (this.#verifiedAtMs[bucket] ?? 0) < requestedAtMs ? hurried : policy;
+      const pace = (this.#verifiedAtMs[bucket] ?? 0) < requestedAtMs ? requestedPolicy : policy;
       await timers.sleep(scrubRestMs(chunk.lengthBytes, store.status().usedBytes, pace), this.#stopping.signal);
       // A pass was requested meanwhile, and replicas read before the request do not count towards it.
       if (this.#requestedAtMs > requestedAtMs) return;
@@ -165,7 +168,10 @@ export class Scrubber {
       this.#verifiedAtMs = times;
   }
 
-  /** Ignores a full disk: scrubbing must go on, and the progress file is only an optimisation. */
+  /**
+   * Saves the progress, ignoring a full disk. The progress file is only an optimisation, so scrubbing continues without
+   * it.
+   */
   async #saveIfThereIsSpace(): Promise<void> {
     const content = `${JSON.stringify({ formatVersion: 1, verifiedAtMs: this.#verifiedAtMs })}\n`;
     try {

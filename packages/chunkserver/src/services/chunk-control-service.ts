@@ -15,7 +15,7 @@ export interface ChunkControlServiceOptions {
   readonly node: () => NodeInfo;
 }
 
-/** Handlers of `ChunkControlService`: status questions and other small calls. */
+/** Creates the handlers of `ChunkControlService`, which reports the status of the node and of single replicas. */
 export function createChunkControlService(
   options: ChunkControlServiceOptions,
 ): ServiceHandlers<typeof ChunkControlService> {
@@ -23,6 +23,8 @@ export function createChunkControlService(
   return {
     async statChunk(request) {
       checkCluster(node().clusterId, request.clusterId);
+      // If the footer is damaged, the store logs that, reports it to the leader and quarantines the replica before it
+      // throws `dataLoss`. The replica is therefore no longer present.
       const info = await store.info(chunkKeyFromWire(request)).catch(ignoringKinds("dataLoss"));
       if (info === undefined) return create(StatChunkResponseSchema, { isPresent: false });
       const { lengthBytes, sha256, crc32 } = info;

@@ -81,7 +81,7 @@ describe("ChunkDataService", () => {
       { forward: { ...chunkserverDefaults.forward, ackDelayMs: 1000 } },
     ));
 
-  it("hashes again exactly the bytes that have crossed a network, also at the nodes behind", () =>
+  it("rehashes data only if it has crossed a network, including on later nodes of the chain", () =>
     inFleet(1, async (fleet, [remote]) => {
       // To these two nodes, every call seems to come from their own process.
       const near: NodeInWorld[] = [];
@@ -103,7 +103,7 @@ describe("ChunkDataService", () => {
       expect(await sendChunk(fleet.client, { ...wrong, chunkId: 2 })).toContain(`2 ${mismatch}`);
     }));
 
-  it("refuses another cluster, for writes, reads and questions", () =>
+  it("refuses writes, reads and status requests from another cluster", () =>
     inFleet(1, async ({ client }, nodes) => {
       const address = nodes[0]?.address ?? "";
       await expect(
@@ -152,7 +152,7 @@ describe("ChunkDataService", () => {
       expect(acks.sort()).toEqual(["1 durable", `2 ${unavailable}`, `3 ${unavailable}`]);
     }));
 
-  it("goes on when the middle node dies during the write", () =>
+  it("continues when the middle node crashes during the write", () =>
     inFleet(3, async ({ client, world }, nodes) => {
       const beforeFrame = async (offset: number): Promise<void> => {
         if (offset === mebibyte) world.machine("node-2").processes()[0]?.crash();
@@ -220,7 +220,7 @@ describe("ChunkDataService", () => {
       ).toMatchObject({ isPresent: false });
     }));
 
-  it("limits concurrent writes and answers tooBusy beyond", () =>
+  it("answers tooBusy when there are too many concurrent writes", () =>
     inFleet(
       1,
       async ({ client }, nodes) => {

@@ -16,7 +16,7 @@ import { checkCluster, chunkRangeFromWire } from "../wire/chunk-requests-from-wi
 
 export interface ChunkDataServiceOptions extends ChunkReceiverOptions {
   readonly metrics: Metrics;
-  /** For reads of other nodes that copy chunks. */
+  /** Serves the throttled reads of other nodes that are copying chunks from this node. */
   readonly backgroundReads: Pick<BackgroundReads, "read">;
 }
 

@@ -10,13 +10,13 @@ export interface ForwardLimits {
   /** Data that may be buffered for the next node. */
   readonly backlogBytesMax: number;
   /**
-   * How long the first wait for a slow next node may last. Each further wait may last half as long as the one before.
-   * When a wait times out, forwarding is abandoned.
+   * The timeout of the first wait for a slow next node. Each later wait gets half the time of the previous wait. When a
+   * wait times out, forwarding is abandoned.
    */
   readonly stallMs: number;
   /** The time allowed between the trailer and the last acknowledgement. */
   readonly ackTimeoutMs: number;
-  /** How long an acknowledgement waits for the others, so that they travel in one packet. */
+  /** How long an acknowledgement is held back so that it can share a packet with those of other nodes. */
   readonly ackDelayMs: number;
 }
 
@@ -25,7 +25,7 @@ export interface ChunkForwarderOptions {
   readonly timers: Timers;
   readonly limits: ForwardLimits;
   readonly header: WriteHeader;
-  /** The remaining nodes of the chain, the next one first; at least one. */
+  /** The remaining nodes of the chain, starting with the next node. The list must not be empty. */
   readonly targets: readonly ForwardTarget[];
   readonly requestId: string;
   /** Called exactly once for each target. */
@@ -33,9 +33,9 @@ export interface ChunkForwarderOptions {
 }
 
 /**
- * Forwards a write to the next node of the chain while its data arrives. A slow or dead next node cannot fail this
- * node's own write, and can delay it only briefly (see `stallMs`). That node and those after it are then reported as
- * not durable.
+ * Forwards a write to the next node of the chain while its data is still arriving. If the next node is slow or offline,
+ * the local write is delayed only briefly (see `stallMs`) and still succeeds. That node and all nodes after it are then
+ * reported as not durable.
  */
 export class ChunkForwarder {
   readonly #options: ChunkForwarderOptions;
@@ -76,9 +76,9 @@ export class ChunkForwarder {
     return this.#finished;
   }
 
-  /** Tells the nodes behind this one to drop the write. */
+  /** Tells the remaining nodes of the chain to discard the write. */
   abort(): void {
-    this.#abandon(new HoldfastError("cancelled", "The write was given up before its end."));
+    this.#abandon(new HoldfastError("cancelled", "The write was cancelled before it finished."));
   }
 
   async #run(): Promise<void> {
@@ -90,7 +90,7 @@ export class ChunkForwarder {
         .writeChunk(this.#frames, { signal: this.#cancel.signal, requestId, dataBytes: header.lengthBytes });
       for await (const ack of call) if (this.#unanswered.delete(ack.nodeId)) this.#options.onAck(ack);
       this.#failUnanswered(
-        new HoldfastError("unavailable", "The next node ended the write without an answer for this one."),
+        new HoldfastError("unavailable", "The next node ended the write without acknowledging this replica."),
       );
     } catch (error) {
       this.#failUnanswered(this.#abandonReason ?? toHoldfastError(error));
@@ -131,9 +131,9 @@ export class ChunkForwarder {
       };
     });
     this.#onRoom = undefined;
-    // Every wait halves the allowance, so that a node that is always a little slow is given up too.
+    // Halve the timeout after every wait, so that forwarding is also abandoned if a node is always slightly too slow.
     this.#stallMsLeft = Math.max(1, stallMs / 2);
-    if (!isInTime) this.#abandon(new HoldfastError("tooBusy", "The next node took the data too slowly."));
+    if (!isInTime) this.#abandon(new HoldfastError("tooBusy", "The next node accepted data too slowly."));
   }
 
   #abandon(reason: HoldfastError): void {

@@ -27,9 +27,9 @@ export interface ChunkReceiverOptions {
 }
 
 /**
- * Receives one write, stores it, and forwards it to the next node at the same time. `acks` gets the acknowledgement
- * of this node and those of the nodes behind it. If the local store fails and there are nodes behind, the write
- * continues for them and this node reports itself as not durable.
+ * Receives one chunk, and stores it while forwarding it to the next node of the chain. `acks` receives the
+ * acknowledgements of this node and of all later nodes. If the local write fails, the chunk is still forwarded, and
+ * this node reports its own replica as not durable.
  */
 export class ChunkReceiver {
   readonly #options: ChunkReceiverOptions;
@@ -72,12 +72,12 @@ export class ChunkReceiver {
       }
       const { frame } = request;
       if (frame.case === "trailer") return this.#takeTrailer(request, frame.value.sha256);
-      if (frame.case !== "data") throw invalid("after the header come data frames and then a trailer");
+      if (frame.case !== "data") throw invalid("only data frames and a trailer may follow the header");
       if (frame.value.length > frameBytesMax)
-        throw new HoldfastError("tooLarge", `A frame holds at most ${frameBytesMax} bytes. Nothing was stored.`);
+        throw new HoldfastError("tooLarge", `A frame can contain at most ${frameBytesMax} bytes. Nothing was stored.`);
       receivedBytes += frame.value.length;
       if (receivedBytes > chunk.lengthBytes)
-        throw new HoldfastError("tooLarge", "More bytes came than were announced. Nothing was stored.");
+        throw new HoldfastError("tooLarge", "The write sent more bytes than its header announced. Nothing was stored.");
       await this.#takeData(request, frame.value);
     }
     throw invalid("the stream ended before its trailer");
@@ -104,7 +104,7 @@ export class ChunkReceiver {
   }
 
   #takeTrailer(request: WriteChunkRequest, sha256: Uint8Array): Uint8Array {
-    if (sha256.length !== sha256Bytes) throw invalid("a SHA-256 has 32 bytes");
+    if (sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
     void this.#forwarder?.push(request);
     return sha256;
   }
@@ -127,7 +127,7 @@ export class ChunkReceiver {
     );
   }
 
-  /** Holds an acknowledgement back briefly, so that those of the whole chain travel in one packet. */
+  /** Holds an acknowledgement back briefly, so that all acknowledgements of the chain are sent in one packet. */
   #queueAck(ack: WriteChunkResponse): void {
     const { timers, forwardLimits } = this.#options;
     this.#pendingAcks.push(ack);
@@ -140,7 +140,10 @@ export class ChunkReceiver {
     for (const ack of this.#pendingAcks.splice(0)) this.#acks.push(ack);
   }
 
-  /** Runs a step of the local write. Its error fails the whole write only if there are no nodes behind this one. */
+  /**
+   * Runs a step of the local write. If this node is forwarding the chunk, a failure is only recorded so that the other
+   * nodes still receive their replicas. An invalid request always fails the whole write.
+   */
   async #runLocalStep(step: () => Promise<void>): Promise<void> {
     try {
       await step();

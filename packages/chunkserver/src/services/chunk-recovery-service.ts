@@ -25,7 +25,7 @@ import type { ChunkControlServiceOptions } from "./chunk-control-service.ts";
 
 const replicasPerMessageMax = 500;
 
-/** Handlers of `ChunkRecoveryService`. None of them removes anything. */
+/** Creates the handlers of `ChunkRecoveryService`. They never remove data. */
 export function createChunkRecoveryService({
   store,
   node,
@@ -33,7 +33,7 @@ export function createChunkRecoveryService({
   return {
     async listReplicas({ clusterId, bucket }) {
       checkCluster(node().clusterId, clusterId);
-      if (bucket >= bucketCount) throw new HoldfastError("invalidArgument", `There are ${bucketCount} buckets.`);
+      if (bucket >= bucketCount) throw new HoldfastError("invalidArgument", `The bucket must be below ${bucketCount}.`);
       return create(ListReplicasResponseSchema, { replicas: store.listBucket(bucket).map(heldChunkToWire) });
     },
 

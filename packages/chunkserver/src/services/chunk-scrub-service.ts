@@ -16,7 +16,9 @@ interface ChunkScrubServiceOptions {
   readonly writes: RecentWrites;
 }
 
-/** Handlers of `ChunkScrubService`. They answer with an age, because the clocks of machines differ. */
+/**
+ * Creates the handlers of `ChunkScrubService`. They return an age instead of a time, because machines' clocks differ.
+ */
 export function createChunkScrubService(options: ChunkScrubServiceOptions): ServiceHandlers<typeof ChunkScrubService> {
   const { clock, node, scrubber, writes } = options;
   return {

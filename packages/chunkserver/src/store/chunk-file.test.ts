@@ -11,7 +11,7 @@ const length = fc.oneof(
 );
 
 describe("the chunk file", () => {
-  it("has a size from which the chunk's length follows", () => {
+  it("has a size from which the chunk's length can be computed", () => {
     fc.assert(
       fc.property(length, (lengthBytes) => chunkLengthFromFileSize(chunkFileSizeBytes(lengthBytes)) === lengthBytes),
     );

@@ -65,7 +65,7 @@ export function encodeFooter(footer: ChunkFooter): Uint8Array {
   return bytes;
 }
 
-/** Decodes a footer. The refusal says in words what is wrong. */
+/** Decodes a footer, or returns a description of what is wrong with it. */
 export function decodeFooter(encoded: Uint8Array): Result<ChunkFooter, string> {
   if (encoded.length !== footerSizeBytes) return refused(`footer has ${encoded.length} bytes`);
   const bytes = Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length);
@@ -86,7 +86,7 @@ export function decodeFooter(encoded: Uint8Array): Result<ChunkFooter, string> {
   });
 }
 
-/** What the end of the file must match. */
+/** The values that the footer of a chunk file is expected to contain. */
 export interface TailExpectation extends ChunkKey {
   readonly lengthBytes: number;
   readonly clusterId: string;

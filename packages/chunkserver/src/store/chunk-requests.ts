@@ -4,12 +4,12 @@ import { chunkLengthBytesMax, generationMax, type ChunkRange, type HeldChunk } f
 /** Checks id, generation and length of a new chunk. Errors: invalidArgument. */
 export function checkNewChunk(chunk: HeldChunk): void {
   const { chunkId, generation, lengthBytes } = chunk;
-  if (!Number.isSafeInteger(chunkId) || chunkId < 1) throw invalid(`chunk id ${chunkId} is not one`);
+  if (!Number.isSafeInteger(chunkId) || chunkId < 1) throw invalid(`${chunkId} is not a valid chunk id`);
   if (!Number.isInteger(generation) || generation < 1 || generation > generationMax) {
     throw invalid(`generation ${generation} is out of range`);
   }
   if (!Number.isInteger(lengthBytes) || lengthBytes < 1 || lengthBytes > chunkLengthBytesMax) {
-    throw invalid(`a chunk has 1 to ${chunkLengthBytesMax} bytes, not ${lengthBytes}`);
+    throw invalid(`a chunk must have 1 to ${chunkLengthBytesMax} bytes, not ${lengthBytes}`);
   }
 }
 
@@ -21,11 +21,11 @@ export function checkRange(
   const startBytes = range.offsetBytes;
   const endBytes = range.lengthBytes === undefined ? chunkLengthBytes : startBytes + range.lengthBytes;
   if (startBytes < 0 || startBytes >= endBytes || endBytes > chunkLengthBytes) {
-    throw invalid(`bytes ${startBytes} to ${endBytes} are not within the chunk's ${chunkLengthBytes}`);
+    throw invalid(`bytes ${startBytes} to ${endBytes} are not within the chunk's ${chunkLengthBytes} bytes`);
   }
   return { startBytes, endBytes };
 }
 
 function invalid(what: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `The request cannot be right: ${what}. Nothing was done.`);
+  return new HoldfastError("invalidArgument", `The request is invalid: ${what}. Nothing was changed.`);
 }

@@ -168,7 +168,7 @@ export function describeChunkStore(
         expect(inventory.events).toEqual(["added 9.1"]);
       }));
 
-    it("lets two writers of the same chunk both succeed, and one of two that disagree", () =>
+    it("lets two concurrent writers of a chunk both succeed with equal data, but only one with different data", () =>
       run(async ({ store, inventory }) => {
         const bytes = sampleBytes(300_000);
         await Promise.all([writeChunk(store, 9, bytes), writeChunk(store, 9, bytes)]);

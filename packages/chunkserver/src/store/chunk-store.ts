@@ -13,7 +13,7 @@ export interface LocatedChunk extends HeldChunk {
   readonly path: string;
 }
 
-/** A range of a replica's bytes. `lengthBytes` undefined = to the end. */
+/** A byte range of a replica. If `lengthBytes` is undefined, the range extends to the end. */
 export interface ChunkRange extends ChunkKey {
   readonly offsetBytes: number;
   readonly lengthBytes: number | undefined;
@@ -22,11 +22,14 @@ export interface ChunkRange extends ChunkKey {
 /** A chunk that is about to be written. */
 export interface NewChunk extends HeldChunk {
   /**
-   * The number of replicas that a compaction writes, which entitles it to the disk's reserve. Absent or 0 for all other
-   * writes.
+   * Set only for a write by compaction, which may use the disk's reserve. It is the number of replicas that compaction
+   * writes. For all other writes it is absent or 0.
    */
   readonly reserveReplicaCount?: number;
-  /** The SHA-256 for `commit` was computed from the same memory that `append` receives, so it is not computed again. */
+  /**
+   * Whether the sender computed the SHA-256 from the same memory that `append` receives, so that the store can skip
+   * hashing.
+   */
   readonly isHashed?: boolean;
 }
 
@@ -40,7 +43,10 @@ export interface CheckedInfo extends ChunkInfo {
   readonly crc32: number;
 }
 
-/** "full": no new chunks until there is space. "failed": a sync failed; no new chunks until the disk is replaced. */
+/**
+ * A "full" disk accepts no new chunks until space is freed. A "failed" disk had an I/O error, and accepts no new chunks
+ * until the node restarts.
+ */
 export type DiskState = "ok" | "full" | "failed";
 
 export interface DiskStatus {
@@ -49,7 +55,7 @@ export interface DiskStatus {
   /** See `DiskSpace`; empty if the disk could not be opened. */
   readonly fileSystemId: string;
   readonly state: DiskState;
-  /** Used and free bytes of the whole file system; 0 if the configured capacity allows less. */
+  /** The size of the whole file system, or 0 if the configured capacity is the lower limit. */
   readonly sizeBytes: number;
   /** Sum of used, waiting and free bytes. */
   readonly capacityBytes: number;
@@ -102,8 +108,9 @@ export interface ChunkWrite {
 }
 
 /**
- * Port to the replicas on a node. Replicas are immutable; writing the same replica again succeeds. Only `trim` removes a replica,
- * and it may only be called for a committed TrimOrdered event. Damaged replicas are moved to quarantine, never deleted.
+ * The port through which a node accesses its replicas. Replicas are immutable, and writing an identical replica again
+ * succeeds. Only `trim` removes a replica, and it may be called only for a committed TrimOrdered event. Damaged
+ * replicas are moved to quarantine instead of being deleted.
  */
 export interface ChunkStore {
   /**
@@ -133,13 +140,13 @@ export interface ChunkStore {
   /** Returns whether the inventory has the replica, without accessing the disk. */
   has(key: ChunkKey): boolean;
   /**
-   * Reads and verifies a whole replica. Returns false if it was damaged and moved to quarantine, true also if there is
-   * no such replica.
+   * Reads and verifies a whole replica. Returns false if it was damaged and has been moved to quarantine. Returns true
+   * if it is intact or does not exist.
    */
   verify(key: ChunkKey): Promise<boolean>;
   /**
-   * Moves a replica to the trash durably. Succeeds also if there is no such replica. `term` becomes part of the file
-   * name. Errors: diskFailed.
+   * Durably moves a replica to the trash. It also succeeds if the replica does not exist. `term` becomes part of the
+   * file name. Errors: diskFailed.
    */
   trim(key: ChunkKey, term: number): Promise<void>;
   /** The trimmed replicas that are not deleted yet, in any order. */

@@ -6,7 +6,7 @@ import { sampleBytes, writeChunk } from "./chunk-store.contract.ts";
 const mebibyte = 1024 * 1024;
 
 describe("replicas in the trash", () => {
-  it("can be restored after a restart unless they are damaged, and then outlast their time in the trash", async () => {
+  it("can be restored after a restart unless they are damaged, and are then no longer deleted", async () => {
     const world = createSimWorld("restore");
     const settle = <T>(promise: Promise<T>) => world.settle(promise, 1000);
     const before = await openStoreInWorld(world, { trashRetentionMs: 60_000 });
@@ -46,7 +46,7 @@ describe("replicas in the trash", () => {
     expect(store.status().waitingBytes).toBe(0);
   });
 
-  it("stay as long as the leader says, also those that are there already", async () => {
+  it("are kept for the period that the leader announces, even if they were trimmed earlier", async () => {
     const world = createSimWorld("ordered");
     let retentionMs = 60_000;
     const { store } = await openStoreInWorld(

@@ -26,12 +26,12 @@ interface TrashedReplica {
 }
 
 /** The number of files whose sizes are read concurrently at startup. */
-const statsMax = 64;
+const concurrentStatsMax = 64;
 const sweepsPerRetention = 10;
 
 /**
- * Replicas that a master told the node to delete. They are kept for a while in case the command was a mistake. When the disk
- * needs space, the oldest are deleted earlier.
+ * Holds the replicas that a master has told this node to delete. They are kept for a while in case the command was a
+ * mistake. When the disk needs space, the oldest replicas are deleted early.
  */
 export class ChunkTrash {
   readonly #options: ChunkTrashOptions;
@@ -55,8 +55,8 @@ export class ChunkTrash {
   async start(): Promise<void> {
     const { disk, folder, timers, retentionMs } = this.#options;
     const names = await disk.list(folder);
-    for (let at = 0; at < names.length; at += statsMax) {
-      const batch = names.slice(at, at + statsMax);
+    for (let at = 0; at < names.length; at += concurrentStatsMax) {
+      const batch = names.slice(at, at + concurrentStatsMax);
       const stats = await Promise.all(batch.map((name) => disk.stat(`${folder}/${name}`)));
       for (const [position, name] of batch.entries()) this.add(name, stats[position]?.sizeBytes ?? 0);
     }
@@ -83,14 +83,14 @@ export class ChunkTrash {
     this.#waitingBytes += sizeBytes;
   }
 
-  /** The replicas that `restore` can try. */
+  /** Lists the replicas that can be passed to `restore`. */
   list(): readonly HeldChunk[] {
     return Array.from(this.#restorable.values()).flatMap(({ chunk }) => chunk ?? []);
   }
 
   /**
-   * Offers a replica's file to `moveOut`, which returns whether it moved the file out of the trash. Nothing is deleted
-   * meanwhile. Errors: those of `moveOut`.
+   * Calls `moveOut` with the file of a trashed replica. `moveOut` returns whether it moved the file out of the trash.
+   * No files are deleted while it runs. Errors: those of `moveOut`.
    */
   restore(key: ChunkKey, moveOut: (path: string, chunk: HeldChunk) => Promise<boolean>): Promise<void> {
     return this.#lock.run(async () => {
@@ -108,8 +108,8 @@ export class ChunkTrash {
   }
 
   /**
-   * Deletes replicas whose time is over. Never rejects: files that cannot be deleted are logged and stay until the
-   * next start.
+   * Deletes the replicas whose retention period has expired. It never rejects: a file that cannot be deleted is logged
+   * and remains until the next start.
    */
   async sweep(): Promise<void> {
     const { clock, retentionMs } = this.#options;

@@ -3,7 +3,7 @@ import type { Disk, Timers } from "@holdfast/runtime";
 export interface DirectorySyncerOptions {
   readonly disk: Disk;
   readonly timers: Timers;
-  /** How long a request waits for others in the same folder; 0 = no wait. Read for each batch. */
+  /** Returns how long a sync waits for other requests for the same folder. With 0, it starts immediately. */
   readonly batchDelayMs: () => number;
 }
 

@@ -8,12 +8,13 @@ import { isLowOnSpace, reserveBytesOf, trashExcessBytes } from "./disk-room.ts";
 /** New chunks are refused above this share of the configured capacity. */
 const fullShare = 0.95;
 /**
- * Admitted writes may still use this share of the reserve, because other nodes on the same disk may have admitted
- * writes at the same moment.
+ * The fraction of the reserve that admitted writes may still use, because other nodes on the same disk may have
+ * admitted writes at the same moment.
  */
 const reserveShareForWrites = 0.25;
 /**
- * Assumed maximum of other nodes on the same disk. Chunks are spread evenly, so each writes about as much as this one.
+ * The assumed maximum number of other nodes on the same disk. Chunks are spread evenly, so each of them writes about as
+ * much as this node.
  */
 const othersOnDiskMax = 8;
 
@@ -23,7 +24,7 @@ export interface DiskHealthOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly dataDirectory: string;
-  /** Configured limit for chunk files; undefined = no limit but the file system's. */
+  /** The configured limit for chunk files, or undefined if only the file system limits them. */
   readonly capacityBytesMax: number | undefined;
   readonly spaceCheckIntervalMs: number;
   /** Current size of all chunk files. */
@@ -34,8 +35,8 @@ export interface DiskHealthOptions {
 }
 
 /**
- * Free space and state of one disk. It uses the file system's numbers, because other processes may use the same
- * disk. After a failed sync the disk stays "failed" until the process ends.
+ * Tracks the free space and the state of one disk. It asks the file system for the free space, because other processes
+ * may use the same disk. After an I/O error, the state remains "failed" until the process exits.
  */
 export class DiskHealth {
   readonly #options: DiskHealthOptions;
@@ -87,7 +88,7 @@ export class DiskHealth {
     return this.#space.fileSystemId;
   }
 
-  /** Used and free bytes of the whole file system; 0 if the configured capacity allows less. */
+  /** The size of the whole file system, or 0 if the configured capacity is the lower limit. */
   get sizeBytes(): number {
     if (this.capacityBytes === this.#options.capacityBytesMax) return 0;
     return this.#space.totalBytes - (this.#space.withheldBytes ?? 0);
@@ -106,8 +107,8 @@ export class DiskHealth {
   }
 
   /**
-   * Whether the free space must be read again before this write is admitted. That is so when this node and others
-   * on the disk could have used up the rest since the last reading.
+   * Whether the free space must be measured again before this write is admitted, because this node and other nodes on
+   * the disk could have used it up since the last measurement.
    */
   isTight(lengthBytes: number): boolean {
     const wantedBytes = this.#reservedBytes + lengthBytes;
@@ -169,7 +170,7 @@ export class DiskHealth {
   /** Throws diskFailed after a failed sync. */
   assertWorking(): void {
     if (!this.#hasFailed) return;
-    throw new HoldfastError("diskFailed", "This node's disk failed; it takes no new chunks. Use another node.");
+    throw new HoldfastError("diskFailed", "This node's disk has failed and accepts no new chunks. Use another node.");
   }
 
   /** Updates the disk's state after a failed operation and returns the error for the caller to throw. */
@@ -187,7 +188,7 @@ export class DiskHealth {
     return error;
   }
 
-  /** Reads the free space; calls at the same time share one reading. Errors: those of `Disk.space`. */
+  /** Measures the free space. Concurrent calls share one measurement. Errors: those of `Disk.space`. */
   #checkSpace(): Promise<void> {
     this.#spaceCheck ??= this.#checkOnce().finally(() => (this.#spaceCheck = undefined));
     return this.#spaceCheck;
@@ -222,7 +223,10 @@ export class DiskHealth {
     return Math.max(0, this.#options.usedBytes() - this.#usedAtCheckBytes);
   }
 
-  /** Returns how many bytes a write lacks under the configured capacity or on the file system, or 0 if it fits. */
+  /**
+   * Returns how many more bytes a write would need to fit within both the configured capacity and the file system, or 0
+   * if it fits.
+   */
   #missingBytes(lengthBytes: number): number {
     const { capacityBytesMax, usedBytes } = this.#options;
     const wantedBytes = this.#reservedBytes + lengthBytes;

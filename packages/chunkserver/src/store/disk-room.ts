@@ -6,8 +6,9 @@ export interface FileSystemRoom {
 }
 
 /**
- * Free space that chunks must leave: 5 % of the file system; on small ones 10 %, up to 512 MiB. Masters on the same
- * disk stop at 5 % or 256 MiB (`diskReserveBytes`), so chunkservers always stop first.
+ * Returns the free space that chunks must not use. It is 5 % of the file system, but on small file systems it is 10 %,
+ * up to 512 MiB. Masters on the same disk reserve less (see `masterReserveBytes`), so the nodes always stop writing
+ * first.
  */
 export function reserveBytesOf({ totalBytes }: Pick<FileSystemRoom, "totalBytes">): number {
   return Math.max(0.05 * totalBytes, Math.min(512 * mebibyte, 0.1 * totalBytes));

@@ -26,7 +26,7 @@ export interface ChunkStoreLimits {
   readonly activeReadsMax: number;
   /** The number of replica files per disk that stay open after a read. Additional ones are closed immediately. */
   readonly keptFilesMax: number;
-  /** Data of all writes that may wait for the disk. Beyond that, senders have to wait. */
+  /** The maximum amount of data, across all writes, that may be queued for the disk before senders have to wait. */
   readonly bufferedBytesMax: number;
   readonly concurrentSyncsMax: number;
   readonly directorySyncDelayMs: number;

@@ -104,7 +104,7 @@ describe("FileChunkStore", () => {
     );
   });
 
-  it("keeps few files open in a process that may open few, and still reads all", async () => {
+  it("respects a low limit on open files and can still read every replica", async () => {
     const keptFilesMax = keptFilesMaxFor(1024, 4);
     await inWorld(
       async ({ store, process }) => {

@@ -12,7 +12,7 @@ import type { DiskHealth } from "./disk-health.ts";
  * that Node writes in one step.
  */
 const flushBytesMin = 480 * 1024;
-/** How much of one write may wait for the disk before its sender has to wait. */
+/** The maximum amount of data that one write may queue for the disk before its sender has to wait. */
 const windowBytesMax = 2 * 1024 * 1024;
 
 /**
@@ -114,12 +114,12 @@ export class FileChunkWrite implements ChunkWrite {
     return crc32OfTable(table, this.#chunk.lengthBytes);
   }
 
-  /** Writes a chunk that is so small that none of it was flushed before the commit, in a single step. */
+  /** Writes a small chunk in a single step. None of its data was flushed before the commit. */
   async #createFile(info: ChunkInfo): Promise<void> {
     const { disk, publisher, temporaryPath } = this.#host;
     const parts = this.#queued;
     const lengthBytes = this.#queuedBytes;
-    assert(lengthBytes === chunkFileSizeBytes(this.#chunk.lengthBytes), "the whole file is written at once");
+    assert(lengthBytes === chunkFileSizeBytes(this.#chunk.lengthBytes), "the whole file is written in one step");
     const fill = (path: string) => this.#writeDurably(lengthBytes, () => disk.overwriteDurably(path, parts));
     if (await publisher.publishPrepared(info, fill)) return this.#dropQueued();
     this.#isFileBegun = true;
@@ -163,7 +163,7 @@ export class FileChunkWrite implements ChunkWrite {
   #assertUsable(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
     if (this.#state === "open") return;
-    throw new HoldfastError("cancelled", "The write was given up; nothing of it stays.");
+    throw new HoldfastError("cancelled", "The write was cancelled. Nothing was stored.");
   }
 
   #enqueue(bytes: Uint8Array): void {
@@ -230,18 +230,18 @@ export class FileChunkWrite implements ChunkWrite {
 
 /** Error for a write with more data than announced. */
 export function tooManyBytes(chunk: NewChunk): HoldfastError {
-  const message = `Chunk ${chunk.chunkId} was announced with ${chunk.lengthBytes} bytes and more came; nothing was kept.`;
+  const message = `Chunk ${chunk.chunkId} is longer than the announced ${chunk.lengthBytes} bytes. Nothing was stored.`;
   return new HoldfastError("tooLarge", message);
 }
 
 /** Error for a write with less data than announced. */
 export function tooFewBytes(chunk: NewChunk, receivedBytes: number): HoldfastError {
-  const message = `Chunk ${chunk.chunkId} ended after ${receivedBytes} of ${chunk.lengthBytes} bytes; nothing was kept.`;
+  const message = `Chunk ${chunk.chunkId} ended after ${receivedBytes} of ${chunk.lengthBytes} bytes. Nothing was stored.`;
   return new HoldfastError("invalidArgument", message);
 }
 
 /** Error for data that does not match its SHA-256. */
 export function differentBytes(chunk: NewChunk): HoldfastError {
-  const message = `The bytes of chunk ${chunk.chunkId} do not match their SHA-256; nothing was kept. Send it again.`;
+  const message = `The data of chunk ${chunk.chunkId} does not match its SHA-256. Nothing was stored. Send it again.`;
   return new HoldfastError("checksumMismatch", message);
 }

@@ -10,7 +10,10 @@ export interface HashOnlyWriteHost {
   ended(): void;
 }
 
-/** A repeated write of a replica that exists. It stores nothing and only compares the SHA-256 of the data. */
+/**
+ * Handles a repeated write of a replica that already exists. It stores nothing, and only compares the SHA-256 of the
+ * data with that of the stored replica.
+ */
 export class HashOnlyWrite implements ChunkWrite {
   readonly #chunk: HeldChunk;
   readonly #host: HashOnlyWriteHost;
@@ -24,14 +27,14 @@ export class HashOnlyWrite implements ChunkWrite {
   }
 
   async append(bytes: Uint8Array): Promise<void> {
-    if (this.#hasEnded) throw new HoldfastError("cancelled", "The write was given up.");
+    if (this.#hasEnded) throw new HoldfastError("cancelled", "The write was cancelled.");
     this.#receivedBytes += bytes.length;
     if (this.#receivedBytes > this.#chunk.lengthBytes) throw tooManyBytes(this.#chunk);
     this.#sha256.update(bytes);
   }
 
   async commit(sha256: Uint8Array): Promise<number> {
-    if (this.#hasEnded) throw new HoldfastError("cancelled", "The write was given up.");
+    if (this.#hasEnded) throw new HoldfastError("cancelled", "The write was cancelled.");
     if (this.#receivedBytes !== this.#chunk.lengthBytes) throw tooFewBytes(this.#chunk, this.#receivedBytes);
     const received = this.#sha256.digest();
     if (!equalBytes(received, sha256)) throw differentBytes(this.#chunk);
@@ -39,7 +42,7 @@ export class HashOnlyWrite implements ChunkWrite {
     if (stored === undefined) {
       throw new HoldfastError(
         "unavailable",
-        `The stored replica of chunk ${this.#chunk.chunkId} just went. Send it again.`,
+        `The stored replica of chunk ${this.#chunk.chunkId} was removed during the write. Send it again.`,
       );
     }
     if (!equalBytes(stored.sha256, received)) throw storedWithOtherBytes(this.#chunk);
@@ -59,6 +62,6 @@ export class HashOnlyWrite implements ChunkWrite {
 
 /** Error for a chunk id that was already used for other data. */
 export function storedWithOtherBytes(chunk: HeldChunk): HoldfastError {
-  const message = `Chunk ${chunk.chunkId}.${chunk.generation} is already stored with other bytes; it was left as it is. Use a new chunk id.`;
+  const message = `Chunk ${chunk.chunkId}.${chunk.generation} is already stored with different content, and was not changed. Use a new chunk id.`;
   return new HoldfastError("checksumMismatch", message);
 }

@@ -33,9 +33,9 @@ export interface MultiDiskStoreOptions {
 }
 
 /**
- * One store on several disks. New replicas go to the working disk with the most free space. If a disk fails, its
- * readable replicas are copied to the other disks and the rest is reported as lost, so that other nodes only repair
- * those. Create it with `openMultiDiskStore`.
+ * A `ChunkStore` that spans several disks. New replicas go to the working disk with the most free space. If a disk
+ * fails, its readable replicas are copied to the other disks. Only the unreadable replicas are reported as lost and
+ * repaired from other nodes. Create it with `openMultiDiskStore`.
  */
 export class MultiDiskStore implements ChunkStore {
   readonly #options: MultiDiskStoreOptions;
@@ -101,7 +101,7 @@ export class MultiDiskStore implements ChunkStore {
   async beginWrite(chunk: NewChunk): Promise<ChunkWrite> {
     const name = chunkFileName(chunk);
     const stores = this.#storesFor(chunk);
-    let refusal: unknown = new HoldfastError("diskFailed", "No disk of this node works. Use another node.");
+    let refusal: unknown = new HoldfastError("diskFailed", "All disks of this node have failed. Use another node.");
     for (const store of stores) {
       // Register the write before the first `await`, so that a second write of this chunk chooses the same disk.
       const release = this.#noteWriting(name, store);
@@ -187,7 +187,7 @@ export class MultiDiskStore implements ChunkStore {
   }
 
   async trim(key: ChunkKey, term: number): Promise<void> {
-    // Include a disk to which the chunk is just being written, so that the replica does not appear after the trim.
+    // Include the disk to which the chunk is currently being written, so that the replica cannot appear after the trim.
     const writer = this.#writing.get(chunkFileName(key))?.store;
     const holders = this.#stores().filter((store) => store.has(key) || store === writer || store.mayReturn(key));
     for (const store of this.#working()) await store.removeDamaged(key);
@@ -200,7 +200,8 @@ export class MultiDiskStore implements ChunkStore {
       const removed = this.#union.remove(key);
       if (removed !== undefined && !this.#mayReturn(key)) this.#options.listener.trimmed(removed);
     }
-    // Report an error so that the leader repeats the command; it succeeds once the disk is replaced or read again.
+    // Fail so that the leader repeats the command. The trim succeeds once the disk has been replaced or the node
+    // restarted.
     if (this.#mayReturn(key)) throw removalUncertain(key);
   }
 
@@ -256,7 +257,7 @@ export class MultiDiskStore implements ChunkStore {
     return this.#stores().filter((store) => store.status().diskState !== "failed");
   }
 
-  /** The disk to read a replica from; working disks first. */
+  /** Returns the store from which to read a replica, preferring working disks. */
   #holderOf(key: ChunkKey): FileChunkStore | undefined {
     return this.#working().find((store) => store.has(key)) ?? this.#stores().find((store) => store.has(key));
   }

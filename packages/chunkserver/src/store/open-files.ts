@@ -51,7 +51,7 @@ export class OpenFiles {
     closeIfUnused(open);
   }
 
-  /** Closes all files, and keeps none from now on. */
+  /** Closes all files. From now on, every file is closed as soon as its read ends. */
   stop(): void {
     this.#isStopped = true;
     this.#expiry?.cancel();

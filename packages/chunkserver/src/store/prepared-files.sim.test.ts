@@ -21,7 +21,9 @@ async function warmUp({ store, process }: StoreInWorld): Promise<void> {
   await process.timers.sleep(150);
 }
 
-/** Writes, trims and stops. `promised` gets the chunks that must be there (true) or gone (false) from then on. */
+/**
+ * Writes and trims chunks, then stops the store. `promised` records for each chunk whether it must exist from then on.
+ */
 async function work(node: StoreInWorld, promised: Map<number, boolean>): Promise<void> {
   const { store, process } = node;
   const write = async (chunkId: number): Promise<void> => {
@@ -37,7 +39,7 @@ async function work(node: StoreInWorld, promised: Map<number, boolean>): Promise
   await store.close();
 }
 
-/** Runs so many steps of the world. Returns false if `running` ended before. */
+/** Advances the simulation by `stepCount` steps. Returns false if `running` finished earlier. */
 async function interrupt(world: SimWorld, running: Promise<unknown>, stepCount: number): Promise<boolean> {
   let hasEnded = false;
   void running.then(() => (hasEnded = true));
@@ -46,7 +48,10 @@ async function interrupt(world: SimWorld, running: Promise<unknown>, stepCount: 
   return !hasEnded;
 }
 
-/** Starts the store again and says which promise it breaks. What it lists counts as promised from now on. */
+/**
+ * Restarts the store and returns the first guarantee that it has broken, if any. The chunks that it lists must exist
+ * from now on.
+ */
 async function restart(world: SimWorld, wrap: Wrap, promised: Map<number, boolean>): Promise<string | undefined> {
   const { store, machine } = await openStoreInWorld(world, {}, { wrap });
   for (const chunkId of [1, 2, 3, 300]) {
@@ -121,7 +126,7 @@ describe("prepared files", () => {
     expect(await cutAtEveryStep(wrap, 10)).toMatch(/^a (trimmed )?replica is/);
   });
 
-  it("are written again before they count, if their sync has failed", async () => {
+  it("are rewritten before they are accepted if their sync has failed", async () => {
     for (let seed = 0; seed < 5; seed++) {
       const world = createSimWorld(seed);
       const node = await openStoreInWorld(world);
@@ -153,7 +158,7 @@ describe("prepared files", () => {
     expect(await restart(world, asItIs, promised)).toBeUndefined();
   });
 
-  it("are not needed: a write goes on if somebody has deleted them", () =>
+  it("are optional: a write still succeeds if they have been deleted", () =>
     inWorld(async (node) => {
       const { store, process } = node;
       await warmUp(node);

@@ -8,9 +8,9 @@ import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
 import type { ChunkKey } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
-/** All writes within this time share the syncs of their folders. */
+/** The delay before the pool is refilled. All writes within this time share the syncs of their folders. */
 const refillDelayMs = 100;
-const emptyCountMax = 64;
+const poolSizeMax = 64;
 
 const noBytes = new Uint8Array(0);
 
@@ -38,8 +38,8 @@ export class PreparedFiles {
   /** Files whose write has ended since the last refill, with the folder of their final name. */
   #filled: { readonly path: string; readonly folder: string }[] = [];
   /** The number of writes since the last refill, including those that got no file. */
-  #askedCount = 0;
-  #wantedCount = 0;
+  #recentWriteCount = 0;
+  #targetPoolSize = 0;
   #timer: Timer | undefined;
   #refilling: Promise<void> | undefined;
   #isStopped = false;
@@ -48,7 +48,10 @@ export class PreparedFiles {
     this.#options = options;
   }
 
-  /** Gives the complete replicas in the folder their final names, and empties it. Errors: those of the disk. */
+  /**
+   * Moves the complete replicas that a crash left in `prepared/` to their final paths, and deletes all other files
+   * there. Errors: those of the disk.
+   */
   async recover(): Promise<void> {
     const { disk, paths, syncFolder } = this.#options;
     const names = await disk.list(paths.prepared).catch(ignoringKinds("notFound"));
@@ -62,11 +65,12 @@ export class PreparedFiles {
   }
 
   /**
-   * Stores a replica whose folder exists; `fill` writes the whole file durably. Returns false if no file is ready. Errors:
-   * those of `fill` and of the disk; a restart may then find the replica.
+   * Stores a replica in a prepared file. The replica's folder must exist, and `fill` must write the whole file durably.
+   * Returns false if no prepared file is available. Errors: those of `fill` and of the disk, after which a restart may
+   * still find the replica.
    */
   async store(key: ChunkKey, fill: (path: string) => Promise<void>): Promise<boolean> {
-    this.#askedCount++;
+    this.#recentWriteCount++;
     this.#refillLater();
     const path = this.#emptyPaths.pop();
     if (path === undefined) return false;
@@ -76,7 +80,7 @@ export class PreparedFiles {
       await this.#giveFinalName(path, key);
       return true;
     } catch (error) {
-      // Somebody has deleted the file.
+      // Another process has deleted the prepared file, so the caller falls back to a normal write.
       if (isHoldfastError(error, "notFound")) return false;
       throw error;
     } finally {
@@ -85,7 +89,10 @@ export class PreparedFiles {
     }
   }
 
-  /** Makes sure that a trimmed replica can't come back from this folder. Errors: diskFailed, noSpace. */
+  /**
+   * Removes a trimmed replica's hard links from `prepared/`, so that a restart cannot bring it back. Errors:
+   * diskFailed, noSpace.
+   */
   async forget(key: ChunkKey): Promise<void> {
     const name = chunkFileName(key);
     const paths = [...this.#taken].filter(([, taken]) => taken === name).map(([path]) => path);
@@ -138,19 +145,19 @@ export class PreparedFiles {
     this.#timer = this.#options.timers.after(refillDelayMs, () => {
       this.#refilling = this.#bestEffort(() => this.#refill()).then(() => {
         this.#timer = undefined;
-        if (this.#askedCount + this.#filled.length > 0) this.#refillLater();
+        if (this.#recentWriteCount + this.#filled.length > 0) this.#refillLater();
       });
     });
   }
 
   async #refill(): Promise<void> {
     const { disk, paths, random, health } = this.#options;
-    this.#wantedCount = Math.min(emptyCountMax, Math.max(this.#wantedCount, 2 * this.#askedCount));
-    this.#askedCount = 0;
+    this.#targetPoolSize = Math.min(poolSizeMax, Math.max(this.#targetPoolSize, 2 * this.#recentWriteCount));
+    this.#recentWriteCount = 0;
     const removedPaths = await this.#removeFilled();
     await disk.makeDirectory(paths.prepared);
     const newPaths: string[] = [];
-    const missingCount = health.state === "ok" ? this.#wantedCount - this.#emptyPaths.length : 0;
+    const missingCount = health.state === "ok" ? this.#targetPoolSize - this.#emptyPaths.length : 0;
     await this.#bestEffort(async () => {
       while (newPaths.length < missingCount && !this.#isStopped) {
         const path = `${paths.prepared}/${toHex(random.bytes(12))}`;

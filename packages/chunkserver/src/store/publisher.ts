@@ -26,7 +26,7 @@ export interface PublisherOptions {
   readonly syncFolder: (folder: string) => Promise<void>;
 }
 
-/** Gives new replicas their final names, and adds them to the inventory when no power cut can lose them any more. */
+/** Gives new replicas their final file names, and adds them to the inventory once they would survive a power cut. */
 export class Publisher {
   readonly #options: PublisherOptions;
 
@@ -79,7 +79,7 @@ export class Publisher {
     const { folders, prepared, index, serial, writing, leftoverFiles } = this.#options;
     const name = chunkFileName(chunk);
     await folders.ensure(chunk.chunkId);
-    // A restart would find the file as soon as it is filled, so a trim has to wait for that too.
+    // A restart would find the file as soon as it is filled, so hold the lock while filling it to make a trim wait.
     return serial.run(name, async () => {
       if (index.lengthOf(chunk) !== undefined || writing.isTrimmed(name) || leftoverFiles.has(name)) return false;
       return this.#add(chunk, () => prepared.store(chunk, fill));

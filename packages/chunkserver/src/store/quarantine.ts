@@ -13,7 +13,10 @@ export interface QuarantineOptions {
   readonly folder: string;
 }
 
-/** Damaged replicas. They are kept, so that what is intact can be salvaged, until their chunk is trimmed from this node. */
+/**
+ * Holds damaged replicas, so that their intact parts can be salvaged. They are deleted when their chunk is trimmed from
+ * this node.
+ */
 export class Quarantine {
   readonly #options: QuarantineOptions;
   /** File names in quarantine, by the original file name. */
@@ -40,7 +43,10 @@ export class Quarantine {
     return this.#names.has(chunkFileName(key));
   }
 
-  /** Reads a range of a damaged replica without any check, as far as its file goes. Errors: notFound, those of the disk. */
+  /**
+   * Reads a range of a damaged replica without verifying it, stopping at the end of the file. Errors: notFound, those
+   * of the disk.
+   */
   async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
     const { disk, folder } = this.#options;
     const name = this.#names.get(chunkFileName(range))?.at(-1);

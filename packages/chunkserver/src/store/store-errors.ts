@@ -7,25 +7,26 @@ export function noSuchReplica(key: ChunkKey): HoldfastError {
   return new HoldfastError("notFound", message);
 }
 
-/** Error for a removal that a failed disk prevented: after a restart the file may still be there. */
+/** Returns the error for a trim on a failed disk, where the replica's file may reappear after a restart. */
 export function removalUncertain(key: ChunkKey): HoldfastError {
   const message =
-    `The disk failed while or before chunk ${key.chunkId}.${key.generation} was removed from it; it may come back with it. ` +
-    "Nothing else is affected. Replace the disk or start the node anew, and the command is carried out.";
+    `Chunk ${key.chunkId}.${key.generation} could not be removed reliably because its disk has failed. ` +
+    "Nothing else is affected. The removal will complete after you replace the disk or restart the node.";
   return new HoldfastError("diskFailed", message);
 }
 
 /**
- * Error for a damaged replica. Later readers get it too, instead of notFound: if they reported the replica as missing,
- * an older report from this node that is still in transit could undo theirs.
+ * Returns the error for a damaged replica. Later readers also get this error instead of `notFound`. Otherwise they
+ * would report the replica as missing, and an older report from this node that is still in transit could undo their
+ * report.
  */
 export function replicaSetAside({ chunkId }: ChunkKey): HoldfastError {
-  const message = `This node's replica of chunk ${chunkId} is damaged and was set aside. Read another replica.`;
+  const message = `This node's replica of chunk ${chunkId} is damaged and has been quarantined. Read another replica.`;
   return new HoldfastError("dataLoss", message);
 }
 
 /** Error for a store that has reached its limit of operations. */
 export function tooBusy(what: "reads" | "writes"): HoldfastError {
-  const message = `This node has too many ${what} in progress; nothing was done. Use another node or try later.`;
+  const message = `This node has too many ${what} in progress. Use another node, or try again later.`;
   return new HoldfastError("tooBusy", message);
 }

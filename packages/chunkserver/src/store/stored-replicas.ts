@@ -30,7 +30,7 @@ export interface StoredReplicasOptions {
   readonly onLeftover: (key: ChunkKey) => void;
 }
 
-/** Reads the files of replicas, and moves a replica to quarantine when it finds it damaged. */
+/** Reads and verifies the files of replicas, and moves damaged replicas to quarantine. */
 export class StoredReplicas {
   readonly #options: StoredReplicasOptions;
   readonly #tails = new TailCache();
@@ -177,7 +177,7 @@ export class StoredReplicas {
 
   async #quarantine(chunk: HeldChunk): Promise<void> {
     const { paths, quarantine, logger, syncFolder, onLeftover } = this.#options;
-    // While this waited, a new replica may have replaced the damaged file.
+    // While this call waited for the lock, a new replica may have replaced the damaged file.
     if (this.#options.index.lengthOf(chunk) !== undefined) return;
     try {
       await quarantine.take(paths.file(chunk), chunkFileName(chunk));

@@ -2,7 +2,7 @@ import type { ChunkTail } from "./chunk-file.ts";
 import { chunkFileName } from "./chunk-paths.ts";
 import type { ChunkKey } from "./chunk-store.ts";
 
-/** Together they take about 1 MiB, because the tail of a 4 MiB chunk takes about 1 KiB. */
+/** The maximum number of cached tails. The tail of a 4 MiB chunk takes about 1 KiB, so the cache uses about 1 MiB. */
 const tailsMax = 1024;
 
 /** Caches the verified footers and checksum tables of recently read files, which saves a disk read for each range. */

@@ -7,7 +7,8 @@ import { decodeTail, tailSizeBytes, type ChunkTail, type TailExpectation } from 
 export const pieceBytesMax = 8 * blockSizeBytes;
 
 /**
- * Reads and verifies footer and checksum table. The refusal says in words what is damaged. Errors: those of the disk.
+ * Reads and verifies the footer and the checksum table, or returns a description of the damage. Errors: those of the
+ * disk.
  */
 export async function readTail(file: DiskFile, expected: TailExpectation): Promise<Result<ChunkTail, string>> {
   const { lengthBytes } = expected;
@@ -45,7 +46,7 @@ async function readPiece(range: VerifiedRange, pieceStart: number): Promise<Resu
   const wantedEnd = Math.min(pieceStart + pieceBytesMax, endBytes);
   const blocksEnd = Math.min(Math.ceil(wantedEnd / blockSizeBytes) * blockSizeBytes, chunkLengthBytes);
   const bytes = await file.read(pieceStart, blocksEnd - pieceStart);
-  if (bytes.length !== blocksEnd - pieceStart) return refused("the file is shorter than its size said");
+  if (bytes.length !== blocksEnd - pieceStart) return refused("the file is shorter than expected");
   const damaged = findDamagedBlock(bytes, table, pieceStart / blockSizeBytes);
   if (damaged !== undefined) return refused(`block ${damaged} does not match its CRC`);
   return ok(bytes.subarray(Math.max(startBytes - pieceStart, 0), wantedEnd - pieceStart));

@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { ChunkKey } from "./chunk-store.ts";
 
-/** Tracks which replicas are being written, and which of them were trimmed meanwhile: those must not be stored. */
+/** Tracks the replicas that are being written, so that a replica that is trimmed during its write is not stored. */
 export class WritingReplicas {
   /** Number of writes in progress, by file name. */
   readonly #counts = new Map<string, number>();
@@ -34,6 +34,6 @@ export class WritingReplicas {
 
 /** Error for a write whose replica was trimmed meanwhile. */
 export function trimmedMeanwhile({ chunkId }: ChunkKey): HoldfastError {
-  const message = `Chunk ${chunkId} was marked for removal from this node while it was written; nothing was kept.`;
+  const message = `Chunk ${chunkId} was marked for removal from this node while it was being written. Nothing was stored.`;
   return new HoldfastError("precondition", message);
 }

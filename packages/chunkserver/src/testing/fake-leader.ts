@@ -51,7 +51,7 @@ export class FakeLeader {
     ]);
   }
 
-  /** Takes the node's name. */
+  /** Returns the reports of the node with this name. */
   reportsOf(name: string): readonly HeartbeatRequest[] {
     return this.reports.filter((report) => report.name === name);
   }

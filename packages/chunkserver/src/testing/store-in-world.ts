@@ -33,7 +33,7 @@ export function openStoreInWorld(...parameters: Parameters<typeof startStoreInWo
   return parameters[0].settle(startStoreInWorld(...parameters), 60_000);
 }
 
-/** The same, but the caller runs the world. */
+/** Works like `openStoreInWorld`, but the caller has to advance the simulation. */
 export async function startStoreInWorld(
   world: SimWorld,
   limits: Partial<ChunkStoreLimits> = {},

@@ -9,7 +9,7 @@ import type { ChunkKey, ChunkRange, NewChunk } from "../store/chunk-store.ts";
 
 /** Maximum data in one frame. */
 export const frameBytesMax = 1024 * 1024;
-/** Maximum nodes in a chain behind this one. */
+/** The maximum number of nodes that may follow this node in a chain. */
 const forwardTargetsMax = 8;
 
 /** Checks the ids of a request. Errors: invalidArgument. */
@@ -21,7 +21,8 @@ export function chunkKeyFromWire(wire: { readonly chunkId: bigint; readonly gene
 
 /** Checks the header of a write. Errors: invalidArgument. */
 export function newChunkFromWire(header: WriteHeader): NewChunk {
-  if (header.forward.length > forwardTargetsMax) throw invalid(`more than ${forwardTargetsMax} nodes to forward to`);
+  if (header.forward.length > forwardTargetsMax)
+    throw invalid(`a write can be forwarded to at most ${forwardTargetsMax} nodes`);
   const { lengthBytes, reserveReplicaCount, isHashedBySender } = header;
   return { ...chunkKeyFromWire(header), lengthBytes, reserveReplicaCount, isHashed: isHashedBySender };
 }
@@ -32,10 +33,10 @@ export function chunkRangeFromWire(request: ReadChunkRequest): ChunkRange {
   return { ...chunkKeyFromWire(request), offsetBytes: request.offsetBytes, lengthBytes };
 }
 
-/** Converts a request for one piece. Errors: invalidArgument. */
+/** Converts a request to read one extent. Errors: invalidArgument. */
 export function extentFromWire(request: ReadExtentRequest): ChunkRange {
   const { generation, offsetBytes, lengthBytes } = request;
-  if (lengthBytes > frameBytesMax) throw invalid(`one piece has at most ${frameBytesMax} bytes`);
+  if (lengthBytes > frameBytesMax) throw invalid(`an extent can have at most ${frameBytesMax} bytes`);
   return { chunkId: chunkKeyFromWire(request).chunkId, generation, offsetBytes, lengthBytes };
 }
 
@@ -44,7 +45,7 @@ export function extentFromWire(request: ReadExtentRequest): ChunkRange {
  * that this node and those after it verify the SHA-256 themselves. Errors: invalidArgument.
  */
 export function headerFromWire(first: WriteChunkRequest | undefined, isSameProcess: boolean): WriteHeader {
-  if (first?.frame.case !== "header") throw invalid("a write begins with a header");
+  if (first?.frame.case !== "header") throw invalid("a write must begin with a header");
   return isSameProcess ? first.frame.value : { ...first.frame.value, isHashedBySender: false };
 }
 
@@ -59,5 +60,5 @@ export function checkCluster(ours: string, theirs: string): void {
 
 /** An invalidArgument error for a malformed request. */
 export function invalid(what: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `The request cannot be right: ${what}. Nothing was stored.`);
+  return new HoldfastError("invalidArgument", `The request is invalid: ${what}. Nothing was stored.`);
 }

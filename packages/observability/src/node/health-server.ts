@@ -38,7 +38,11 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause) => {
       reject(
-        new HoldfastError("precondition", `cannot serve health on ${options.address}; choose a free port`, { cause }),
+        new HoldfastError(
+          "precondition",
+          `The health endpoint cannot listen on ${options.address}. Choose a free port.`,
+          { cause },
+        ),
       );
     });
     server.listen(port, host, resolve);
@@ -60,7 +64,8 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
 async function answer(request: IncomingMessage, response: ServerResponse, options: HealthServerOptions): Promise<void> {
   request.resume();
   const path = (request.url ?? "/").split("?")[0];
-  if (request.method !== "GET" && request.method !== "HEAD") return send(response, 405, "only GET\n");
+  if (request.method !== "GET" && request.method !== "HEAD")
+    return send(response, 405, "Only GET and HEAD are allowed.\n");
   switch (path) {
     case "/healthz":
       return send(response, 200, "ok\n");
@@ -71,7 +76,7 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
     case "/metrics":
       return send(response, 200, options.metrics.render(), "text/plain; version=0.0.4; charset=utf-8");
     default:
-      return send(response, 404, "not here; try /healthz, /readyz or /metrics\n");
+      return send(response, 404, "Not found. Try /healthz, /readyz or /metrics.\n");
   }
 }
 

@@ -13,7 +13,7 @@ export interface JsonLoggerOptions {
   readonly fields?: LogFields;
   /** Receives whole lines, each with its newline. Default: writes to standard error. */
   readonly write?: ((lines: string) => void) | undefined;
-  /** Very frequent events. At the info level they are written up to 100 ms late, so a crash can lose them. */
+  /** Frequent events whose info lines are buffered for up to 100 ms. A crash can lose these lines. */
   readonly bufferedEvents?: readonly string[];
 }
 

@@ -6,8 +6,8 @@ const newline = 0x0a;
 export type ByteSink = (bytes: Uint8Array) => number;
 
 /**
- * Writes log lines to a file that may be on a full disk. Errors are ignored, because a process must not end for lack of
- * logs. Lost lines are counted and reported with the next one that can be written.
+ * Writes log lines to a file that may be on a full disk. Write errors are ignored, because a process must not exit just
+ * because it cannot log. Lost lines are counted, and the count is logged with the next successful write.
  */
 export class LogOutput {
   readonly #sink: ByteSink;
@@ -37,7 +37,7 @@ export class LogOutput {
     try {
       return this.#sink(bytes);
     } catch {
-      // The number of lost lines is reported with the next one.
+      // `write` counts the lost lines and reports them later.
       return 0;
     }
   }

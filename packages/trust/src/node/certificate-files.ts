@@ -10,8 +10,8 @@ const fileName = "certificate.pem";
 
 /**
  * Reads a node's certificate, its key and the authority's certificate from its data directories
- * (docs/reference/formats/node-files.md). Repairs a damaged file from its spare copy. Undefined if no directory has a
- * sound one.
+ * (docs/reference/formats/node-files.md). A damaged file is repaired from its spare copy. Returns undefined if no
+ * directory has a valid file.
  */
 export async function readCertificateFiles(directories: readonly string[]): Promise<TlsCredentials | undefined> {
   for (const directory of directories) {
@@ -20,7 +20,7 @@ export async function readCertificateFiles(directories: readonly string[]): Prom
       .repair(file, (found, spare) => (credentialsIn(found) === undefined ? spare : found))
       .then(() => readFile(file, "utf8"))
       .catch((error: NodeJS.ErrnoException) => {
-        // With several directories, one on a dead disk is ignored, because the others have the same file.
+        // If there are several directories, skip one on a failed disk, because the others contain the same file.
         if (error.code === "ENOENT" || directories.length > 1) return "";
         throw error;
       });

@@ -11,7 +11,7 @@ import { createCertificateRequest } from "../certificate-request.ts";
 export interface EnrolmentRequest {
   readonly identity: PeerIdentity;
   readonly masterAddresses: LeaderCallerOptions["addresses"];
-  /** The authority's certificate, and this process's own one if it is still valid. */
+  /** The authority's certificate, and this process's own certificate if it is still valid. */
   readonly credentials: TlsCredentials;
   /** Secret of a join token, or the join secret. Empty if the current certificate is enough. */
   readonly credential: string;
@@ -51,7 +51,7 @@ export async function enroll(
   }
 }
 
-/** Calls `enroll` until a master answers. Errors: those of `enroll` that a retry would not change. */
+/** Calls `enroll` repeatedly until a master answers. Errors: the permanent errors of `enroll`. */
 export async function enrollWithRetries(request: EnrolmentRequest, ports: EnrolmentPorts): ReturnType<typeof enroll> {
   for (;;) {
     try {

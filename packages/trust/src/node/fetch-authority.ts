@@ -1,5 +1,15 @@
 import { connect, type DetailedPeerCertificate } from "node:tls";
-import { assert, HoldfastError, splitAddress } from "@holdfast/base";
+import {
+  assert,
+  errorCodeOf,
+  errorMessageOf,
+  HoldfastError,
+  ok,
+  refused,
+  secondMs,
+  splitAddress,
+  type Result,
+} from "@holdfast/base";
 import { fingerprintOf } from "../fingerprint.ts";
 import { pemOf } from "../pem.ts";
 
@@ -14,38 +24,43 @@ const chainMax = 4;
  */
 export async function fetchAuthority(masterAddresses: readonly string[], fingerprint: string): Promise<string> {
   assert(fingerprint.length >= 32, "a fingerprint has at least 128 bits");
-  let hasAnyAnswered = false;
+  const failures: string[] = [];
   for (const address of masterAddresses) {
-    const chain = await chainOf(address);
-    const found = chain.find((pem) => fingerprintOf(pem).startsWith(fingerprint));
-    if (found !== undefined) return found;
-    hasAnyAnswered ||= chain.length > 0;
+    const chain = await fetchChain(address);
+    if (!chain.ok) {
+      failures.push(chain.error);
+      continue;
+    }
+    const authority = chain.value.find((pem) => fingerprintOf(pem).startsWith(fingerprint));
+    if (authority !== undefined) return authority;
   }
   const masters = masterAddresses.join(", ");
-  if (!hasAnyAnswered)
+  if (failures.length === masterAddresses.length)
     throw new HoldfastError(
       "unavailable",
-      `No master could be reached at ${masters}. Nothing was changed; check firewalls, and try again.`,
+      `No master could be reached at ${masters} (${failures.join("; ")}). Nothing was changed. ` +
+        "Check that the masters are running and that no firewall blocks them, then try again.",
     );
   throw new HoldfastError(
     "denied",
-    `What answers at ${masters} is not the cluster of the join token: its authority is another one. Nothing was sent to it. ` +
-      "Make a new join token, and look at who is between this machine and the masters.",
+    `The server at ${masters} is not the cluster of the join token, because it has a different certificate authority. Nothing was sent to it. ` +
+      "Create a new join token. If the error persists, check whether something is intercepting connections to the masters.",
   );
 }
 
-/** Returns the certificates that a server presents, in PEM; empty if it does not answer. */
-function chainOf(address: string): Promise<readonly string[]> {
+/** Returns the certificates that a server presents, in PEM, or the reason why the connection failed. */
+function fetchChain(address: string): Promise<Result<readonly string[], string>> {
   return new Promise((resolve) => {
     // Accept any certificate here; the caller checks the fingerprint.
     const socket = connect({ ...splitAddress(address), rejectUnauthorized: false, ALPNProtocols: ["h2"] });
-    const end = (chain: readonly string[]): void => {
+    const end = (outcome: Result<readonly string[], string>): void => {
       socket.destroy();
-      resolve(chain);
+      resolve(outcome);
     };
-    socket.setTimeout(timeoutMs, () => end([]));
-    socket.on("error", () => end([]));
-    socket.on("secureConnect", () => end(readChain(socket.getPeerCertificate(true))));
+    socket.setTimeout(timeoutMs, () => end(refused(`no response within ${timeoutMs / secondMs} seconds`)));
+    // When a host name has several addresses, Node.js reports an AggregateError that has a code but no message.
+    socket.on("error", (error) => end(refused(errorCodeOf(error) ?? errorMessageOf(error))));
+    socket.on("secureConnect", () => end(ok(readChain(socket.getPeerCertificate(true)))));
   });
 }
 

@@ -295,6 +295,7 @@ describe("joining", () => {
     });
     await expect(fetchAuthority(["127.0.0.1:1"], fingerprintOf(certificate))).rejects.toMatchObject({
       kind: "unavailable",
+      message: expect.stringContaining("ECONNREFUSED"),
     });
   });
 
@@ -313,11 +314,11 @@ describe("joining", () => {
       { proof: new Uint8Array() },
     ];
     for (const change of wrong)
-      expect(() => authority.issue({ ...request, ...change }, identity, nowMs)).toThrow(/not proven/);
+      expect(() => authority.issue({ ...request, ...change }, identity, nowMs)).toThrow(/signature is invalid/);
     const certificate = authority.issue(request, identity, nowMs);
     expect(Math.abs(renewalAtMs(certificate) - (nowMs + 60 * dayMs))).toBeLessThan(1000);
     for (const text of ["something else", certificate, certificate + createAuthority(clusterId)])
-      expect(() => openAuthority(text)).toThrow(/holds no certificate and key/);
+      expect(() => openAuthority(text)).toThrow(/does not contain a valid certificate and key/);
   });
 
   test("files can only be read by their owner, and survive a lost disk", async () => {
