@@ -107,7 +107,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await rate.fill("fast");
     await page.getByText("Enter a number above 0, or leave this blank.").waitFor();
     await rate.fill("0.01");
-    await page.getByRole("alert").getByText("A rate is between").waitFor();
+    await page.getByRole("alert").getByText("A rate must be between").waitFor();
     await rate.fill("80");
     await page.getByText("A node copies 100 GB in 21 min for repair").waitFor();
     await press("Save");

@@ -98,7 +98,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the Ad
       await expect.poll(async () => (await shown.fleet()).tasks).toMatchObject([{ nodeId, kind: "drain" }]);
       await dialog()
         .getByRole("alert")
-        .getByText(/was replaced by .* already/)
+        .getByText(/was already replaced by/)
         .waitFor();
       await expect.poll(() => dialog().getByRole("button", { name: "Start replacement here" }).isDisabled()).toBe(true);
       Object.assign(gateway.localNodes, { list: async () => undefined });

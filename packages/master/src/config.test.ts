@@ -21,6 +21,6 @@ test("without a join secret, nodes need a join token", () => {
 
 test("a short join secret is refused, and the message does not contain it", () => {
   const refusal = (): MasterConfig => configOf("guess-me");
-  expect(refusal).toThrowError(/the join secret has at least 32 characters/);
+  expect(refusal).toThrowError(/the join secret must have at least 32 characters/);
   expect(refusal).not.toThrowError(/guess-me/);
 });

@@ -4,6 +4,7 @@ import type { SettingsOf } from "@holdfast/runtime/node";
 import { changePreset, checkPreset, presetSettings } from "./controllers/preset-settings.ts";
 import type { PresetConfig } from "./controllers/preset-in-force.ts";
 import { presets } from "./controllers/presets.ts";
+import { replicationMax } from "./domain/cluster/setup/initialise.ts";
 
 /** Settings of the master process. Only `main.ts` reads them. */
 export const masterSettings = {
@@ -12,12 +13,16 @@ export const masterSettings = {
     unit: "number",
     min: 1,
     max: 65_535,
-    help: "Which of the masters this is; never used again for another one.",
+    help: "The id of this master. Never reuse an id for another master.",
   },
-  name: { type: "text", help: 'Name shown to people, such as "master-1".' },
-  listen: { type: "text", help: "host:port for gRPC; the other masters, gateways and chunkservers come here." },
-  peers: { type: "list", help: "All masters, this one included: 1=host:port,2=host:port,3=host:port." },
-  founded: { type: "boolean", default: false, help: "The cluster exists: with an empty folder, wait to be let in." },
+  name: { type: "text", help: 'The display name of this master, such as "master-1".' },
+  listen: { type: "text", help: "The host:port on which other masters, gateways and nodes reach this master." },
+  peers: { type: "list", help: "All masters, including this one: 1=host:port,2=host:port,3=host:port." },
+  founded: {
+    type: "boolean",
+    default: false,
+    help: "Join an existing cluster instead of creating one if the data folder is empty.",
+  },
   noLeaderLease: {
     type: "boolean",
     default: false,
@@ -26,17 +31,17 @@ export const masterSettings = {
   addressesFile: {
     type: "text",
     default: "",
-    help: "The supervisor's addresses.json; it replaces the addresses of --peers whenever it changes.",
+    help: "Path of the supervisor's addresses.json. Whenever the file changes, its addresses replace those of --peers.",
   },
-  data: { type: "text", help: "Folder for the log and its projections; nothing else may write there." },
-  clusterId: { type: "text", help: "32 hex digits, the same for everything in the cluster." },
+  data: { type: "text", help: "The folder for the log and the tables. No other process may write to it." },
+  clusterId: { type: "text", help: "The id of the cluster: 32 hex digits, the same for every process in it." },
   replication: {
     type: "integer",
     unit: "replicas",
     min: 1,
-    max: 9,
+    max: replicationMax,
     default: 3,
-    help: "Replicas of a chunk. Fixed when the cluster begins.",
+    help: "The initial number of replicas of each chunk. It is only read when the cluster is created.",
   },
   chunkSizeBytes: {
     type: "integer",
@@ -44,21 +49,21 @@ export const masterSettings = {
     min: 1 << 20,
     max: 64 << 20,
     default: 4 << 20,
-    help: "Bytes of a full chunk. Fixed when the cluster begins.",
+    help: "The size of a full chunk. It cannot be changed after the cluster is created.",
   },
   writeCopiesMin: {
     type: "integer",
     unit: "replicas",
     min: 1,
-    max: 9,
+    max: replicationMax,
     default: 2,
-    help: "Replicas that must be durable before a write is acknowledged.",
+    help: "The number of replicas that must be durable before a write is acknowledged.",
   },
   preset: {
     type: "choice",
     choices: presetChoices,
     default: "production",
-    help: "Times and rates of the cluster's housekeeping; auto = demo while it is one machine, then production.",
+    help: "The timing and speed of background tasks. auto uses demo while the cluster has one machine, and production afterwards.",
   },
   ...presetSettings,
   diskReserveBytes: {
@@ -67,7 +72,7 @@ export const masterSettings = {
     min: 0,
     max: 1 << 30,
     default: masterReserveBytesDefault,
-    help: "Changes are refused while less is free on the data folder's disk (or less than 5 % of a small disk).",
+    help: "Refuse changes while the data folder's disk has less free space than this (on a small disk, less than 5 %).",
   },
   ballastBytes: {
     type: "integer",
@@ -75,48 +80,48 @@ export const masterSettings = {
     min: 0,
     max: 1 << 30,
     default: 12 << 20,
-    help: "Held back on the data folder's disk (at most 2 % of it) and given away when the disk is full, so that the master goes on.",
+    help: "Disk space to reserve (at most 2 % of the disk). It is released when the disk is full, so that the master can keep running.",
   },
   joinSecretFile: {
     type: "text",
     default: "",
-    help: "File with the cluster's join secret (at least 32 characters), for nodes beside their masters; the same at every master.",
+    help: "A file with the join secret (at least 32 characters), which lets nodes join without a token. Use the same secret on every master.",
   },
   joinSecret: {
     type: "text",
     default: "",
     isSecret: true,
-    help: "The cluster's join secret itself, for the environment; without either only join tokens let nodes in.",
+    help: "The join secret itself, to be set in the environment. Without a join secret, nodes need a join token.",
   },
   authorityFile: {
     type: "text",
     default: "",
-    help: "File with the key of the cluster's authority, the same at every master: everything inside speaks TLS.",
+    help: "A file with the key of the cluster's certificate authority, which enables TLS within the cluster. Use the same file on every master.",
   },
   sealingKeysFile: {
     type: "text",
     default: "",
-    help: "File of `holdfast admin new-encryption-key`, the same at every master; empty = the encryption key was never changed.",
+    help: "The file that `holdfast admin new-encryption-key` creates, the same on every master. Leave empty if the key was never changed.",
   },
   trustedNetwork: {
     type: "boolean",
     default: false,
-    help: "Speak in the clear, because nobody else is on this network and this machine.",
+    help: "Allow unencrypted connections. Use this only if you trust everyone on this network and this machine.",
   },
-  healthHost: { type: "text", default: "127.0.0.1", help: "Address of the health port." },
+  healthHost: { type: "text", default: "127.0.0.1", help: "The address on which the health port listens." },
   healthPort: {
     type: "integer",
     unit: "port",
     min: 0,
     max: 65_535,
     default: 0,
-    help: "HTTP port of /healthz, /readyz and /metrics; 0 = any free one.",
+    help: "The HTTP port for /healthz, /readyz and /metrics. 0 chooses a free port.",
   },
   logLevel: {
     type: "choice",
     choices: ["debug", "info", "warn", "error"],
     default: "info",
-    help: "Log lines below this level are dropped.",
+    help: "The lowest level of messages to log.",
   },
   pidFile: { type: "text", default: "", help: "File to write the process id to." },
 } as const;
@@ -172,16 +177,16 @@ export function configFromSettings(
 ): MasterConfig {
   const problems: string[] = [];
   const peers = values.peers.map((text) => parsePeer(text, problems)).filter((peer) => peer !== undefined);
-  if (new Set(peers.map((peer) => peer.id)).size !== peers.length) problems.push("--peers names an id twice");
-  if (!peers.some((peer) => peer.id === values.id)) problems.push(`--peers does not name this master (${values.id})`);
-  if (peers.length % 2 === 0 && !values.founded) problems.push("--peers should be an odd number of masters: 1, 3 or 5");
-  if (!/^[0-9a-f]{32}$/.test(values.clusterId)) problems.push("--cluster-id is 32 lower-case hex digits");
-  if (!isAddress(values.listen)) problems.push("--listen is host:port");
+  if (new Set(peers.map((peer) => peer.id)).size !== peers.length) problems.push("--peers contains an id twice");
+  if (!peers.some((peer) => peer.id === values.id)) problems.push(`--peers must include this master (${values.id})`);
+  if (peers.length % 2 === 0 && !values.founded) problems.push("--peers must list an odd number of masters: 1, 3 or 5");
+  if (!/^[0-9a-f]{32}$/.test(values.clusterId)) problems.push("--cluster-id must be 32 lower-case hex digits");
+  if (!isAddress(values.listen)) problems.push("--listen must be host:port");
   if (joinSecret !== "" && joinSecret.length < joinSecretLengthMin)
-    problems.push(`the join secret has at least ${joinSecretLengthMin} characters`);
+    problems.push(`the join secret must have at least ${joinSecretLengthMin} characters`);
   // Checking `demo` is enough for "auto", because both of its presets agree in the values that are compared.
   problems.push(...checkPreset(changePreset(presets[values.preset === "auto" ? "demo" : values.preset], values)));
-  if (problems.length > 0) throw new HoldfastError("invalidArgument", `Settings are wrong: ${problems.join("; ")}.`);
+  if (problems.length > 0) throw new HoldfastError("invalidArgument", `Invalid settings: ${problems.join("; ")}.`);
   const { id, name, listen, clusterId, replication, chunkSizeBytes, writeCopiesMin, preset, diskReserveBytes } = values;
   return {
     id,
@@ -205,7 +210,7 @@ export function configFromSettings(
 function parsePeer(text: string, problems: string[]): MasterPeer | undefined {
   const [, id, address] = /^(\d{1,5})=(.+)$/.exec(text) ?? [];
   if (address !== undefined && Number(id) >= 1 && isAddress(address)) return { id: Number(id), address };
-  problems.push(`--peers: "${text}" is not id=host:port`);
+  problems.push(`--peers: "${text}" must have the form id=host:port`);
   return undefined;
 }
 

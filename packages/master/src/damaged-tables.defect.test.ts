@@ -26,7 +26,7 @@ const shortLog = {
   electionTicksMin: 6,
 };
 
-/** Masters with some folders. Like the supervisor, it starts a master again that gave up. */
+/** Masters with some folders. Like the supervisor, the scene restarts a master that has failed. */
 class Scene {
   readonly cluster: SimMasters;
   readonly folders: { readonly entryId: bigint; readonly name: string }[] = [];
@@ -67,7 +67,7 @@ class Scene {
     for (let ranMs = 0; ranMs < durationMs; ranMs += 250) {
       await this.cluster.world.runFor(250);
       for (const { id, master } of [...this.cluster.masters.values()]) {
-        if (master.readiness().reason?.includes("takes part no more") !== true) continue;
+        if (master.readiness().reason?.includes("has stopped working") !== true) continue;
         this.cluster.crash(id);
         await this.cluster.start(id);
       }
@@ -105,7 +105,7 @@ class Scene {
     expect(await this.cluster.world.settle(names, 30_000)).toEqual(this.folders.map(({ name }) => name));
   }
 
-  /** The masters of which health says that they repaired themselves. */
+  /** Returns the masters that the health check reports as repaired. */
   async repaired(): Promise<readonly string[]> {
     await this.run(2000);
     const request = create(GetOverviewRequestSchema);
@@ -125,7 +125,7 @@ class Scene {
   }
 }
 
-/** The scenario passes, and fails once the check that it is about is taken out. */
+/** Tests that the scenario passes, and that it fails when the planted defect removes the relevant check. */
 function needs(defect: string, name: string, scenario: () => Promise<void>): void {
   test(name, scenario);
   test(`and that fails with ${defect}`, () => expect(withPlanted(defect, scenario)).rejects.toThrow());
@@ -250,7 +250,7 @@ describe("the only master", () => {
   test.each([
     ["/data/raft/log-0000000000000001", 3000],
     ["/data/raft/identity", 20],
-  ])("goes on by itself when %s is damaged and nothing is lost", async (path, offset) => {
+  ])("recovers automatically when %s is damaged and nothing is lost", async (path, offset) => {
     const scene = await Scene.create(1, {});
     scene.crashAll();
     scene.disk().corrupt(path, offset);
@@ -261,7 +261,7 @@ describe("the only master", () => {
     expect((await scene.cluster.status()).clusterId).toBe(simClusterId);
   });
 
-  test("asks for master recover when the end of its log is unknown, and goes on from its tables then", async () => {
+  test("asks for master recover when the end of its log is unknown, and then continues from its tables", async () => {
     const scene = await Scene.create(1, {});
     scene.crashAll();
     scene.disk().data.remove("/data/raft/log-0000000000000001");

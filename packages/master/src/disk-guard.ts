@@ -1,4 +1,4 @@
-import { howToMakeRoom, isHoldfastError, joinSentences, masterReserveBytes, phrase, refused } from "@holdfast/base";
+import { howToMakeRoom, isHoldfastError, joinSentences, masterReserveBytes, phrase } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { alignedInterval, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
@@ -9,8 +9,8 @@ const checkIntervalMs = 5000;
 
 const nearlyFull = refuseVerbatim(
   "noSpace",
-  joinSentences(phrase("The disk of the leading master is nearly full. Nothing was changed."), howToMakeRoom),
-).error;
+  joinSentences(phrase("The leading master's disk is nearly full. Nothing was changed."), howToMakeRoom),
+);
 
 export interface DiskGuardOptions {
   readonly disk: Disk;
@@ -74,7 +74,7 @@ export class DiskGuard {
         if (!this.#isLow) return submitter.submit(submission);
         const decide: Submission["decide"] = (tables, context) => {
           const decided = submission.decide(tables, context);
-          return decided.ok && decided.value.events.length > 0 ? refused(nearlyFull) : decided;
+          return decided.ok && decided.value.events.length > 0 ? nearlyFull : decided;
         };
         return submitter.submit({ ...submission, decide });
       },

@@ -78,7 +78,7 @@ test("the prediction for a command contains its refusal; the weakest points are 
   const command = { case: "drainNode", value: create(DrainNodeSchema, { nodeId: 1, reason: "" }) } as const;
   const value = create(FleetCommandSchema, { command });
   const drain = await predict(fleet, { case: "command", value });
-  expect(drain.refusal).toContain("3 replicas of every chunk are wanted");
+  expect(drain.refusal).toContain("every chunk requires 3 replicas");
   expect(drain.summary).toContain("The command would be refused");
   await fleet.addNode("c");
   await fleet.cluster.world.runFor(2000);
@@ -95,7 +95,7 @@ test("the prediction for a command contains its refusal; the weakest points are 
   expect(weakest.zone).toMatchObject({ chunksLost: 0n });
 });
 
-test("a new leader does not call the disks full before the nodes have reported", async () => {
+test("a new leader does not report full disks before the nodes have reported", async () => {
   const fleet = new SimFleet(6);
   const { cluster } = fleet;
   await fleet.start(3);
@@ -128,7 +128,7 @@ test("the history continues after a change of leader, in order and without dupli
   expect(before.samples.length).toBeGreaterThanOrEqual(5);
   const { id } = await fleet.cluster.leader();
   fleet.cluster.crash(id, "powerCut");
-  // Restarted at once, it might be elected again.
+  // If it were restarted immediately, it might be elected again.
   await fleet.cluster.leader(20_000);
   await fleet.cluster.start(id);
   await fleet.cluster.world.runFor(20_000);
@@ -144,7 +144,7 @@ test("the history continues after a change of leader, in order and without dupli
   expect((await history(fleet, newest)).samples.map((sample) => sample.atMs)[0]).toBe(times.at(-1));
 });
 
-test("the history outlasts a restart of all masters, also the leader's lost file; the time between is a gap", async () => {
+test("the history survives a restart of all masters and the loss of the leader's file, with a gap for the downtime", async () => {
   const fleet = new SimFleet(9);
   const { cluster } = fleet;
   await fleet.start(3);
@@ -170,7 +170,7 @@ test("the history outlasts a restart of all masters, also the leader's lost file
   await cluster.leader();
   await cluster.start(3);
   await cluster.world.runFor(20_000);
-  // The master with the file is gone for good now, and the leader is one that had none.
+  // The master with the file is now permanently gone, and the new leader had no file.
   cluster.crash(3);
   const { samples } = await history(fleet, 0n, 24n * 3_600_000n);
   expect(samples[0]).toMatchObject({ fromMs: first?.fromMs, chunksHealthy: 2n, fileCount: 2n, mastersLive: 3 });
@@ -263,7 +263,7 @@ test("files with too few replicas are listed, the worst first, and no others", a
   expect(listed).toEqual(listed.toSorted((left, right) => left.replicaCount - right.replicaCount));
 });
 
-test("a repair delay that is set while the cluster runs holds repair back, until it is taken back", async () => {
+test("a repair delay that is set at run time postpones repair until the delay is reset", async () => {
   const fleet = new SimFleet(7);
   await fleet.start(4);
   await fleet.store(6);
@@ -279,7 +279,7 @@ test("a repair delay that is set while the cluster runs holds repair back, until
   expect(await fleet.until(isWhole, 25_000)).toBe(true);
 });
 
-test("the leader says why it was elected, and hands over to a master that answers", async () => {
+test("the leader reports why it was elected, and transfers leadership to a master that responds", async () => {
   const fleet = new SimFleet(6);
   await fleet.start(1);
   const { cluster } = fleet;

@@ -66,7 +66,7 @@ describe("joining", () => {
     await fleet.start(0);
     expect(await answerOf(fleet, newcomer(fleet, 1, joinSecret))).toBe("let in");
     expect(await answerOf(fleet, newcomer(fleet, 2, ""))).toContain("needs a join token");
-    expect(await answerOf(fleet, newcomer(fleet, 3, `${joinSecret}.`))).toContain("not one of this cluster's");
+    expect(await answerOf(fleet, newcomer(fleet, 3, `${joinSecret}.`))).toContain("does not know the join token");
     await fleet.administer(issue("one"));
     expect(await answerOf(fleet, newcomer(fleet, 4, "one"))).toBe("let in");
     expect(await answerOf(fleet, newcomer(fleet, 5, "one"))).toContain("was used by node-4");
@@ -117,7 +117,7 @@ describe("joining", () => {
     fleet.cluster.crash(id);
     clone.start();
     await fleet.cluster.leader(20_000);
-    expect(await answerOf(fleet, clone)).toMatch(/has a copy of its directory|was at node-1:8000 a moment ago/);
+    expect(await answerOf(fleet, clone)).toMatch(/uses a copy of its data folder|was at node-1:8000 a moment ago/);
     await fleet.cluster.world.runFor(5000);
     expect(await statusOf(fleet, node)).toMatchObject({ address: node.address, liveness: Liveness.LIVE });
   });
@@ -163,7 +163,7 @@ describe("intents", () => {
     expect(replacement.nodeId).not.toBe(node.nodeId);
   });
 
-  test("the status shows maintenance with its end, and a declared failure; maintenance ends by itself", async () => {
+  test("the status shows maintenance with its end, and a declared failure; maintenance ends automatically", async () => {
     const fleet = new SimFleet(7);
     await fleet.start(5);
     await fleet.store(5);
@@ -186,7 +186,7 @@ describe("intents", () => {
     await fleet.cluster.world.runFor(22_000);
     expect(await statusOf(fleet, first)).toMatchObject({ intent: Intent.ACTIVE });
     expect((await summaries(fleet)).map((event) => event.summary)).toContain(
-      `Node ${first.name} is active again (maintenance has ended)`,
+      `Node ${first.name} is active again (maintenance finished)`,
     );
   });
 });
@@ -218,17 +218,17 @@ describe("slow and unreliable nodes", () => {
       node.start();
       await fleet.cluster.world.runFor(2000);
     }
-    expect((await statusOf(fleet, node)).caution).toContain("went down 3 times");
+    expect((await statusOf(fleet, node)).caution).toContain("went offline 3 times");
     const { id } = await fleet.cluster.leader();
     fleet.cluster.crash(id);
     await fleet.cluster.leader(20_000);
     await fleet.cluster.world.runFor(2000);
-    expect((await statusOf(fleet, node)).caution).toContain("went down 3 times");
+    expect((await statusOf(fleet, node)).caution).toContain("went offline 3 times");
   });
 });
 
 describe("drills", () => {
-  test("the node gets the drill with the remaining time, again if the command was lost; drills end by themselves", async () => {
+  test("the node gets the drill with the remaining time, again if the command was lost; drills end automatically", async () => {
     const fleet = new SimFleet(10);
     await fleet.start(4);
     await fleet.store(4);
@@ -246,7 +246,7 @@ describe("drills", () => {
     expect((await fleet.fleet()).drills).toEqual([]);
   });
 
-  test("the command names the chunk to damage; a stopped drill reaches the node at once", async () => {
+  test("the command names the chunk to damage; a stopped drill reaches the node immediately", async () => {
     const fleet = new SimFleet(11);
     await fleet.start(4);
     await fleet.store(6);

@@ -36,7 +36,7 @@ async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promis
   try {
     return (await readFile(values.joinSecretFile, "utf8")).trim();
   } catch (cause) {
-    const message = `The join secret ${values.joinSecretFile} can't be read. Nothing was changed.`;
+    const message = `The join secret file ${values.joinSecretFile} can't be read. Check its path and permissions.`;
     throw new HoldfastError("precondition", message, { cause });
   }
 }

@@ -51,7 +51,7 @@ test("masters refuse data of a newer version and change nothing; the newer versi
   );
   expect(codes).toEqual(cluster.ids.map(() => 2));
   for (const id of cluster.ids) {
-    expect(cluster.output(id)).toContain("Nothing was changed; start the newer version again");
+    expect(cluster.output(id)).toContain("Nothing was changed. Start the newer version again");
     const names = await readdir(join(cluster.dataOf(id), "raft"));
     expect(names.filter((name) => name.endsWith(".set-aside") || name === "renewal")).toEqual([]);
     // Removes the record that only the newer version can read.

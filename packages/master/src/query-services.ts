@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import type { ServedService } from "@holdfast/rpc";
 import { readProgress } from "./application/fold-entry.ts";
 import type { ClockComparison } from "./clocks/clock-comparison.ts";
@@ -85,7 +85,7 @@ function uploadRoomBytes(tables: TableReader, configuredReplication: number, dep
   const { observer, writeCopiesMin } = deps;
   const nodes = placementNodes(tables, { nodes: observer.observedNodes() }).filter((node) => node.isActive);
   if (nodes.some((node) => node.liveness === "unknown"))
-    throw new HoldfastError("unavailable", "Not all nodes have reported their free space yet. Try again in a moment.");
+    throw new HoldfastError("unavailable", phrase("The free space is not known yet. Try again in a moment."));
   const usable = nodes
     .filter((node) => node.isWritable && node.liveness !== "dead")
     .map(({ nodeId, freeBytes }) => ({ freeBytes, disks: observer.lastReport(nodeId)?.details?.disks ?? [] }));

@@ -95,7 +95,7 @@ describe("replacing a node", () => {
     expect(await story.nodeNow(oldId)).toBeUndefined();
     await fleet.cluster.world.runFor(60_000);
     expect(story.isTakenOver()).toBe(true);
-    expect(story.old.refusal).toContain("can never come back");
+    expect(story.old.refusal).toContain("can't be used again");
   });
 
   test("a dead node's replicas are repaired onto the new node at once, despite a change of leader; it can't come back", async () => {

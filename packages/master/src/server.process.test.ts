@@ -80,7 +80,7 @@ if (inject("isSoak"))
     for (const id of cluster.ids) expect(await cluster.end(id, "SIGTERM")).toBe(0);
   });
 
-test("a master recovers by itself after its data folder was deleted, while stopped or running", async () => {
+test("a master recovers automatically after its data folder was deleted, while stopped or running", async () => {
   const cluster = (masters = await ProcessMasters.create(3));
   cluster.startAll();
   await cluster.leader();
@@ -146,7 +146,7 @@ test("a master refuses the folder of another cluster, a folder in use, and wrong
   expect(foreign.output).toContain("cluster");
   const wrong = await ended({ "--peers": "2=127.0.0.1:1,x", "--cluster-id": "abc" });
   expect(wrong).toMatchObject({ code: 2 });
-  expect(wrong.output).toContain('"x" is not id=host:port');
-  expect(wrong.output).toContain("does not name this master (1)");
+  expect(wrong.output).toContain('"x" must have the form id=host:port');
+  expect(wrong.output).toContain("must include this master (1)");
   expect(wrong.output).toContain("32 lower-case hex digits");
 });

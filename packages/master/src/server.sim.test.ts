@@ -71,7 +71,7 @@ describe("three masters", () => {
 });
 
 describe("the master's own disk", () => {
-  test("nearly full: commands that need space are refused, those that free some are not; with free space all work again", async () => {
+  test("nearly full: commands that need space are refused until space is freed, and commands that free space succeed", async () => {
     const cluster = new SimMasters({ seed: 13, count: 1 });
     const { disk } = cluster.world.machine("master-1", { capacityBytes: 200 << 20 });
     await cluster.startAll();
@@ -100,7 +100,7 @@ describe("the master's own disk", () => {
     await cluster.execute(folder("new"));
   });
 
-  test("nearly full while others have room: one of them leads instead, and changes go on", async () => {
+  test("nearly full: a master with free space takes over, and changes continue", async () => {
     const { cluster } = await clusterOf(15);
     const old = await cluster.leader();
     await cluster.world.runFor(20_000);
@@ -118,7 +118,7 @@ describe("the master's own disk", () => {
     expect((await cluster.execute(createUser)).outcome?.userId).toBe(1n);
     expect(old.master.readiness()).toMatchObject({
       isReady: false,
-      reason: expect.stringContaining("takes part no more: the log could not be written"),
+      reason: expect.stringContaining("has stopped working: the log could not be written"),
     });
     expect((await cluster.leader()).id).not.toBe(old.id);
   });
@@ -172,7 +172,7 @@ describe("nodes", () => {
     await cluster.world.runUntil(() => [foreign, namesake, clone].every((node) => node.refusal !== undefined), 5000);
     expect(foreign.refusal).toContain("belongs to cluster ffff");
     expect(namesake.refusal).toContain('called "node-1"');
-    expect(clone.refusal).toContain("has a copy of its directory");
+    expect(clone.refusal).toContain("uses a copy of its data folder");
     const status = await cluster.status();
     expect(new Map(status.nodes.map((node) => [node.nodeId, node.address]))).toEqual(
       new Map(nodes.map((node) => [node.nodeId, node.address])),
@@ -250,7 +250,7 @@ describe("replicas", () => {
     await cluster.world.runFor(1500);
     const refusal = await grant(cluster).catch((error: unknown) => error);
     expect(refusal).toMatchObject({ kind: "unavailable" });
-    expect(String(refusal)).toMatch(new RegExp(`1 of the 2 nodes needed.*${nodes[0]?.name} is (suspect|dead)`));
+    expect(String(refusal)).toMatch(new RegExp(`1 of the 2 required.*${nodes[0]?.name} is (not responding|offline)`));
   });
 });
 

@@ -208,7 +208,7 @@ function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }:
       resolve(error);
     };
     void tables.damaged.then(({ reason }) =>
-      fail(new HoldfastError("internal", `its tables are damaged, and are rebuilt at its next start: ${reason}`)),
+      fail(new HoldfastError("internal", `its tables are damaged and will be rebuilt at the next start: ${reason}`)),
     );
     raft.subscribe((event) => {
       if (event.kind !== "diskFailed") return;
@@ -276,13 +276,13 @@ function readinessOf(
   { guard, health, rollbackGuard }: MasterDeps,
 ): MasterReadiness {
   if (health.failure !== undefined)
-    return { isReady: false, reason: `this master takes part no more: ${health.failure}` };
+    return { isReady: false, reason: `this master has stopped working: ${health.failure}` };
   if (guard.isLow()) return { isReady: false, reason: "the disk is nearly full; changes are refused" };
   const status = raft.status();
   if (status.leader === undefined) return { isReady: false, reason: "no leader is known" };
   if (rollbackGuard.isHolding) return { isReady: false, reason: "it is checking whether its data was rolled back" };
   const behind = status.commitIndex - status.appliedIndex;
-  if (behind > applyLagMax) return { isReady: false, reason: `${behind} committed entries are not applied yet` };
+  if (behind > applyLagMax) return { isReady: false, reason: `${behind} committed entries have not been applied yet` };
   if (readerOf(store).get(clusterTable, []) === undefined)
     return { isReady: false, reason: "the cluster is not initialised yet" };
   return { isReady: true };

@@ -79,7 +79,7 @@ describe("snapshots between masters", () => {
     expect(new Set(hashes(cluster)).size).toBe(1);
   });
 
-  test("a master whose data folder was deleted recovers by itself, also if it was the leader", async () => {
+  test("a master whose data folder was deleted recovers automatically, even if it was the leader", async () => {
     const cluster = await clusterOf(42);
     const owner = await userOf(cluster);
     for (const which of ["follower", "leader", "follower"] as const) {

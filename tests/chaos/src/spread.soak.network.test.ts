@@ -160,7 +160,7 @@ it.skipIf(missing !== undefined)(
     const { authorityFingerprint: _, ...inTheClear } = await world.token();
     expect(await world.refused("clear", inTheClear)).toContain("This node has no certificate");
     expect(await world.refused("posing", { ...(await world.token()), secret: "0".repeat(64) })).toContain(
-      "not one of this cluster's",
+      "does not know the join token",
     );
 
     const thief = world.node("thief", await world.token());
@@ -171,7 +171,9 @@ it.skipIf(missing !== undefined)(
     const { nodeUuid } = JSON.parse(await readFile(world.path("far", "node.json"), "utf8")) as { nodeUuid: string };
     await rm(`${identityFile}.spare`);
     await writeFile(identityFile, own.replace(/"nodeUuid": "[0-9a-f]+"/, `"nodeUuid": "${nodeUuid}"`));
-    expect(await world.refused("thief")).toContain("far is in the cluster and has a certificate of its own");
+    expect(await world.refused("thief")).toContain(
+      "far is already in the cluster, but did not present its certificate",
+    );
     await rm(`${identityFile}.spare`);
     await writeFile(identityFile, own);
     await world.holdfast(["admin", "node", "remove", "thief", "--force", "--yes"]);

@@ -126,7 +126,7 @@ describe("holdfast node start", () => {
     await cp(data("far"), data("copy"), { recursive: true, filter: (source) => !source.endsWith("lock") });
     const copied = nodeStart(["--data", data("copy")]);
     expect(await copied.exited).toBe(4);
-    expect(copied.output).toContain("has a copy of its directory");
+    expect(copied.output).toContain("uses a copy of its data folder");
 
     expect(await first.stop()).toBe(0);
     const again = nodeStart(["--data", data("far"), "--zone", "z", "--rack", "r"]);

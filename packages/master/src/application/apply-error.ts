@@ -6,7 +6,7 @@ import { decodeBatch } from "../event-codec/event-codec.ts";
 export class ApplyError extends HoldfastError {
   /** The position of the entry in the log. */
   readonly index: number;
-  /** The kinds of its events, each once, separated by commas. */
+  /** The distinct kinds of the entry's events, separated by commas. */
   readonly eventKinds: string;
 
   constructor({ index, data }: CommittedEntry, cause: unknown) {
@@ -14,7 +14,7 @@ export class ApplyError extends HoldfastError {
     const reason = errorMessageOf(cause);
     super(
       "internal",
-      `This master cannot apply log entry ${index} (${eventKinds}): ${reason}. This is a bug in Holdfast, not a disk failure, and no data was deleted. See "A master cannot apply a log entry" in docs/administration/recover-from-a-failure.md.`,
+      `This master cannot apply log entry ${index} (${eventKinds}): ${reason}. This is a bug in Holdfast, not a disk failure, and no data was deleted. See "A master cannot apply a log entry" at /help/administration/recover-from-a-failure in the web app.`,
       { cause },
     );
     this.index = index;

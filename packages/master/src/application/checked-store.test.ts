@@ -44,7 +44,7 @@ const damage = fc.constantFrom("drop", "changeKey", "changeValue");
 const position = fc.double({ min: 0, max: 0.999, noNaN: true });
 
 describe("a checked store", () => {
-  it("reports nothing for sound rows, also written while it loads and while snapshots are open", async () => {
+  it("reports no damage for intact rows, including rows written during loading or while snapshots are open", async () => {
     const property = fc.asyncProperty(batches, batches, async (whileLoading, later) => {
       const { data } = await filled(40);
       const { store, reasons } = await open(data, { awaitedRowsMax: 1 });
@@ -70,7 +70,7 @@ describe("a checked store", () => {
     await fc.assert(property);
   });
 
-  it("fails a reading of all rows, which is what a backup is made from, if one is damaged", async () => {
+  it("fails a full scan, such as for a backup, if a row is damaged", async () => {
     const property = fc.asyncProperty(damage, position, async (kind, at) => {
       const { data, store, reasons } = await filled(20);
       data.damage(kind, at);
@@ -84,29 +84,29 @@ describe("a checked store", () => {
     const { data, store, reasons } = await filled(2);
     await store.write([put(0, 9)]);
     data.map.set(keyOf(0), put(0).value);
-    expect(() => store.get(keyOf(0))).toThrow("found its tables damaged");
+    expect(() => store.get(keyOf(0))).toThrow("is repairing its database");
     expect(reasons).toHaveLength(1);
   });
 
-  it("never answers from a deleted row that came back, and reports it when it meets it", async () => {
+  it("never returns a deleted row that has reappeared, and reports it as damage", async () => {
     const { data, store, reasons } = await filled(2);
     await store.write([{ key: keyOf(1), value: undefined }]);
     data.map.set(keyOf(1), put(1).value);
     expect(store.get(keyOf(1))).toBeUndefined();
     const view = await store.snapshot();
-    expect(() => view.get(keyOf(1))).toThrow("found its tables damaged");
-    await expect(readAll(store)).rejects.toThrow("found its tables damaged");
+    expect(() => view.get(keyOf(1))).toThrow("is repairing its database");
+    await expect(readAll(store)).rejects.toThrow("is repairing its database");
     expect(reasons).toHaveLength(2);
   });
 
-  it("reports damage that it meets while loading in the background", async () => {
+  it("reports damage that it finds while loading in the background", async () => {
     const { data } = await filled(200);
     data.damage("drop", 0.9);
     const { reasons } = await open(data, { awaitedRowsMax: 10 });
     await expect.poll(() => reasons).toEqual([expect.stringContaining("199 are stored, 200 were written")]);
   });
 
-  it("takes rows as they are that an earlier version may have written, and checks them from then on", async () => {
+  it("trusts rows that an earlier version may have written, and checks them from then on", async () => {
     const { data } = await filled(3);
     data.map.set(keyOf(9), Uint8Array.of(9));
     await open(data, { isDigestRequired: false });

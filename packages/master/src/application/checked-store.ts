@@ -1,4 +1,4 @@
-import { equalBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { equalBytes, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Random } from "@holdfast/runtime";
 import { checksumOfRow, RowChecksums } from "./row-checksums.ts";
 import { digestKey, isDigestKey, TableDigest } from "./table-digest.ts";
@@ -110,7 +110,7 @@ export class CheckedStore implements KeyValueStore {
     await (await this.release()).close();
   }
 
-  /** Trusts the rows that the store has, and writes their digest. */
+  /** Accepts the store's existing rows without checking them, and writes their digest. */
   async #adopt(stored: Uint8Array | undefined): Promise<void> {
     for await (const [key, value] of this.#store.range({})) {
       if (isDigestKey(key)) continue;
@@ -215,7 +215,7 @@ export class CheckedStore implements KeyValueStore {
     const checksum = checksumOfRow(key, value);
     if (checksum === expected || former?.has(checksum) === true) return;
     const table = (key[0] ?? 0).toString(16).padStart(2, "0");
-    const what = value === undefined ? "is missing" : "is not as it was written";
+    const what = value === undefined ? "is missing" : "is damaged";
     throw new HoldfastError("dataLoss", `a row of table ${table} ${what}`);
   }
 
@@ -225,7 +225,7 @@ export class CheckedStore implements KeyValueStore {
     if (this.#writeFailure !== undefined) return this.#writeFailure.thrown;
     // The rows of a state that was replaced no longer matter.
     if (!this.#isClosed) this.#onDamage(error.message);
-    const message = "This master found its tables damaged and rebuilds them. Nothing was lost; try again in a moment.";
+    const message = phrase("The server is repairing its database. No data was lost. Try again in a moment.");
     return new HoldfastError("unavailable", message, { cause: error });
   }
 }

@@ -50,7 +50,7 @@ describe("command handler", () => {
     await expect(clash).rejects.toMatchObject({ kind: "unavailable" });
   });
 
-  it("fails a group whose rows can't be encoded, and goes on", async () => {
+  it("fails a group whose rows can't be encoded, and keeps working", async () => {
     const event = {
       kind: "folderCreated",
       entryId: 99,
@@ -159,7 +159,7 @@ describe("groups", () => {
 });
 
 describe("leadership", () => {
-  it("sends others to the leader", async () => {
+  it("redirects callers to the leader", async () => {
     master.raft.loseLeadership();
     await expect(master.execute(createFolder(userId, rootId, "a"))).rejects.toMatchObject({
       kind: "notLeader",

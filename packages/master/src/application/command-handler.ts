@@ -1,4 +1,4 @@
-import { assert, handledElsewhere, HoldfastError, InFlightMap, type Result } from "@holdfast/base";
+import { assert, handledElsewhere, HoldfastError, InFlightMap, phrase, type Result } from "@holdfast/base";
 import type { Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
@@ -100,7 +100,7 @@ export class CommandHandler implements Submitter {
     if (!/^[0-9A-Za-z_-]{1,64}$/.test(requestId))
       throw new HoldfastError(
         "invalidArgument",
-        "A request id is 1 to 64 letters, digits, - or _. Nothing was changed.",
+        "A request id must have 1 to 64 letters, digits, dashes or underscores. Nothing was changed.",
       );
     const running = this.requests.get(requestId);
     if (running !== undefined) {
@@ -205,8 +205,7 @@ export class CommandHandler implements Submitter {
     const batchesMax = this.options.inFlightBatchesMax ?? defaultInFlightBatchesMax;
     if (!this.isDraining && this.inFlight < batchesMax && this.inFlightBytes < inFlightBytesMax) return;
     this.counts.refusedBusy.add();
-    const message = "The leader has too many changes in progress. Nothing was changed; retry in a moment.";
-    throw new HoldfastError("tooBusy", message);
+    throw tooBusy();
   }
 
   private contextFor(submission: Submission): DecideContext {
@@ -338,14 +337,16 @@ export class CommandHandler implements Submitter {
       case "notLeader":
         return notLeader(this.options.raft);
       case "overloaded":
-        return new HoldfastError("tooBusy", "The log can't keep up. Nothing was changed; retry in a moment.");
+        return tooBusy();
       case "applied":
       case "superseded":
-        return new HoldfastError("unavailable", "The change was overtaken and did not happen. Retry it.");
+        return new HoldfastError("unavailable", phrase("The change was interrupted and was not saved. Try again."));
       case "unknown":
         return new HoldfastError(
           "unavailable",
-          "The leader changed; the change may or may not have happened. Retry with the same request id: it happens once.",
+          phrase(
+            "The change was interrupted and may or may not have been saved. Check the result before you try again.",
+          ),
         );
     }
   }
@@ -356,14 +357,21 @@ const noBytes = new Uint8Array(0);
 function encodeWithinLimit(batch: EventBatch): Uint8Array {
   const data = encodeBatch(batch);
   if (data.length <= batchBytesMax) return data;
-  throw new HoldfastError("tooLarge", "The change is too large for one log entry. Nothing was changed; split it.");
+  throw new HoldfastError(
+    "tooLarge",
+    phrase("The change is too large. Nothing was changed. Try again with fewer items."),
+  );
+}
+
+function tooBusy(): HoldfastError {
+  return new HoldfastError("tooBusy", phrase("The server is busy. Nothing was changed. Try again in a moment."));
 }
 
 function requireSameRequest({ fingerprint = [] }: Submission, first: RequestFingerprint = []): void {
   if (isSameRequest(fingerprint, first)) return;
   throw new HoldfastError(
     "invalidArgument",
-    "This request id (Idempotency-Key) was already used for another request. Nothing was changed; send it with a new id.",
+    "This request id (Idempotency-Key) was already used for another request. Nothing was changed. Use a new id.",
   );
 }
 
@@ -373,7 +381,7 @@ function notLeader(raft: RaftNode): HoldfastError {
   const detail = leaderAddress === undefined ? {} : { leaderAddress };
   return new HoldfastError(
     "notLeader",
-    "This master does not lead (yet). Nothing was changed; ask the leader.",
+    "This master is not the leader, or is not ready yet. Nothing was changed. Send the request to the leader.",
     detail,
   );
 }

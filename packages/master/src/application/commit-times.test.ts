@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { CommitTimes } from "./commit-times.ts";
 
-it("tells the median and the worst of the last 100 entries, and nothing of another term", () => {
+it("returns the median and the maximum of the last 100 entries of the current term", () => {
   const times = new CommitTimes();
   expect(times.summary(1)).toBeUndefined();
   for (const durationMs of [900, 4, 3]) times.note(1, durationMs);

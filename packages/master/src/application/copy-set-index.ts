@@ -29,7 +29,7 @@ export class CopySetIndex implements CopySetSource {
     this.#store = store;
   }
 
-  /** Call it with every batch of changes, in order, before or while the store takes it. */
+  /** Call this with every batch of changes, in order, no later than the batch is written to the store. */
   note(batch: readonly KeyValueChange[]): void {
     if (this.#rows === undefined && this.#loading === undefined) return;
     for (const change of batch) {

@@ -14,7 +14,7 @@ import { commandOf, operation } from "../testing/random-file-commands.ts";
 import { fillSums } from "./fill-sums.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
-/** The sums of a world as its events left them, and as they are worked out from its entries alone. */
+/** Returns the sums that the events have maintained, and the sums recomputed from the entries. */
 async function sumsBothWays(world: DomainWorld): Promise<readonly [kept: unknown, filled: unknown]> {
   const store = createMemoryStore();
   const rows = world.view.all().filter(([key]) => !isDerivedKey(key));
@@ -29,7 +29,7 @@ async function sumsBothWays(world: DomainWorld): Promise<readonly [kept: unknown
 }
 
 describe("sums of used space", () => {
-  it("stay right through every change, and are the same when they are worked out anew", async () => {
+  it("stay correct through every change, and equal the recomputed sums", async () => {
     const world = new DomainWorld();
     const { userId, rootId } = world.user();
     const folder = world.folder(userId, rootId, "a");

@@ -24,10 +24,10 @@ export function handlerMetrics(metrics: Metrics): HandlerMetrics {
       name: "holdfast_master_batches_in_flight",
       help: "Batches proposed and not settled",
     }),
-    rows: metrics.histogram(
-      { name: "holdfast_master_batch_rows", help: "Rows that one batch changes, on every master in one go" },
-      rowBounds,
-    ),
-    commitMs: durationHistogram(metrics, { name: "holdfast_master_commit_seconds", help: "Proposal to applied" }),
+    rows: metrics.histogram({ name: "holdfast_master_batch_rows", help: "Rows changed by one batch" }, rowBounds),
+    commitMs: durationHistogram(metrics, {
+      name: "holdfast_master_commit_seconds",
+      help: "Time from proposing a batch until it is applied",
+    }),
   };
 }

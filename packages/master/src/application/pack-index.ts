@@ -38,7 +38,7 @@ export class PackIndex {
     return this.#startOrGetScan()?.deadBytes;
   }
 
-  /** Call it with every batch of changes, in order, before or while the store takes it. */
+  /** Call this with every batch of changes, in order, no later than the batch is written to the store. */
   note(batch: readonly KeyValueChange[]): void {
     const scan = this.#scan;
     if (scan === undefined) return;

@@ -68,7 +68,7 @@ describe("the projections' store", () => {
     first.process.crash();
     await expect(open(world)).rejects.toMatchObject({
       kind: "invalidArgument",
-      message: expect.stringContaining(`data format ${dataFormat + 1}; this one knows ${dataFormat}`),
+      message: expect.stringContaining(`data format ${dataFormat + 1}; this version supports up to ${dataFormat}`),
     });
   });
 

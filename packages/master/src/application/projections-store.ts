@@ -341,7 +341,7 @@ function requireKnownFormat({ data }: ProjectionsPlace, format: number): void {
   if (format <= dataFormat) return;
   throw new HoldfastError(
     "invalidArgument",
-    `${data} was written by a newer version of Holdfast (data format ${format}; this one knows ${dataFormat}). Nothing was changed; start the newer version again`,
+    `${data} was written by a newer version of Holdfast (data format ${format}; this version supports up to ${dataFormat}). Nothing was changed. Start the newer version again`,
   );
 }
 

@@ -28,7 +28,7 @@ export class ReadGate {
 
   /** Resolves when the applied state is new enough. Errors: `notLeader`, `unavailable`, `deadline`, `cancelled`. */
   async pass(request: ReadRequest): Promise<void> {
-    if (request.signal.aborted) throw givenUp();
+    if (request.signal.aborted) throw cancelledError();
     if (this.isHolding()) throw new HoldfastError("notLeader", holdingMessage);
     if (request.atLeastIndex > 0) {
       if (this.raft.status().appliedIndex >= request.atLeastIndex) return;
@@ -67,13 +67,13 @@ export class ReadGate {
 /** Waits for a round until the signal aborts. The round itself continues for the other callers. */
 function untilAborted(round: Promise<number>, signal: AbortSignal): Promise<number> {
   return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(givenUp());
+    const onAbort = (): void => reject(cancelledError());
     signal.addEventListener("abort", onAbort, { once: true });
     const done = (): void => signal.removeEventListener("abort", onAbort);
     round.then(resolve, reject).finally(done).catch(reject);
   });
 }
 
-function givenUp(): HoldfastError {
-  return new HoldfastError("cancelled", "The caller gave the read up.");
+function cancelledError(): HoldfastError {
+  return new HoldfastError("cancelled", "The caller cancelled the read.");
 }

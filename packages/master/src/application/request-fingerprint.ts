@@ -4,10 +4,10 @@ import { rulesOfCommand } from "../domain/features.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 
 /**
- * Tells a retry from another request with the same request id. It has a CRC-32 for each aspect of the request: what is
- * done where, with which content, and from which parts. An aspect that the request does not state is 0 or missing.
- * Fingerprints are stored with outcomes, so every release must compute the same ones. Each caller has request ids of
- * their own, so a forged collision deceives only its author.
+ * Distinguishes a retry from a different request with the same request id. It has a CRC-32 for each aspect of the
+ * request: the operation and its target, the content, and the parts. An aspect that the request does not state is 0 or
+ * missing. Fingerprints are stored with outcomes, so every release must compute the same values. Request ids are
+ * separate for each caller, so a forged collision affects only the caller who forged it.
  */
 export type RequestFingerprint = readonly number[];
 
@@ -28,8 +28,8 @@ export function isSameRequest(one: RequestFingerprint, other: RequestFingerprint
 }
 
 /**
- * Returns a checksum that is never 0. Trailing defaults are left out, so that a value added by a later release keeps
- * it.
+ * Returns a checksum that is never 0. Trailing default values are skipped, so that the checksum stays the same when a
+ * later release adds a value.
  */
 function checksum(values: readonly unknown[]): number {
   return crc32(values.map(textOf).join("\0").replace(/\0+$/, "")) || 1;

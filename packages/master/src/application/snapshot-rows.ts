@@ -51,5 +51,5 @@ export function rowsIn(bytes: Uint8Array): readonly KeyValueChange[] {
 }
 
 function broken(): HoldfastError {
-  return new HoldfastError("dataLoss", "A piece of a snapshot does not hold whole rows. Nothing was changed.");
+  return new HoldfastError("dataLoss", "A piece of a snapshot ends in the middle of a row. Nothing was changed.");
 }

@@ -86,7 +86,7 @@ describe("state machine", () => {
     expect(readerOf(store).get(folderSumsTable, [1])?.folderCount).toBe(folderCount);
   });
 
-  it("leaves the data to the version before until the feature level is raised", async () => {
+  it("keeps the data readable by the previous version until the feature level is raised", async () => {
     const formats = { format: 12, raiseFormat: async (format: number) => void (formats.format = format) };
     const machine = new ProjectionsStateMachine({
       store: createMemoryStore(),

@@ -6,7 +6,7 @@ import { readProgress } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
 import { rowsIn, RowWriter } from "./snapshot-rows.ts";
 
-/** Approximate size of a piece. One large row makes it longer. */
+/** The approximate size of a piece. A single large row can make a piece larger. */
 const pieceBytes = 256 * 1024;
 
 export interface StateSnapshotsOptions {

@@ -79,12 +79,15 @@ async function openIntact(
   // The tables were durable up to the snapshot's index before it was written.
   if (appliedIndex >= snapshotFile.index) return projections;
   await projections.close();
-  throw new HoldfastError("dataLoss", `the tables end at entry ${appliedIndex}, and had reached ${snapshotFile.index}`);
+  throw new HoldfastError(
+    "dataLoss",
+    `the tables end at entry ${appliedIndex}, although they had already reached entry ${snapshotFile.index}`,
+  );
 }
 
 /**
- * Records that the next start must rebuild the tables. It never rejects; if it fails, that start must find the damage
- * again.
+ * Records that the next start must rebuild the tables. It never rejects: if the record cannot be written, the next
+ * start has to detect the damage again.
  */
 async function requestRebuild(options: StoredTablesOptions, reason: string): Promise<Damage> {
   const damage = { atMs: options.clock.wallMs(), reason };

@@ -119,7 +119,7 @@ export class ClockComparison {
       peers.length + 1,
     );
     if (correctionMs === undefined) {
-      if (known.length > 0) this.#logIfChanged("the masters' clocks differ, and no majority says which is right");
+      if (known.length > 0) this.#logIfChanged("the masters' clocks differ, and no majority agrees on the time");
       return undefined;
     }
     clusterClock.set(correctionMs);
@@ -131,7 +131,7 @@ export class ClockComparison {
 
   #logIfChanged(warning: string | undefined): void {
     if (warning !== undefined && warning !== this.#warning)
-      this.#options.logger.error("master.clock_wrong", { message: `Set this machine's clock right: ${warning}.` });
+      this.#options.logger.error("master.clock_wrong", { message: `Correct this machine's clock: ${warning}.` });
     this.#warning = warning;
   }
 

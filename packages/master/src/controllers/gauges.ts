@@ -21,7 +21,7 @@ export function createGauges({ store, copySets, observer, metrics }: GaugesOptio
     metrics.gauge({ name, help, labels: { [label]: value } });
   const nodes = gaugeBy("liveness", "holdfast_master_nodes", "Nodes by liveness, at the leader");
   const chunks = gaugeBy("state", "holdfast_master_chunks", "Held chunks by state, at the leader");
-  const drills = gaugeBy("kind", "holdfast_master_drills", "Failure drills that run, by kind, at the leader");
+  const drills = gaugeBy("kind", "holdfast_master_drills", "Running failure drills, by kind, at the leader");
   const withWarning = metrics.gauge({
     name: "holdfast_master_nodes_cautioned",
     help: "Slow or flapping nodes that get new replicas last, at the leader",

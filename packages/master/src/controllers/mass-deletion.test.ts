@@ -10,7 +10,7 @@ import { entryTable, versionTable } from "../domain/files/tree/entries.ts";
 import { recentVersionsMax } from "../domain/files/tree/version-retention.ts";
 import { parseTableKey } from "../domain/store/tables.ts";
 
-/** What one batch may change: some ten milliseconds on every master. */
+/** The number of rows that one batch may change, which takes a few tens of milliseconds on every master. */
 const rowsMax = 1200;
 const costMax = 200;
 
@@ -52,7 +52,7 @@ function freeAll(): void {
 }
 
 describe("a folder of many files", () => {
-  it("moves, goes and is freed in batches that change few rows each", () => {
+  it("is moved, deleted and freed in batches that each change few rows", () => {
     const folder = world.folder(userId, rootId, "photos");
     const other = world.folder(userId, rootId, "other");
     for (let number = 0; number < 400; number++) chunkedFile(folder, `photo ${number}`, 1);
@@ -68,7 +68,7 @@ describe("a folder of many files", () => {
 });
 
 describe("a large file", () => {
-  it("is gone at once, and its chunks follow in steps", () => {
+  it("disappears immediately, and its chunks are freed in steps", () => {
     const entryId = chunkedFile(rootId, "film", 250);
     chunkedFile(rootId, "film", 150);
     world.largestBatchRows = 0;
@@ -81,7 +81,7 @@ describe("a large file", () => {
     expect(world.view.rowsOf(chunkTable.tag)).toEqual([]);
   });
 
-  it("is not slower to replace when its oldest version has to go", () => {
+  it("is replaced just as quickly when its oldest version must be deleted", () => {
     const entryId = chunkedFile(rootId, "film", 10 * freedAtOnceMax);
     const oldest = world.tables.get(entryTable, [entryId])?.versionId ?? 0;
     for (let version = 1; version < recentVersionsMax; version++) chunkedFile(rootId, "film", 1);
@@ -102,7 +102,7 @@ describe("an emptied trash", () => {
     return entryId;
   }
 
-  it("is empty by one small batch, and what goes in afterwards stays", () => {
+  it("is emptied by one small batch, and keeps items that are trashed afterwards", () => {
     const [old] = Array.from({ length: 500 }, (_, number) => trash(`f ${number}`));
     world.largestBatchRows = 0;
     world.must({ kind: "emptyTrash", userId });
@@ -111,7 +111,7 @@ describe("an emptied trash", () => {
     expect(trashCount(world.tables, userId)).toBe(0);
     expect(world.run({ kind: "restoreEntry", entryId: old ?? 0, userId, targetParentId: 0 })).toBe("notFound");
     expect(world.run({ kind: "purgeEntry", entryId: old ?? 0, userId })).toBe("notFound");
-    // The clock stands still or goes back: what is new must not be taken for what was emptied.
+    // Even if the clock stops or goes back, newly trashed items must not count as emptied.
     world.atMs = 1;
     const fresh = trash("fresh");
     expect(trashCount(world.tables, userId)).toBe(1);
@@ -122,7 +122,7 @@ describe("an emptied trash", () => {
     expect(world.view.rowsOf(entryTable.tag)).toHaveLength(2);
   });
 
-  it("can be emptied again while the first time is still being carried out, and is left alone when it is empty", () => {
+  it("can be emptied again while it is still being freed, and emptying it when it is empty changes nothing", () => {
     trash("a");
     world.must({ kind: "emptyTrash", userId });
     expect(world.decide({ kind: "emptyTrash", userId })).toMatchObject({ value: { events: [] } });

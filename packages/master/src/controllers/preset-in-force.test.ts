@@ -18,7 +18,7 @@ const machine: MachineRow = {
   replicationGoal: 0,
 };
 
-test("a lowered rate gives a copy the time that a full queue takes; other rates change nothing", () => {
+test("lowering a rate extends the copy timeout by the duration of a full queue; other rates do not affect it", () => {
   const world = new DomainWorld();
   const giveUpAfterMs = (repairBytesPerSecond: number, balanceBytesPerSecond: number) => {
     world.fold([{ kind: "tuningChanged", repairDelayMs: 0, repairBytesPerSecond, balanceBytesPerSecond }]);
@@ -31,7 +31,7 @@ test("a lowered rate gives a copy the time that a full queue takes; other rates 
   expect(giveUpAfterMs(0, testChunkSizeBytes)).toBe(30_000 + 20_000);
 });
 
-test("the quick times last while the cluster is one machine, unless they were chosen", () => {
+test("the demo preset applies only while the cluster has one machine, unless it was chosen explicitly", () => {
   const world = new DomainWorld();
   const delaysMs = () =>
     (["auto", "demo", "production"] as const).map((preset) => presetInForce({ preset }, world.tables).repair.delayMs);

@@ -42,9 +42,9 @@ test("impossible combinations are reported", () => {
     repairBytesPerSecondMax: 5,
   };
   expect(checkPreset(changePreset(presets.demo, broken))).toEqual([
-    "--suspect-after-ms is not more than --dead-after-ms",
-    "an interval is at least 10 ms",
-    "a number of replicas, commands or moves at once is at least 1",
-    "a rate is at least 65536 bytes a second",
+    "--suspect-after-ms must not exceed --dead-after-ms",
+    "intervals must be at least 10 ms",
+    "limits for concurrent replicas, commands and moves must be at least 1",
+    "rates must be at least 65536 bytes per second",
   ]);
 });

@@ -14,57 +14,80 @@ interface PresetSetting {
 const fromPreset = -1;
 
 function setting(unit: string, max: number, help: string): PresetSetting {
-  return { type: "integer", unit, min: fromPreset, max, default: fromPreset, help: `${help} -1 = as the preset says.` };
+  return {
+    type: "integer",
+    unit,
+    min: fromPreset,
+    max,
+    default: fromPreset,
+    help: `${help} -1 uses the preset's value.`,
+  };
 }
 
 /** The settings that override the preset's times and rates. */
 export const presetSettings = {
-  suspectAfterMs: setting("ms", dayMs, "A node that is silent for so long is suspect."),
-  deadAfterMs: setting("ms", dayMs, "A node that is silent for so long is dead."),
-  garbageIntervalMs: setting("ms", dayMs, "Pause between two checks for chunks that nobody needs."),
-  expiryIntervalMs: setting("ms", dayMs, "Pause between two checks for uploads and sessions that are over."),
-  purgeIntervalMs: setting("ms", dayMs, "Pause between two steps of purging, copying folders, or thinning versions."),
-  repairIntervalMs: setting("ms", dayMs, "Pause between two checks of the replicas."),
-  repairDelayMs: setting(
-    "ms",
-    30 * dayMs,
-    "A chunk with two or more replicas left is short for so long before it is copied.",
+  suspectAfterMs: setting("ms", dayMs, "Time without a heartbeat until a node counts as not responding."),
+  deadAfterMs: setting("ms", dayMs, "Time without a heartbeat until a node counts as offline."),
+  garbageIntervalMs: setting("ms", dayMs, "Interval between checks for unused chunks."),
+  expiryIntervalMs: setting("ms", dayMs, "Interval between checks for expired uploads and sessions."),
+  purgeIntervalMs: setting("ms", dayMs, "Interval between steps of deleting files or versions and copying folders."),
+  repairIntervalMs: setting("ms", dayMs, "Interval between checks for missing replicas."),
+  repairDelayMs: setting("ms", 30 * dayMs, "Delay before repairing a chunk that still has two or more replicas."),
+  repairExtraGraceMs: setting("ms", 30 * dayMs, "Delay before deleting a surplus replica."),
+  repairInPerTargetMax: setting("replicas", 64, "Number of replicas that one node fetches concurrently."),
+  repairOutPerSourceMax: setting("replicas", 64, "Number of replicas that one node serves concurrently."),
+  repairOrdersPerPullMax: setting("orders", 64, "Number of copy commands queued for each concurrent transfer."),
+  repairResendAfterMs: setting("ms", dayMs, "Time until an unanswered copy command is sent again."),
+  repairGiveUpAfterMs: setting("ms", dayMs, "Time until an unfinished replica is requested from another node."),
+  repairVanishedPercent: setting("percent", 100, "Repair stops if this share of the nodes goes offline together."),
+  repairVanishedWindowMs: setting("ms", dayMs, "Nodes that go offline within this time count as failing together."),
+  repairBytesPerSecondMax: setting("bytes/s", 2 ** 40, "Maximum rate per node for repair and draining."),
+  balanceIntervalMs: setting("ms", dayMs, "Interval between checks of how full the nodes are."),
+  balanceCapacityPercent: setting("percent", 100, "Tolerated imbalance of a node, relative to its capacity."),
+  balanceFairSharePercent: setting(
+    "percent",
+    1000,
+    "Tolerated imbalance of a node, relative to its fair share. The larger of the two tolerances applies.",
   ),
-  repairExtraGraceMs: setting("ms", 30 * dayMs, "A chunk has too many replicas for so long before one is removed."),
-  repairInPerTargetMax: setting("replicas", 64, "Replicas that one node fetches at once."),
-  repairOutPerSourceMax: setting("replicas", 64, "Replicas that one node gives at once."),
-  repairOrdersPerPullMax: setting("orders", 64, "Commands out for each of those."),
-  repairResendAfterMs: setting("ms", dayMs, "A command that nobody answered is sent again."),
-  repairGiveUpAfterMs: setting("ms", dayMs, "A replica that was not made goes to another node."),
-  repairVanishedPercent: setting("percent", 100, "So many of the nodes gone together stop automatic repair."),
-  repairVanishedWindowMs: setting("ms", dayMs, "What together means."),
-  repairBytesPerSecondMax: setting("bytes/s", 2 ** 40, "Bytes a second that one node fetches for repair and drain."),
-  balanceIntervalMs: setting("ms", dayMs, "Pause between two checks of how full the nodes are."),
-  balanceCapacityPercent: setting("percent", 100, "Unequal by so much of its capacity, a node is balanced ..."),
-  balanceFairSharePercent: setting("percent", 1000, "... or by so much of its fair share, whichever is more."),
-  balanceMovesMax: setting("moves", 1024, "Moves under way at once, in all."),
-  balanceInPerTargetMax: setting("moves", 64, "Moves under way to one node."),
-  balanceOutPerSourceMax: setting("moves", 64, "Moves under way from one node."),
-  balanceBytesPerSecondMax: setting("bytes/s", 2 ** 40, "Bytes a second that one node fetches for balance."),
+  balanceMovesMax: setting("moves", 1024, "Maximum number of concurrent moves in the cluster."),
+  balanceInPerTargetMax: setting("moves", 64, "Maximum number of concurrent moves to one node."),
+  balanceOutPerSourceMax: setting("moves", 64, "Maximum number of concurrent moves from one node."),
+  balanceBytesPerSecondMax: setting("bytes/s", 2 ** 40, "Maximum rate per node for balancing."),
   yieldSlowdownPercent: setting(
     "percent",
     10_000,
-    "Readers may wait so much of what they wait at rest before copying slows down.",
+    "Copying is throttled when the read latency exceeds this percentage of its value without copying.",
   ),
-  yieldBearableTenthMs: setting("0.1 ms", 1_000_000, "Waits below this are never too long."),
-  yieldShareMinPercent: setting("percent", 100, "Copying never gets less than this part of its rate."),
-  yieldShareStepPercent: setting("percent", 100, "The part that comes back a second."),
-  grayFactorPercent: setting("percent", 10_000, "A node so much slower than the median of the others is gray ..."),
-  grayOverFactorPercent: setting("percent", 10_000, "... until it is below this."),
-  grayWriteTenthMs: setting("0.1 ms", 1_000_000, "Writes faster than this are never slow."),
-  grayReadTenthMs: setting("0.1 ms", 1_000_000, "Reads faster than this are never slow."),
-  grayAfterMs: setting("ms", dayMs, "Slow for so long makes a node gray."),
-  grayOverAfterMs: setting("ms", dayMs, "Fast for so long ends it."),
-  flapsMin: setting("times", 100, "A node that went down so often, each time within ten minutes, is held back."),
-  flapHoldMsMin: setting("ms", dayMs, "It gets new replicas last for so long, doubled with every further time ..."),
-  flapHoldMsMax: setting("ms", dayMs, "... and at most this."),
-  breaksMin: setting("times", 32, "A node whose stream broke so often within five minutes is held back, too."),
-  breakHoldMs: setting("ms", dayMs, "For so long after the last time."),
+  yieldBearableTenthMs: setting("0.1 ms", 1_000_000, "Read latencies below this value never throttle copying."),
+  yieldShareMinPercent: setting("percent", 100, "Copying is never throttled below this share of its maximum rate."),
+  yieldShareStepPercent: setting(
+    "percent",
+    100,
+    "Share of its maximum rate that throttled copying regains per second.",
+  ),
+  grayFactorPercent: setting(
+    "percent",
+    10_000,
+    "A node is slow if its latency exceeds this percentage of the other nodes' median.",
+  ),
+  grayOverFactorPercent: setting(
+    "percent",
+    10_000,
+    "A slow node recovers when its latency falls below this percentage of the other nodes' median.",
+  ),
+  grayWriteTenthMs: setting("0.1 ms", 1_000_000, "Writes faster than this never count as slow."),
+  grayReadTenthMs: setting("0.1 ms", 1_000_000, "Reads faster than this never count as slow."),
+  grayAfterMs: setting("ms", dayMs, "How long a node must be slow before it is marked as slow."),
+  grayOverAfterMs: setting("ms", dayMs, "How long a slow node must be fast before the mark is removed."),
+  flapsMin: setting("times", 100, "Number of outages, at most ten minutes apart, that make a node count as flapping."),
+  flapHoldMsMin: setting(
+    "ms",
+    dayMs,
+    "How long new replicas avoid a flapping node. Each additional outage doubles it.",
+  ),
+  flapHoldMsMax: setting("ms", dayMs, "The longest time for which new replicas avoid a flapping node."),
+  breaksMin: setting("times", 32, "New replicas avoid a node after this many lost connections within five minutes."),
+  breakHoldMs: setting("ms", dayMs, "How long new replicas avoid such a node after its last lost connection."),
 } as const;
 
 export type PresetValues = { readonly [K in keyof typeof presetSettings]: number };
@@ -131,16 +154,16 @@ export function checkPreset(preset: Preset): readonly string[] {
   const { liveness, repair, balance } = preset;
   const problems: string[] = [];
   if (liveness.suspectAfterMs > liveness.deadAfterMs)
-    problems.push("--suspect-after-ms is not more than --dead-after-ms");
+    problems.push("--suspect-after-ms must not exceed --dead-after-ms");
   if (preset.warning.fineFactor > preset.warning.slowFactor)
-    problems.push("--gray-over-factor-percent is not more than --gray-factor-percent");
+    problems.push("--gray-over-factor-percent must not exceed --gray-factor-percent");
   const intervals = [preset.garbageIntervalMs, preset.expiryIntervalMs, preset.purgeIntervalMs];
   if ([...intervals, repair.intervalMs, balance.intervalMs].some((intervalMs) => intervalMs < 10))
-    problems.push("an interval is at least 10 ms");
+    problems.push("intervals must be at least 10 ms");
   const counts = [repair.inPerTargetMax, repair.outPerSourceMax, repair.commandsPerPullMax];
   if ([...counts, balance.movesMax, balance.inPerTargetMax, balance.outPerSourceMax].some((count) => count < 1))
-    problems.push("a number of replicas, commands or moves at once is at least 1");
+    problems.push("limits for concurrent replicas, commands and moves must be at least 1");
   if (Math.min(repair.bytesPerSecondMax, balance.bytesPerSecondMax) < 65_536)
-    problems.push("a rate is at least 65536 bytes a second");
+    problems.push("rates must be at least 65536 bytes per second");
   return problems;
 }

@@ -52,6 +52,6 @@ test("a thousand nodes and ten million chunks are planned by their copy sets, no
   expect(drains[0]).toMatchObject({ nodeId: 2, blockedReasons: [] });
   expect(lost.chunksByCopiesLeft.reduce((sum, count) => sum + count, 0)).toBe(sets.length * chunksPerSet);
   expect(weakest.pair?.chunksAtOne).toBeGreaterThan(0);
-  // All of it together, once; each second's look is a small part of it. Ten million chunks one by one would take a minute.
+  // A regular step does only a small part of this work. Planning ten million chunks individually would take a minute.
   expect((user + system) / 1e6).toBeLessThan(10);
 });

@@ -9,7 +9,7 @@ import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { unindexVersions } from "../testing/unindex-versions.ts";
 import { createThinningController } from "./thinning-controller.ts";
 
-test("reaches every file in limited steps, and again after its rest", async () => {
+test("reaches every file in limited steps, and again after its pause", async () => {
   const world = new DomainWorld();
   const { userId, rootId: parentId } = world.user();
   for (let number = 0; number < 600; number++)

@@ -49,7 +49,7 @@ async function setUp() {
 
 type Scene = Awaited<ReturnType<typeof setUp>>;
 
-/** A file that has 30 days in the trash, of which 29 are over. */
+/** Creates a file that has spent 29 of its 30 days in the trash. */
 async function onItsLastDay(scene: Scene): Promise<number> {
   await scene.trashedFile();
   await scene.pass(1);
@@ -90,7 +90,7 @@ test.each<[string, number, (scene: Scene) => Promise<unknown>]>([
   await expectDaysLeft(scene, entryId, days);
 });
 
-test("the controller sleeps without a trash, and else until the next note of the time or the next expiry", async () => {
+test("the controller sleeps while all trashes are empty, and otherwise until it must record the time or an item expires", async () => {
   const scene = await setUp();
   const { master, step, isThere } = scene;
   expect(await step()).toBe(Infinity);

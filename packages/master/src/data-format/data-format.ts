@@ -34,6 +34,6 @@ export function requireSupportedLevel(tables: TableReader, source: string): void
 export function tooOldError(source: string): HoldfastError {
   return new HoldfastError(
     "invalidArgument",
-    `${source} is from a version of Holdfast before 0.1.0, which this version can't read. Nothing was changed. Start or restore it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level ${oldestFeatureLevel}, and then upgrade (docs/administration/upgrade.md)`,
+    `${source} is from a version of Holdfast before 0.1.0, which this version can't read. Nothing was changed. Start or restore it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level ${oldestFeatureLevel}, and then upgrade (see /help/administration/upgrade in the web app)`,
   );
 }

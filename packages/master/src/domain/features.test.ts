@@ -50,7 +50,7 @@ it("an event waits for its feature level, whichever command leads to it", () => 
   expect(refusals).toEqual(["precondition", undefined]);
 });
 
-it("the principal decides, whatever account a command names", () => {
+it("permissions depend on the principal, not on the account that a command names", () => {
   const world = new DomainWorld();
   const [ann, bob] = [world.user(), world.user("bob@example.org")];
   const entryId = world.file(ann.userId, ann.rootId, "secret");

@@ -86,7 +86,9 @@ const copiedFamilies: readonly number[] = [
   orderedFamily.carriedAccess,
 ];
 
-/** These are tied to entries or nodes, so a restore reaches their recorded state with events. */
+/**
+ * The rows of these tables refer to entries or nodes, so a restore recreates them with events instead of copying them.
+ */
 const replayedTables = [
   usersTable,
   userByEmailTable,
@@ -175,7 +177,7 @@ export const recordedRowsFeature = [
     ...unannounced,
     since: "isolation",
     evolve: evolveRowsRestored,
-    describe: () => "Changes of access were restored from the recovery records",
+    describe: () => "Access changes were restored from the recovery records",
     changesAccess: true,
   }),
 ];

@@ -43,7 +43,7 @@ function parse(bytes: Uint8Array) {
   try {
     return fromBinary(EventBatchSchema, bytes);
   } catch (cause) {
-    const message = "A log entry can't be read as an event batch. This master stops; its data is kept.";
+    const message = "A log entry can't be read as an event batch. This master is stopping. No data was deleted.";
     throw new HoldfastError("internal", message, { cause });
   }
 }
@@ -68,6 +68,6 @@ function hasUnknown(message: Message): boolean {
 function unknownEvent(what: string): HoldfastError {
   return new HoldfastError(
     "invalidArgument",
-    `The log holds ${what} that this version of Holdfast does not know. This master stops; start it with the newer version.`,
+    `The log contains ${what} that this version of Holdfast does not know. This master is stopping. Start it with the newer version.`,
   );
 }

@@ -5,7 +5,7 @@ import { HoldfastError } from "@holdfast/base";
 /** The library is loaded on first use, so that masters start faster. */
 const age = () => import("age-encryption");
 
-const otherBackups = "another backup: every machine keeps several in the folder backups of its data.";
+const otherBackups = "another backup. Every machine keeps several in the backups folder inside its data folder.";
 
 const streamOf = (source: AsyncIterable<Uint8Array>) => NodeStream.from(source) as ReadableStream<Uint8Array>;
 
@@ -18,7 +18,11 @@ export async function* encryptBackup(
   try {
     encrypter.addRecipient(recipient);
   } catch (cause) {
-    throw new HoldfastError("invalidArgument", "The recipient of a backup is a public key of age: age1...", { cause });
+    throw new HoldfastError(
+      "invalidArgument",
+      "The recipient of a backup must be an age public key, which starts with age1.",
+      { cause },
+    );
   }
   yield* await encrypter.encrypt(streamOf(content));
 }
@@ -30,7 +34,7 @@ export async function* decryptBackup(file: string, keyFile: string): AsyncGenera
   try {
     decrypter.addIdentity(key);
   } catch (cause) {
-    const message = `${keyFile} is not the key of a backup, or is damaged. Name a copy of the key with --restore-key-file.`;
+    const message = `${keyFile} is not a backup key, or is damaged. Specify a copy of the key with --restore-key-file.`;
     throw new HoldfastError("denied", message, { cause });
   }
   const source = streamOf((await open(file)).createReadStream());
@@ -38,7 +42,7 @@ export async function* decryptBackup(file: string, keyFile: string): AsyncGenera
   try {
     content = await decrypter.decrypt(source);
   } catch (cause) {
-    const message = `${keyFile} is not the key of ${file}, or that file is damaged. Name its key with --restore-key-file (for what Holdfast saved by itself, your copy of backup.key), or restore ${otherBackups}`;
+    const message = `${keyFile} is not the key for ${file}, or the backup is damaged. Specify the right key with --restore-key-file (for automatic backups, use your copy of backup.key), or restore ${otherBackups}`;
     throw new HoldfastError("denied", message, { cause });
   }
   try {

@@ -35,7 +35,7 @@ export async function openCertificates(
 ): Promise<Certificates | undefined> {
   if (authorityFile === "") return undefined;
   const text = await readFile(authorityFile, "utf8").catch((cause: unknown) => {
-    const message = `The authority's file ${authorityFile} can't be read. Nothing was changed.`;
+    const message = `The certificate authority file ${authorityFile} can't be read. Check its path and permissions.`;
     throw new HoldfastError("precondition", message, { cause });
   });
   const issuer = openAuthority(text);

@@ -139,13 +139,13 @@ export class FleetObserver {
     if (nowMs - heardMs >= this.#limits.suspectAfterMs) return undefined;
     if (present?.isStreamOpen === true) {
       const message =
-        `A process with the identity of ${claim.name} is alive at ${address}; this one at ${claim.address} has a copy of its directory. ` +
-        "Nothing was touched. Stop one of them; a new node needs an empty directory.";
+        `${claim.name} is already running at ${address}, and the process at ${claim.address} uses a copy of its data folder. ` +
+        "Nothing was changed. Stop one of the two processes. A new node needs an empty data folder.";
       return { kind: "precondition", message };
     }
     const message =
-      `${claim.name} was at ${address} a moment ago, and this process is at ${claim.address}. Nothing was touched. ` +
-      "If it moved, it is let in in a few seconds; if this is a copy of its directory, stop one of them.";
+      `${claim.name} was at ${address} a moment ago, and this process is at ${claim.address}. Nothing was changed. ` +
+      "If the node has moved, it will be accepted in a few seconds. If you copied its data folder, stop one of the two processes.";
     return { kind: "unavailable", message };
   }
 
@@ -227,7 +227,7 @@ export class FleetObserver {
     return isTurningSlow || this.#warnings.size > 0 ? 0 : livenessLastsMs(this.view(rows));
   }
 
-  /** Returns why a node is used only when no other one can be, if that is the case. */
+  /** Returns the node's warning, if it has one. Such a node is used only when no other node is available. */
   warningOf(nodeId: number): NodeWarning | undefined {
     return this.#warnings.get(nodeId);
   }

@@ -27,5 +27,9 @@ export function requireLeader(leadership: Leadership): void {
   if (leadership.isReady()) return;
   const leaderAddress = leadership.leaderAddress();
   const detail = leaderAddress === "" ? {} : { leaderAddress };
-  throw new HoldfastError("notLeader", "This master does not lead. Nothing was changed; ask the leader.", detail);
+  throw new HoldfastError(
+    "notLeader",
+    "This master is not the leader. Nothing was changed. Send the request to the leader.",
+    detail,
+  );
 }

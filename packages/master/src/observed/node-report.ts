@@ -205,7 +205,7 @@ function replicaFromWire(chunk: HeldChunk): HeldReplica {
 
 function numberOf(wire: bigint, what: string): number {
   if (wire > BigInt(Number.MAX_SAFE_INTEGER))
-    throw new HoldfastError("invalidArgument", `A node's report has an impossible ${what}.`);
+    throw new HoldfastError("invalidArgument", `A node's report has an invalid ${what}.`);
   return Number(wire);
 }
 

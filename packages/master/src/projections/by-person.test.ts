@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { DomainWorld } from "../testing/domain-world.ts";
 import { byPerson } from "./timeline.ts";
 
-test("an event says who acted, also if another address contains theirs, or their name is another address", () => {
+test("an event names the user who acted, even if another e-mail address contains theirs or their name looks like one", () => {
   const world = new DomainWorld();
   const { userId } = world.user("ann@example.org");
   const by = (email: string) => byPerson(world.tables, `user:${userId}`, `Password of ${email} changed`);

@@ -9,8 +9,8 @@ export interface FeedItem {
 }
 
 /**
- * What a watcher gets: changes in log order, or a reset, after which it must read everything again because it missed
- * changes.
+ * A message for a watcher: either the next changes in log order, or a reset. A reset means that the watcher has missed
+ * changes and must read everything again.
  */
 export type FeedMessage =
   | { readonly kind: "changes"; readonly item: FeedItem }

@@ -16,7 +16,11 @@ export function eventCounter(metrics: Metrics): (event: DomainEvent) => void {
     if (counter === undefined) {
       const name = "holdfast_master_events_applied_total";
       const labels = { kind, injected: String(isInjected) };
-      counter = metrics.counter({ name, help: "Events folded here; injected = caused by a drill", labels });
+      counter = metrics.counter({
+        name,
+        help: "Events applied by this master; injected events were caused by a drill",
+        labels,
+      });
       counters.set(key, counter);
     }
     counter.add();

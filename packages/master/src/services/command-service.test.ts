@@ -53,7 +53,7 @@ describe("command service", () => {
     const send = (command: object) =>
       execute({ requestId: "r", actor: "user:1", principal: undefined, command: { command } });
     const purge = { case: "purgeEntry", value: { entryId: BigInt(rootId), userId: 99n } };
-    await expect(send(purge)).rejects.toThrow("does not say who sends it");
+    await expect(send(purge)).rejects.toThrow("does not identify its sender");
     await expect(send({ case: "endUserSessions", value: { userId: BigInt(userId) } })).resolves.toBeDefined();
   });
 

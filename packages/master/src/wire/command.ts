@@ -25,7 +25,7 @@ export function fleetFromWire(wire: WireFleetCommand): FleetCommand {
 }
 
 function unknownCommand(): HoldfastError {
-  const message = "The request holds no command that this master knows. Nothing was changed.";
+  const message = "The request contains no command that this master knows. Nothing was changed.";
   return new HoldfastError("invalidArgument", message);
 }
 

@@ -14,12 +14,12 @@ test("a query about files that names an account but no principal is denied, not 
     const request = queryRequestOf("getEntry", { entryId: BigInt(rootId), userId: 99n, principal });
     return callService(queryServiceOf(master), "getEntry", request);
   };
-  await expect(ask(undefined)).rejects.toThrow("does not say who sends it");
+  await expect(ask(undefined)).rejects.toThrow("does not identify its sender");
   await expect(ask({})).resolves.toBeDefined();
 });
 
 test("a principal of a kind that this version does not know is denied", () => {
   const emptyMessageInField3 = Uint8Array.of(0x1a, 0);
   const wire = fromBinary(PrincipalSchema, emptyMessageInField3);
-  expect(() => principalFromWire(wire, {}, () => ({}))).toThrow("does not know the kind of sender");
+  expect(() => principalFromWire(wire, {}, () => ({}))).toThrow("does not support this kind of sender");
 });

@@ -16,7 +16,7 @@ export function principalFromWire(wire: WirePrincipal | undefined, fields: objec
     if ("userId" in fields && !isPermittedByGateway(access()))
       throw new HoldfastError(
         "denied",
-        "The request does not say who sends it, so nothing was done. Upgrade gateways that are older than version 0.1.0.",
+        "The request does not identify its sender. Nothing was changed. Upgrade gateways that are older than version 0.1.0.",
       );
     return { kind: "cluster" };
   }
@@ -28,6 +28,9 @@ export function principalFromWire(wire: WirePrincipal | undefined, fields: objec
   }
   // A kind from a later version must not be mistaken for the cluster.
   if (wire.$unknown !== undefined && wire.$unknown.length > 0)
-    throw new HoldfastError("denied", "This master does not know the kind of sender, so nothing was done. Upgrade it.");
+    throw new HoldfastError(
+      "denied",
+      "This master does not support this kind of sender. Nothing was changed. Upgrade the master.",
+    );
   return { kind: "cluster" };
 }

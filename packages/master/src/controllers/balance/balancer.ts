@@ -42,7 +42,7 @@ export class Balancer {
     this.#options = options;
   }
 
-  /** Whether it has to plan again even if nothing changes. */
+  /** Whether the balancer must plan again even if the cluster does not change. */
   get hasWork(): boolean {
     return this.#isPlanOutdated || (this.#plan.moves.length > 0 && this.#restReason === undefined);
   }
@@ -91,7 +91,8 @@ export class Balancer {
     const { fleetProgress, clock } = this.#options;
     const rate = memory.rate(clock.monotonicMs(), ["balance"]);
     const { plannedMoves, plannedBytes, spreadPerMille, isStuck } = this.#plan;
-    const stuck = "Nodes are unequally full, but no move keeps zones and racks apart and finds room.";
+    const stuck =
+      "The nodes are unevenly filled, but no node with enough free space can take replicas without reducing their spread over zones and racks.";
     const stoppedReason = this.#restReason ?? (isStuck ? stuck : "");
     const hasWork = plannedMoves > 0 || isStuck;
     fleetProgress.setBalance({
@@ -109,7 +110,7 @@ export class Balancer {
     if (readHousekeeping(this.#options.tables).isBalancePaused) return "An administrator paused balancing.";
     if (repairs.stoppedReason !== "") return repairs.stoppedReason;
     const isRepairing = repairs.copies.length > 0 || memory.active(nowMs).some(({ purpose }) => purpose !== "balance");
-    return isRepairing ? "Balancing waits until repair and draining are done." : replacingReason(nodes);
+    return isRepairing ? "Balancing waits until repair and draining have finished." : replacingReason(nodes);
   }
 
   #movesToResend({ nodes, moves, memory }: ClusterView, nowMs: number): readonly PlannedCopy[] {

@@ -27,7 +27,7 @@ function view(fields: Partial<BalanceView>): BalanceView {
   return { nodes: [], sets: [], active: [], replication: 3, chunkSizeBytes: chunkBytes, limits, ...fields };
 }
 
-/** Chunks as lists of nodes, moved as planned until the plan wants nothing more; gives the number of rounds. */
+/** Applies the planned moves to the chunks (lists of nodes) until none are left, and returns the number of rounds. */
 function run(
   nodes: readonly ReplicaNode[],
   chunks: number[][],
@@ -78,7 +78,7 @@ describe("planBalance", () => {
     for (const nodeId of [4, 5]) expect(levelOf(chunks, nodeId)).toBeGreaterThanOrEqual(81);
   });
 
-  test("small differences are left alone, and what is under way counts", () => {
+  test("tolerates small differences, and takes moves in progress into account", () => {
     const nodes = [node(1), node(2), node(3), node(4)];
     const near = [set([1, 2, 3], 26), set([1, 2, 4], 25), set([1, 3, 4], 25), set([2, 3, 4], 24)];
     expect(planBalance(view({ nodes, sets: near }))).toMatchObject({ moves: [], plannedMoves: 0, isStuck: false });
@@ -108,7 +108,7 @@ describe("planBalance", () => {
     expect(planBalance(view({ nodes: departing, sets })).moves).toEqual([]);
   });
 
-  test("no zone is given up for balance; when nothing else helps the plan says so", () => {
+  test("never reduces a chunk's zones, and reports when no other move helps", () => {
     const nodes = [node(1, { zone: "a" }), node(2, { zone: "b" }), node(3, { zone: "c" }), node(4, { zone: "a" })];
     const { moves } = planBalance(view({ nodes, sets: [set([1, 2, 3], 100)] }));
     expect(new Set(moves.map((move) => move.sourceId))).toEqual(new Set([1]));
@@ -141,7 +141,7 @@ describe("planBalance", () => {
     expect(partners.size).toBeLessThan(45);
   });
 
-  test("whatever the cluster: it ends, comes nearer with every move, and keeps replicas, zones and racks apart", () => {
+  test("in any cluster, balancing terminates, improves with every move, and preserves replicas, zones and racks", () => {
     const someNode = fc.record({
       zone: fc.constantFrom("a", "b", "c"),
       rack: fc.constantFrom("x", "y"),

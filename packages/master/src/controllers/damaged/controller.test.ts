@@ -8,7 +8,7 @@ import { createDamagedController } from "./controller.ts";
 
 const damagedCount = 700;
 
-test("looks at all damaged chunks in turn, even if many of them stay damaged", async () => {
+test("checks all damaged chunks in turn, even if many of them stay damaged", async () => {
   const store = createMemoryStore();
   const ids = Array.from({ length: damagedCount }, (_, index) => index + 1);
   await store.write(

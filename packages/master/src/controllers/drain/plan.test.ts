@@ -28,7 +28,7 @@ test("the reasons name how many chunks wait, and for what", () => {
   expect(none[0]?.blockedReasons).toEqual(["1 chunk needs a third node; there is no other node"]);
   const lonely = [node(1), node(5, { ...leaving, liveness: "suspect" })];
   expect(planDrains(view({ nodes: lonely, sets: [set([5], 2)] }), [5])[0]?.blockedReasons).toEqual([
-    "2 chunks can't be copied: node-5 is suspect",
+    "2 chunks can't be copied: node-5 is not responding",
   ]);
   const unheard = [node(1), node(5, { ...leaving, liveness: "unknown" })];
   expect(planDrains(view({ nodes: unheard, sets: [set([5], 2)] }), [5])[0]?.blockedReasons).toEqual([
@@ -40,7 +40,7 @@ test("replaced replicas stay until the other nodes are live; a stopped repair is
   const sets = [set([1, 2, 3, 5], 2)];
   const unsure = [node(1), node(2), node(3, { liveness: "suspect" }), node(5, leaving)];
   expect(planDrains(view({ nodes: unsure, sets }), [5])[0]?.blockedReasons).toEqual([
-    "2 chunks wait for other replicas to be sure: node-3 is suspect",
+    "2 chunks wait for the nodes with the other replicas: node-3 is not responding",
   ]);
   const sure = [node(1), node(2), node(3), node(4, dead), node(5, leaving)];
   expect(planDrains(view({ nodes: sure, sets }), [5])[0]?.blockedReasons).toEqual([]);

@@ -84,7 +84,7 @@ class BlockageExplainer {
     const reliable = others.filter(isReliable);
     if (reliable.length >= this.#view.replication) return undefined;
     const unsure = others.filter((node) => !reliable.includes(node));
-    return `wait for other replicas to be sure: ${listed(unsure.map(doubtOf))}`;
+    return `wait for the nodes with the other replicas: ${listed(unsure.map(doubtOf))}`;
   }
 
   #reasonNoTarget(holders: readonly ReplicaNode[], retained: number): string | undefined {
@@ -105,7 +105,7 @@ class BlockageExplainer {
 /** Says why the replica on this node is not reliable. */
 function doubtOf(node: ReplicaNode): string {
   if (node.liveness !== "live") return `${node.name} ${livenessWords(node)}`;
-  return node.stays ? `${node.name} is in maintenance` : `${node.name} gives its replicas away, too`;
+  return node.stays ? `${node.name} is in maintenance` : `${node.name} is also being drained`;
 }
 
 /** Puts the number of chunks before a reason. Reasons are written in the plural, so the verb changes for one chunk. */
@@ -115,7 +115,7 @@ function sentenceOf(reason: string, count: number): string {
 }
 
 function zoneWords(zones: readonly string[]): string {
-  const names = zones.map((zone) => (zone === "" ? "the unnamed one" : zone));
+  const names = zones.map((zone) => (zone === "" ? "(unnamed)" : zone));
   return `${zones.length === 1 ? "zone" : "zones"} ${listWords(names)}`;
 }
 

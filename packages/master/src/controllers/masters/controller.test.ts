@@ -7,7 +7,7 @@ import { MachineObserver } from "../../observed/machine-observer.ts";
 import { DomainWorld } from "../../testing/domain-world.ts";
 import { createMastersController } from "./controller.ts";
 
-test("sleeps while the members are right, and else watches who answers before it changes them", async () => {
+test("sleeps while the membership is correct, and otherwise checks which members respond before changing it", async () => {
   const world = new DomainWorld();
   const store = createMemoryStore();
   const addMachine = async (id: number) => {

@@ -90,7 +90,7 @@ it.each([
   expect(cluster.toggle("wantsMaster", 2).run().votesByMachine).toEqual([1, 1, 1, 0, 0]);
 });
 
-it("never costs the majority, whatever is requested and whoever is away, and ends with what was requested", () => {
+it("never loses the majority and reaches the requested roles, for any requests and offline machines", () => {
   const change = fc.tuple(fc.constantFrom("wantsMaster", "isAway"), fc.nat(4), fc.nat(6));
   fc.assert(
     fc.property(fc.constantFrom(1, 3, 5), fc.array(change, { maxLength: 30, size: "max" }), (founderCount, changes) => {

@@ -42,7 +42,7 @@ export function planMasters(view: MastersView): MastersStep | undefined {
   );
 }
 
-/** Whether there is no next step, whichever members are ready and whichever machines are away. */
+/** Whether the membership needs no more changes, even if all members become ready and all machines come online. */
 export function areMastersSettled({ leaderId, members, machines }: MastersView): boolean {
   if (machines.some(({ masters }) => masters.some(({ isLeaving }) => isLeaving))) return false;
   const atBest = {

@@ -10,11 +10,11 @@ const running = {
 };
 
 it.each([
-  [{ targets: [], dueInMs: 540_000 }, "It begins in 9 minutes"],
-  [{ targets: [] }, "waits for a node"],
-  [{ yielding: "c" }, "gives way to readers on c"],
-  [{ bytesPerSecond: 190 }, "The limit of 100 B/s"],
-  [{}, "b has the most to fetch"],
+  [{ targets: [], dueInMs: 540_000 }, "Repair starts in 9 minutes"],
+  [{ targets: [] }, "waiting for a node"],
+  [{ yielding: "c" }, "throttled to keep reads on c fast"],
+  [{ bytesPerSecond: 190 }, "its limit of 100 B/s"],
+  [{}, "b has the most to copy"],
 ])("says what limits repair: %j", (moment, text) => {
   expect(explainLimit({ ...running, ...moment })).toContain(text);
 });

@@ -18,12 +18,13 @@ const atLimitShare = 0.8;
 
 /** Explains what repair waits for or what limits its speed. The text is empty until a rate has been measured. */
 export function explainLimit({ targets, dueInMs, bytesPerSecond, bytesPerSecondMax, yielding }: RepairMoment): string {
-  if (targets.length === 0 && dueInMs > 0) return `It begins in ${spanText(dueInMs)}, unless the replicas come back.`;
-  if (targets.length === 0) return "It waits for a node that can take the replicas.";
-  if (yielding !== undefined) return `It gives way to readers on ${yielding}.`;
+  if (targets.length === 0 && dueInMs > 0)
+    return `Repair starts in ${spanText(dueInMs)}, unless the replicas come back.`;
+  if (targets.length === 0) return "Repair is waiting for a node that can store the replicas.";
+  if (yielding !== undefined) return `Repair is throttled to keep reads on ${yielding} fast.`;
   if (bytesPerSecond === 0) return "";
   const byTarget = [...Map.groupBy(targets, (name) => name)].sort(([, left], [, right]) => right.length - left.length);
   if (bytesPerSecond >= atLimitShare * bytesPerSecondMax * byTarget.length)
-    return `The limit of ${formatBytes(bytesPerSecondMax)}/s for each node sets the pace.`;
-  return `Disks and network set the pace; ${byTarget[0]?.[0] ?? ""} has the most to fetch.`;
+    return `Repair is running at its limit of ${formatBytes(bytesPerSecondMax)}/s per node.`;
+  return `Repair is limited by disk and network speed; ${byTarget[0]?.[0] ?? ""} has the most to copy.`;
 }

@@ -19,5 +19,5 @@ export function explainMassLoss(nodes: readonly ReplicaNode[], limits: RepairLim
   }
   if (together < 2 || together < limits.vanishedShareMax * nodes.length) return undefined;
   const seconds = Math.round(limits.vanishedWindowMs / secondMs);
-  return `${together} of ${nodes.length} nodes vanished within ${seconds} s: automatic repair waits until enough of them are back. Nothing is lost by waiting; look at their network and power. An administrator can accept the loss, and repair goes on.`;
+  return `${together} of ${nodes.length} nodes went offline within ${seconds} s, so repair is waiting for them to come back. Check their network and power. If they are permanently lost, run \`holdfast admin repair accept-loss\` to resume repair.`;
 }

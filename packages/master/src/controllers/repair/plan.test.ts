@@ -35,14 +35,14 @@ function active(chunkId: number, targetId: number, fields: Partial<ActiveCopy> =
 }
 
 describe("planRepair", () => {
-  test("a replica that died is made anew where none is, from those that are left", () => {
+  test("a lost replica is copied from the remaining replicas to a node that has none", () => {
     const { copies } = planRepair(view({ chunks: [chunk(7, [1, 2, 5])] }));
     expect(copies).toHaveLength(1);
     expect(copies[0]).toMatchObject({ chunkId: 7, isNewPlace: true, sourceIds: [1, 2] });
     expect([3, 4]).toContain(copies[0]?.targetId);
   });
 
-  test("a short absence causes no copying, unless one replica is all that is left", () => {
+  test("a short outage causes no copying, unless only one replica is left", () => {
     const young = { shortForMs: 4999 };
     expect(planRepair(view({ chunks: [chunk(7, [1, 2, 5], young)] })).copies).toEqual([]);
     expect(planRepair(view({ chunks: [chunk(7, [1, 5], young)] })).copies.map((replica) => replica.chunkId)).toEqual([
@@ -50,7 +50,7 @@ describe("planRepair", () => {
     ]);
   });
 
-  test("most urgent first: what the limits leave over waits", () => {
+  test("the most urgent chunks come first, and chunks beyond the limits wait", () => {
     const chunks = Array.from({ length: 20 }, (_, index) => chunk(index + 1, [1, 2, 5]));
     const { copies } = planRepair(view({ chunks }));
     expect(copies.map((replica) => replica.chunkId)).toEqual([1, 2, 3, 4]);
@@ -58,7 +58,7 @@ describe("planRepair", () => {
     expect(copies.filter((replica) => replica.targetId === 4)).toHaveLength(limits.inPerTargetMax);
   });
 
-  test("a source gives no more than its limit, and the least burdened comes first", () => {
+  test("a source serves no more than its limit, and the least loaded source comes first", () => {
     const nodes = [node(1), ...Array.from({ length: 8 }, (_, index) => node(index + 2)), node(20, dead)];
     const chunks = Array.from({ length: 20 }, (_, index) => chunk(index + 1, [1, 20]));
     const only = planRepair(view({ nodes, chunks })).copies;
@@ -68,7 +68,7 @@ describe("planRepair", () => {
     expect(two.filter((replica) => replica.sourceIds[0] === 2)).toHaveLength(limits.outPerSourceMax);
   });
 
-  test("commands that are out count, are not doubled, and are repeated when nobody answers", () => {
+  test("commands in progress are counted, are not duplicated, and are resent if unanswered", () => {
     const chunks = [chunk(7, [1, 2, 5], { placedNodeIds: [1, 2, 3, 5] }), chunk(8, [1, 2, 5])];
     const out = [active(7, 3), active(9, 3), active(10, 4), active(11, 4)];
     expect(planRepair(view({ chunks, active: out })).copies).toEqual([]);
@@ -78,14 +78,14 @@ describe("planRepair", () => {
     ]);
   });
 
-  test("a place that the log names already is asked first, by a new leader too; one that failed is left alone", () => {
+  test("a node that the log has already placed a replica on is preferred, unless it has failed to fetch the chunk", () => {
     const chunks = [chunk(7, [1, 2, 5], { placedNodeIds: [1, 2, 4, 5] })];
     expect(planRepair(view({ chunks })).copies).toMatchObject([{ targetId: 4, isNewPlace: false }]);
     const isAvoided = (chunkId: number, nodeId: number): boolean => chunkId === 7 && nodeId === 4;
     expect(planRepair(view({ chunks, isAvoided })).copies).toMatchObject([{ targetId: 3, isNewPlace: true }]);
   });
 
-  test("who took a node's place gets its replicas, at once; the others' stay where they are", () => {
+  test("a replacement node immediately receives the old node's replicas, and other replicas do not move", () => {
     const gone = node(5, { ...dead, successorId: 6 });
     const live = node(5, { ...leaving, successorId: 6 });
     const chunks = [7, 8, 9].map((chunkId) => chunk(chunkId, [1, 2, 5], { shortForMs: 0 }));
@@ -100,7 +100,7 @@ describe("planRepair", () => {
     }
   });
 
-  test("a newcomer that is silent for a moment is waited for, one that can't take replicas is not; a last replica waits for nobody", () => {
+  test("repair waits for a briefly silent replacement node, unless it can't store replicas or only one replica is left", () => {
     const gone = node(5, { ...dead, downAtMs: undefined, successorId: 6 });
     const targetsWith = (newcomer: Partial<ReplicaNode>, holders: readonly number[]): (number | undefined)[] => {
       const nodes = [node(1), node(2), node(3), gone, node(6, newcomer)];
@@ -114,7 +114,7 @@ describe("planRepair", () => {
     expect(targetsWith({}, [1, 5])[0]).toBe(6);
   });
 
-  test("another zone first; a full, draining, silent or unwritable node never; sources have to be live", () => {
+  test("targets are preferably in another zone, and never full, draining, silent or unwritable; sources must be online", () => {
     const nodes = [node(1, { zone: "a" }), node(2, { zone: "b" }), node(3, { zone: "a" }), node(4, { zone: "c" })];
     const chunks = [chunk(7, [1, 2])];
     expect(planRepair(view({ nodes, chunks })).copies).toMatchObject([{ targetId: 4 }]);
@@ -131,7 +131,7 @@ describe("planRepair", () => {
     expect(planRepair(view({ nodes: silent, chunks })).copies).toEqual([]);
   });
 
-  test("30 % of the nodes gone together stop everything and say so; one after another, or one alone, does not", () => {
+  test("repair stops with a reason if 30 % of the nodes fail together, but not after separate or single failures", () => {
     const chunks = [chunk(7, [1, 5, 6])];
     const gone = (first: number, second: number): ReplicaNode[] => [
       ...[node(1), node(2), node(3), node(4)],
@@ -139,7 +139,7 @@ describe("planRepair", () => {
     ];
     const together = planRepair(view({ nodes: gone(1000, 31_000), chunks }));
     expect(together.copies).toEqual([]);
-    expect(together.stoppedReason).toContain("2 of 6 nodes vanished within 30 s");
+    expect(together.stoppedReason).toContain("2 of 6 nodes went offline within 30 s");
     expect(planRepair(view({ nodes: gone(1000, 31_000), chunks, isPaused: true })).isMassLoss).toBe(true);
     const apart = planRepair(view({ nodes: gone(1000, 31_001), chunks }));
     expect(apart.stoppedReason).toBe("");
@@ -150,7 +150,7 @@ describe("planRepair", () => {
     expect(planRepair(view({ nodes: alone, chunks: [chunk(7, [1, 3])], replication: 2 })).copies).toHaveLength(1);
   });
 
-  test("a declared failure is not waited for; a paused repair rests, and says so, but a drain goes on", () => {
+  test("repair does not wait for a node marked as failed; pausing stops repair with a reason, but not a drain", () => {
     const young = { shortForMs: 0 };
     const nodes = [node(1), node(2), node(3), node(4), node(5, failed)];
     expect(planRepair(view({ nodes, chunks: [chunk(7, [1, 2, 5], young)] })).copies).toMatchObject([
@@ -163,7 +163,7 @@ describe("planRepair", () => {
     expect(drained.copies).toMatchObject([{ chunkId: 8, targetId: 4, purpose: "drain", sourceIds: [1, 2, 3] }]);
   });
 
-  test("a node in maintenance is waited for while two others count, and not longer", () => {
+  test("repair waits for a node in maintenance only while two other replicas count", () => {
     const away = { ...dead, downAtMs: undefined, isExcused: true };
     const nodes = [node(1), node(2), node(3), node(4), node(5, away)];
     expect(planRepair(view({ nodes, chunks: [chunk(7, [1, 2, 5])] })).copies).toEqual([]);
@@ -171,7 +171,7 @@ describe("planRepair", () => {
     expect(planRepair(view({ nodes: both, chunks: [chunk(7, [1, 2, 5])] })).copies).toHaveLength(2);
   });
 
-  test("more replicas than before are made at once, one after another when nodes are few", () => {
+  test("raising the number of replicas starts copying immediately, one replica at a time if there are few nodes", () => {
     const young = { shortForMs: 0 };
     const nodes = [node(1), node(2), node(3), node(4), node(6)];
     const more = planRepair(view({ nodes, chunks: [chunk(7, [1, 2, 3], young)], replication: 5 }));
@@ -183,7 +183,7 @@ describe("planRepair", () => {
     expect(few.copies.map(({ targetId }) => targetId)).toEqual([4]);
   });
 
-  test("a leaving replica waits for a node in its zone's stead; a lost one goes wherever it can", () => {
+  test("a drain waits for a node that preserves the number of zones, whereas repair uses any node", () => {
     const zoned = [node(1, { zone: "a" }), node(2, { zone: "b" }), node(3, { zone: "b" })];
     const full = node(4, { zone: "c", freeBytes: 0 });
     const holders = [chunk(7, [1, 2, 5])];
@@ -195,7 +195,7 @@ describe("planRepair", () => {
     expect(planRepair(view({ nodes: nobody, chunks: holders })).copies).toMatchObject([{ targetId: 3 }]);
   });
 
-  test("another rack before the same one, a slow node after all others", () => {
+  test("another rack is preferred, and slow nodes come last", () => {
     const nodes = [
       ...[node(1, { rack: "x" }), node(2, { rack: "y" }), node(3, { rack: "x" }), node(4, { rack: "z" })],
       node(6, { rack: "w", hasWarning: true }),
@@ -208,7 +208,7 @@ describe("planRepair", () => {
     ]);
   });
 
-  test("whatever the situation: never two replicas on a node, never more than wanted, never over a limit", () => {
+  test("in any situation, a plan never duplicates a replica on a node, exceeds the wanted number, or breaks a limit", () => {
     const someNode = fc.record({
       liveness: fc.constantFrom("live" as const, "suspect" as const, "dead" as const),
       zone: fc.constantFrom("a", "b"),
@@ -219,7 +219,7 @@ describe("planRepair", () => {
     fc.assert(
       fc.property(fc.array(someNode, { minLength: 8, maxLength: 8 }), fc.array(someChunk), (kinds, situations) => {
         const nodes = kinds.map((fields, index) =>
-          // Deaths far apart, so that nothing stops.
+          // The nodes fail far apart, so that repair does not stop for a mass loss.
           node(index + 1, {
             ...fields,
             ...(fields.liveness === "dead" ? { ...dead, downAtMs: index * 1_000_000 } : {}),

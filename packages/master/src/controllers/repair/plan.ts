@@ -55,7 +55,7 @@ export interface RepairPlan {
 }
 
 /** The status text while an administrator has paused repair. */
-export const pausedReason = "An administrator paused repair. Chunks with too few replicas stay so until it is resumed.";
+export const pausedReason = "An administrator paused repair. Missing replicas are not replaced until you resume it.";
 
 /** Returns the commands to send now, most urgent chunk first: unanswered ones, and new ones within the limits. */
 export function planRepair(view: RepairView): RepairPlan {
@@ -108,7 +108,10 @@ class Planning {
     return copies;
   }
 
-  /** If enough replicas count, some must be on a draining node. If too few are placed, the wanted number was raised. */
+  /**
+   * Returns why a chunk needs a replica. If it has enough replicas that count, one of them must be on a draining node.
+   * If too few are placed, the replication setting was raised.
+   */
   #purposeOf(chunk: ShortChunk, counted: number): CopyPurpose {
     if (counted >= this.#view.replication) return "drain";
     return chunk.placedNodeIds.length < this.#view.replication ? "replication" : "repair";

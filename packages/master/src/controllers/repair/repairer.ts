@@ -29,7 +29,7 @@ export interface RepairerOptions {
 export class Repairer {
   readonly #options: RepairerOptions;
   #stoppedReason = "";
-  /** How long the oldest short chunk has been short. */
+  /** The longest time for which any chunk has had too few replicas. */
   #shortForMs = 0;
 
   constructor(options: RepairerOptions) {

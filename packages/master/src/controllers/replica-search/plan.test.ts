@@ -7,7 +7,7 @@ import { planAdoptPack } from "./plan.ts";
 
 const sha256 = new Uint8Array(32);
 
-it("adopts a pack only for a version that can't be read, and only with its very bytes", () => {
+it("adopts a pack only for a version that can't be read, and only with identical bytes", () => {
   const world = new DomainWorld();
   const { userId, rootId } = world.user();
   const commands = commitPacked({ userId, parentId: rootId }, world.written(2 * packedFileBytes));

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { CopyPurpose } from "./copy-command.ts";
 import { CopyMemory, remainingMsAt, type CopyEnd } from "./memory.ts";
 
-/** Copies of 4,000 bytes, sent at time 0. `pass` lets seconds go by in which the node fetches 100 bytes of each. */
+/** Copies of 4,000 bytes, sent at time 0. `pass` advances time, and the node fetches 100 bytes of each per second. */
 function copying(purposes: readonly CopyPurpose[] = ["repair"], fetchedBefore = 0) {
   const state = { nowMs: 0, fetchedBytes: fetchedBefore };
   const memory = new CopyMemory(() => state.fetchedBytes);
@@ -36,7 +36,7 @@ it("the shown rate is the mean of ten seconds, but estimates are steady from the
   expect(pass(60)).toEqual({ bytesPerSecond: 0, expectedBytesPerSecond: 0 });
 });
 
-it("what a failed copy had fetched is not repaired", () => {
+it("the bytes of a failed copy do not count as repaired", () => {
   const { memory, pass } = copying();
   pass(5, "failed");
   expect(memory.takeRepairedBytes()).toBe(0);

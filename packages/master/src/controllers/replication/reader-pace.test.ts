@@ -5,7 +5,7 @@ import { nextReaderState, ReaderPace, restedReader, type ReaderState } from "./r
 const limits = { slowdownMax: 2, bearableTenthMs: 50, shareMin: 0.25, shareStep: 0.1 };
 const sample = (readP95TenthMs: number, isCopying = true) => ({ nodeId: 1, readP95TenthMs, isCopying });
 
-test("copying slows down while readers wait too long, never below its least part, and comes back", () => {
+test("copying slows down to its minimum share while reads are slow, and recovers afterwards", () => {
   let state: ReaderState = nextReaderState(restedReader, sample(60, false), limits);
   expect(state).toEqual({ share: 1, restP95TenthMs: 60 });
   const shares: number[] = [];
@@ -15,13 +15,13 @@ test("copying slows down while readers wait too long, never below its least part
   expect(state.restP95TenthMs).toBe(60);
 });
 
-test("short waits are bearable whatever they were before, and a quiet node teaches nothing", () => {
+test("short latencies never cause throttling, and a node without reads keeps its baseline", () => {
   const quick = nextReaderState(restedReader, sample(3, false), limits);
   expect(nextReaderState(quick, sample(49), limits).share).toBe(1);
   expect(nextReaderState(quick, sample(0, false), limits).restP95TenthMs).toBe(3);
 });
 
-test("whatever readers say, the part stays between its bounds", () => {
+test("the share stays within its bounds for any latencies", () => {
   fc.assert(
     fc.property(fc.array(fc.record({ wait: fc.nat(10_000), isCopying: fc.boolean() })), (checks) => {
       let state: ReaderState = restedReader;
@@ -34,7 +34,7 @@ test("whatever readers say, the part stays between its bounds", () => {
   );
 });
 
-test("the worse one of both ends decides; looks closer than a second are one", () => {
+test("the slower of the two nodes determines the share, and updates within a second are ignored", () => {
   const pace = new ReaderPace(limits);
   pace.update([sample(1000), { ...sample(0), nodeId: 2 }], 0);
   pace.update([sample(0)], 999);

@@ -13,7 +13,7 @@ function withFirstNode(change: object): Partial<StagingView> {
   return { nodes: new Map([...nodes].map(([id, node]) => [id, id === 1 ? { ...node, ...change } : node])) };
 }
 
-it("stages only where that is as durable as a chunk, and the bytes can go on", () => {
+it("allows staging only if it is as durable as a chunk and enough nodes can store the pack", () => {
   expect(allows({})).toBe(true);
   expect(allows({ voterCount: 1, writeCopiesMin: 1 })).toBe(false);
   expect(allows({ writeCopiesMin: 3 })).toBe(false);

@@ -78,8 +78,8 @@ export class StagingController implements Controller {
   }
 
   /**
-   * Waits until the files that are staged now are on the nodes: for a second at most, and not at all while moves fail.
-   * Returns how many of them are left.
+   * Waits until the files that are currently staged have been moved to the nodes, and returns how many are left. It
+   * waits for at most a second, and returns immediately while moves are failing.
    */
   async untilMoved(): Promise<number> {
     const newestId = readCounter(this.#tables, "id:version");

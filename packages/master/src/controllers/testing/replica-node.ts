@@ -1,6 +1,6 @@
 import type { ReplicaNode } from "../replication/replica-node.ts";
 
-/** A live, active node for tests of plans, in no zone; `fields` say what is different. */
+/** Returns an online, active node without a zone. `fields` overrides its properties. */
 export function replicaNode(nodeId: number, fields: Partial<ReplicaNode> = {}): ReplicaNode {
   const names = {
     nodeId,
@@ -23,11 +23,11 @@ export function replicaNode(nodeId: number, fields: Partial<ReplicaNode> = {}): 
   return { ...names, ...room, ...state, ...worth, ...fields };
 }
 
-/** What a vanished node differs in. */
+/** The properties of an offline node. */
 export const dead: Partial<ReplicaNode> = { liveness: "dead", downAtMs: 0, counts: false, stays: false };
 
-/** What a node that gives its replicas away differs in. */
+/** The properties of a draining node. */
 export const leaving: Partial<ReplicaNode> = { isActive: false, stays: false, isLeaving: true };
 
-/** What a node that an administrator declared dead differs in. */
+/** The properties of a node that an administrator has marked as failed. */
 export const failed: Partial<ReplicaNode> = { isActive: false, counts: false, stays: false, isFailed: true };

@@ -19,7 +19,9 @@ export function summarise({ subject, forecast, filesLost, nodes, refusal }: Summ
   const fullest = fullestWords(forecast, nodes);
   if (fullest !== undefined) sentences.push(fullest);
   if (!forecast.isRepairable) sentences.push(repairWords(forecast));
-  sentences.push(forecast.isWritable ? "Writes go on." : "Writes would stop: too few nodes could take a replica.");
+  sentences.push(
+    forecast.isWritable ? "Writes would continue." : "Writes would stop, because too few nodes could store a replica.",
+  );
   if (refusal !== "") sentences.push(`The command would be refused: ${refusal}`);
   return sentences.join(" ");
 }
@@ -27,7 +29,7 @@ export function summarise({ subject, forecast, filesLost, nodes, refusal }: Summ
 function lossWords({ chunksLost, chunksAtOne }: Forecast, filesLost: number): string {
   const atOne = chunksAtOne === 0 ? "" : `, ${count(chunksAtOne, "chunk")} would have a single replica`;
   if (chunksLost === 0) return `every chunk keeps a replica${atOne}`;
-  return `${count(chunksLost, "chunk")} of ${count(filesLost, "file")} would have no replica that can be read${atOne}`;
+  return `${count(chunksLost, "chunk")} of ${count(filesLost, "file")} would have no readable replica${atOne}`;
 }
 
 function copyWords({ bytesToCopy, repairMs }: Forecast): string {
@@ -43,14 +45,14 @@ function fullestWords({ fills }: Forecast, nodes: readonly ReplicaNode[]): strin
   );
   if (fullest === undefined) return undefined;
   const name = nodes.find((node) => node.nodeId === fullest.nodeId)?.name ?? `node ${fullest.nodeId}`;
-  return `Afterwards the fullest node would be ${name} with ${percent(fullest.usedBytes / fullest.capacityBytes)}.`;
+  return `Afterwards, the fullest node would be ${name}, at ${percent(fullest.usedBytes / fullest.capacityBytes)}.`;
 }
 
 function repairWords({ chunksLost, fills }: Forecast): string {
-  if (chunksLost > 0) return "What has no replica left can't be repaired until a node with it is back.";
+  if (chunksLost > 0) return "Chunks without a replica can't be repaired until a node that stores them is back online.";
   return fills.length === 0
-    ? "No node would be left to repair to."
-    : "The replicas wanted could not all be made again: too few nodes, or too little room.";
+    ? "No node would be left to store new replicas."
+    : "There would be too few nodes or too little free space to replace all missing replicas.";
 }
 
 function count(number: number, what: string): string {

@@ -25,7 +25,6 @@ export interface WeakSpots {
 /** A copy set, reduced to the replicas that count. */
 interface LiveSet {
   /** In ascending order, as in the key of a copy set. The keys of pairs rely on this. */
-
   readonly nodeIds: readonly number[];
   readonly heldCount: number;
 }
@@ -153,9 +152,11 @@ interface PairCounts {
 }
 
 /**
- * Counts the chunks with one, two and three replicas by node and by pair; larger sets survive any pair with two
- * replicas. Losing a pair loses the chunks that only its nodes have. It leaves one replica of all other single chunks,
- * of the doubles that include exactly one of its nodes, and of the triples that include both.
+ * Counts the chunks that have one replica (singles), two (doubles) and three (triples), by node and by pair of nodes.
+ * Chunks with more replicas keep at least two after the loss of any pair.
+ *
+ * If a pair is lost, so are the chunks that only its two nodes store. One replica remains of all other singles, of the
+ * doubles that include exactly one of the two nodes, and of the triples that include both.
  */
 function countByPairs(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): PairCounts {
   // A pair's key is a small integer in all but the largest clusters, which keeps the maps fast.

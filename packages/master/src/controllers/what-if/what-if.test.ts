@@ -20,7 +20,7 @@ function scenario(fields: Partial<Scenario>): Scenario {
 }
 
 describe("forecast", () => {
-  test("as it is, nothing is to be done", () => {
+  test("an unchanged cluster needs no repair", () => {
     expect(forecast(scenario({}))).toMatchObject({
       chunksByCopiesLeft: [0, 0, 0, 6],
       chunksLost: 0,
@@ -44,7 +44,7 @@ describe("forecast", () => {
     expect(forecast(withoutNodes(scenario({ measuredBytesPerSecond: 60 }), [1])).repairMs).toBe(1000);
   });
 
-  test("lost files, missing nodes, missing room and too few to write are told apart", () => {
+  test("distinguishes lost files, too few nodes, too little space and stopped writes", () => {
     const all = forecast(withoutNodes(scenario({}), [1, 2, 3]));
     expect(all).toMatchObject({ chunksLost: 6, isRepairable: false, isWritable: false });
     expect(all.lostSets.map((one) => one.key)).toEqual(["1,2,3"]);
@@ -54,7 +54,7 @@ describe("forecast", () => {
     expect(forecast(withoutNodes(scenario({ nodes: tight, sets, replication: 2 }), [1])).isRepairable).toBe(false);
   });
 
-  test("commands: a drain copies at no risk, maintenance copies nothing, more replicas cost room", () => {
+  test("commands: a drain copies at no risk, maintenance copies nothing, more replicas need more space", () => {
     const drained = withCommand(scenario({}), { case: "drainNode", value: { nodeId: 1, reason: "" } });
     expect(forecast(drained)).toMatchObject({ chunksByCopiesLeft: [0, 0, 0, 6], bytesToCopy: 60, isRepairable: true });
     const away = {
@@ -72,7 +72,7 @@ describe("forecast", () => {
     expect(forecast(back)).toMatchObject({ bytesToCopy: 0 });
   });
 
-  test("a replacement: the newcomer alone gets what the old one holds, under the old name; the others stay as full", () => {
+  test("in a replacement, only the new node receives replicas, and it takes the old node's name", () => {
     const value = { tokenSha256: new Uint8Array(32), lifetimeMs: 1, label: "", givesKeys: false, replacesNodeId: 1 };
     const request = { case: "issueJoinToken", value } as const;
     for (const old of [node(1), node(1, dead)]) {
@@ -91,12 +91,12 @@ describe("forecast", () => {
     expect(forecast(withCommand(scenario({}), plain))).toEqual(forecast(scenario({})));
   });
 
-  test("the paragraph says it in words", () => {
+  test("the summary describes the forecast", () => {
     const now = scenario({});
     const lost = forecast(withoutNodes(now, [1]));
     expect(summarise({ subject: "Without node-1", forecast: lost, filesLost: 0, nodes: now.nodes, refusal: "" })).toBe(
       "Without node-1: every chunk keeps a replica. 60 B would be copied in about 2 seconds. " +
-        "Afterwards the fullest node would be node-2 with 12 %. Writes go on.",
+        "Afterwards, the fullest node would be node-2, at 12 %. Writes would continue.",
     );
     const gone = forecast(withoutNodes(now, [1, 2, 3]));
     const words = summarise({
@@ -106,7 +106,7 @@ describe("forecast", () => {
       nodes: now.nodes,
       refusal: "No.",
     });
-    expect(words).toContain("6 chunks of 2 files would have no replica that can be read");
+    expect(words).toContain("6 chunks of 2 files would have no readable replica");
     expect(words).toContain("Writes would stop");
     expect(words).toContain("The command would be refused: No.");
   });
@@ -122,7 +122,7 @@ describe("findWeakest", () => {
     expect(weakest.zone).toMatchObject({ zone: "a", nodeIds: [1, 2], chunksLost: 5, chunksAtOne: 10 });
   });
 
-  test("nodes on one disk are lost together: the disk is the weakest point, and what is free there stays for the others", () => {
+  test("nodes on one disk fail together, so the disk is the weakest point; a lost node leaves its free space to the others", () => {
     const nodes = [1, 2, 3, 4].map((nodeId) => node(nodeId, { diskGroup: 1 }));
     const weakest = whole(findWeakest([...nodes, node(5)], [set([1, 2, 3], 7), set([1, 2, 5], 2)]));
     expect(weakest.node).toMatchObject({ chunksLost: 0 });
@@ -132,7 +132,7 @@ describe("findWeakest", () => {
     expect(left.map(({ freeBytes }) => freeBytes)).toEqual([900, 1200, 1200, 1200]);
   });
 
-  test("whatever the cluster: no node, pair or zone is worse than the one that is named", () => {
+  test("in any cluster, no node, pair or zone is weaker than the reported one", () => {
     const someNodes = fc.array(fc.record({ zone: fc.constantFrom("a", "b", "c"), isDead: fc.boolean() }), {
       minLength: 6,
       maxLength: 6,

@@ -95,7 +95,7 @@ describe("ordered set", () => {
     expect(orderedCount(tables, { family: 2, group: 7 })).toBe(0);
   });
 
-  it("reads few nodes for a page far inside", () => {
+  it("reads few nodes for a page at a large offset", () => {
     const view = new MemoryView();
     const tables = tablesOf(view);
     for (let index = 0; index < 20_000; index++) orderedInsert(tables, set, key(index));

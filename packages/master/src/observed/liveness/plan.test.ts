@@ -54,8 +54,8 @@ describe("planLiveness", () => {
     ];
     expect(planLiveness(view(100_000, nodes))).toEqual({
       down: [
-        { nodeId: 3, reason: "no heartbeat for 20 s, limit 10 s; its stream broke" },
-        { nodeId: 7, reason: "not heard since this leader began to listen, limit 10 s" },
+        { nodeId: 3, reason: "no heartbeat for 20 s, limit 10 s; its connection was lost" },
+        { nodeId: 7, reason: "no heartbeat since this leader started listening, limit 10 s" },
       ],
       up: [5],
     });

@@ -76,8 +76,9 @@ export function livenessLastsMs(view: LivenessView): number {
 function reasonOf(node: LivenessInfo, view: LivenessView): string {
   const roundedSeconds = (ms: number): number => Math.round(ms / 100) / 10;
   const limitSeconds = roundedSeconds(view.limits.deadAfterMs);
-  if (node.lastHeartbeatMs === undefined) return `not heard since this leader began to listen, limit ${limitSeconds} s`;
+  if (node.lastHeartbeatMs === undefined)
+    return `no heartbeat since this leader started listening, limit ${limitSeconds} s`;
   const ageSeconds = roundedSeconds(view.nowMs - node.lastHeartbeatMs);
-  const stream = node.isStreamOpen ? "its stream is silent" : "its stream broke";
+  const stream = node.isStreamOpen ? "its connection is still open" : "its connection was lost";
   return `no heartbeat for ${ageSeconds} s, limit ${limitSeconds} s; ${stream}`;
 }

@@ -28,14 +28,14 @@ describe("planWarnings", () => {
     world.flap(1, 2);
     expect(world.warning(1)).toBe("");
     world.flap(1, 1);
-    expect(world.warning(1)).toContain("went down 3 times in short order: for 30 s more");
+    expect(world.warning(1)).toContain("went offline 3 times in quick succession, so for another 30 s");
     expect(world.warning(2)).toBe("");
     world.atMs += 30_000;
     expect(world.warning(1)).toBe("");
     world.flap(1, 2);
-    expect(world.warning(1)).toContain("went down 5 times in short order: for 120 s more");
+    expect(world.warning(1)).toContain("went offline 5 times in quick succession, so for another 120 s");
     world.flap(1, 20);
-    expect(world.warning(1)).toContain("for 600 s more");
+    expect(world.warning(1)).toContain("for another 600 s");
     world.atMs += 11 * 60_000;
     world.flap(1, 1);
     expect(world.warning(1)).toBe("");
@@ -74,7 +74,7 @@ describe("planWarnings", () => {
   test("a connection that breaks repeatedly causes a warning for a while", () => {
     const world = new World();
     expect(world.warning(1, { count: 3, lastAgoMs: 0 })).toBe("");
-    expect(world.warning(1, { count: 4, lastAgoMs: 29_999 })).toContain("its connection broke 4 times");
+    expect(world.warning(1, { count: 4, lastAgoMs: 29_999 })).toContain("lost its connection 4 times");
     expect(world.warning(1, { count: 9, lastAgoMs: 30_000 })).toBe("");
   });
 });

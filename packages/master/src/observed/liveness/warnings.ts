@@ -4,7 +4,7 @@ import type { NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 import type { Slowness, SlownessLimits } from "./slowness.ts";
 
-/** Why a live node is used only when no other one can be. */
+/** A warning about a live node, which is then used only when no other node is available. */
 export interface NodeWarning {
   /** The node is slow. */
   readonly isGray: boolean;
@@ -55,10 +55,10 @@ export function planWarnings(
 function explainSlowness(tables: TableReader, nodeId: number, { reason }: Slowness): string {
   const drill = drillsOf(tables, nodeId).find(({ drillKind }) => drillKind === "slow");
   const cause = drill === undefined ? "" : ` (drill ${drill.drillId})`;
-  return `${reason || "was slow lately, and is not tried again yet"}${cause}`;
+  return `${reason || "was recently slow and has not recovered yet"}${cause}`;
 }
 
 function explainBreaks({ count, lastAgoMs }: StreamBreaks, limits: WarningLimits): string {
   if (count < limits.breaksMin || lastAgoMs >= limits.breakHoldMs) return "";
-  return `its connection broke ${count} times within five minutes: it gets new replicas only when no other node can take them`;
+  return `lost its connection ${count} times within five minutes, so it gets new replicas only if no other node can store them`;
 }

@@ -19,7 +19,7 @@ export async function listFileVersions(
   request: ListFileVersionsRequest,
 ): Promise<ListFileVersionsResponse> {
   if (request.entryIds.length > pageEntries)
-    throw new HoldfastError("invalidArgument", `At most ${pageEntries} files are looked up at once.`);
+    throw new HoldfastError("invalidArgument", `A request can look up at most ${pageEntries} files.`);
   const entryIds = request.entryIds.map((entryId) => requestInteger(entryId, "entry_ids"));
   const isPage = entryIds.length === 0;
   if (isPage) {

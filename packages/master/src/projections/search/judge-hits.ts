@@ -31,7 +31,10 @@ export function* judgeHits(
 ): Slices<JudgeHitsResponse> {
   const { entryIds, versionIds, order, orderCursor: cursor } = request;
   if (entryIds.length > hitsMax || entryIds.length !== versionIds.length)
-    throw new HoldfastError("invalidArgument", `At most ${hitsMax} hits are judged at once, each with its version.`);
+    throw new HoldfastError(
+      "invalidArgument",
+      `A request can have at most ${hitsMax} hits, and needs a version for each.`,
+    );
   const limit = pageLimit(request.limit, { whenZero: 50, max: 201 });
   const answer = create(JudgeHitsResponseSchema, { isIncomplete: !names.isComplete });
   const positions = new Map(entryIds.map((entryId, position) => [Number(entryId), position]));

@@ -150,7 +150,7 @@ test("other accounts' entries, the trash and what is outside the caller's folder
   expect(() => paths("a".repeat(256))).toThrow("at most 255");
 });
 
-test("a file below a delete marker takes no place among the results until it is back", async () => {
+test("a file hidden by a delete marker is not found until it is restored", async () => {
   const files = [file(4, "x.txt"), version(4, 0, 0), file(5, "x.txt", 3), version(5, 0, 0)];
   const { paths, apply } = await open([folder(3, "bucket"), ...files]);
   const marker = { bucketId: 3, key: "x.txt", markerId: 6 };
@@ -199,7 +199,7 @@ test("many wildcards don't make a search try their combinations", () => {
   expect(parseSearch(`${"*a".repeat(120)}*b`).fits("a".repeat(255))).toBe(false);
 });
 
-test("an order holds over all pages, also when the last row of a page goes", async () => {
+test("the sort order holds across pages, even if the last row of a page is deleted", async () => {
   const numbers = Array.from({ length: 300 }, (_, at) => (at * 7) % 300);
   const { ask, apply } = await open(numbers.map((number, at) => folder(at + 3, `n${number}`)));
   const order = { by: SortKey.NAME, isDescending: true };
@@ -214,7 +214,7 @@ test("an order holds over all pages, also when the last row of a page goes", asy
   expect(names).toEqual(numbers.map((_, at) => `n${299 - at}`));
 });
 
-test("while it fills, answers say so, and a change wins over the row that the fill reads later", async () => {
+test("while the index is loading, results are marked as incomplete and changes override rows that are read later", async () => {
   const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const old = Array.from({ length: 1100 }, (_, at) => folder(at + 3, `old-${at + 3}.`));
   const { names, ask, paths, apply } = await open(old, () => {
@@ -261,8 +261,9 @@ test("after any renames, the pages hold exactly the names that contain all words
   );
 });
 
-test("the newest come page by page: each once, also with equal dates, and only from below the folder", async () => {
-  // Dates go against the ids and repeat, and the entries fill several blocks. Every seventh has only the date of its event.
+test("pages of the newest files list each file once, even with equal dates, and only from within the folder", async () => {
+  // Dates run opposite to the ids and repeat, and the entries fill several blocks. Every seventh has only its event's
+  // date.
   const files = Array.from({ length: 300 }, (_, at) => ({
     id: at + 10,
     name: `${at}.${at % 5 === 0 ? "txt" : "jpg"}`,

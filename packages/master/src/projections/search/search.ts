@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { fileKinds, HoldfastError, parseSearch } from "@holdfast/base";
+import { fileKinds, HoldfastError, parseSearch, phrase } from "@holdfast/base";
 import { SortKey } from "@holdfast/proto/master/v1/entries";
 import {
   SearchFilterSchema,
@@ -39,7 +39,10 @@ export function* search(
   asker: Asker,
 ): Slices<SearchResponse> {
   if (request.text.length > textLengthMax)
-    throw new HoldfastError("invalidArgument", `A search has at most ${textLengthMax} characters.`);
+    throw new HoldfastError(
+      "invalidArgument",
+      phrase("A search can have at most {count} characters.", { count: textLengthMax }),
+    );
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
   const answer = create(SearchResponseSchema, { isIncomplete: !names.isComplete, knowsFilters: true });
   const describe = (entryId: number) => entryWithFolderPath(tables, asker.view, entryId);
@@ -206,7 +209,7 @@ export function* matches(
 function filterTest(filter: SearchFilter): (row: SortedRow) => boolean {
   const known = new Set<string>(fileKinds);
   if (!filter.kinds.every((kind) => known.has(kind)))
-    throw new HoldfastError("invalidArgument", `The kinds of files are ${fileKinds.join(", ")}.`);
+    throw new HoldfastError("invalidArgument", `The file type must be one of: ${fileKinds.join(", ")}.`);
   const kinds = new Set(filter.kinds.length === 0 ? known : filter.kinds);
   if ((filter.sizeFromBytes ?? filter.sizeBelowBytes) !== undefined) kinds.delete("folder");
   const [fromMs, beforeMs] = [Number(filter.modifiedFromMs ?? 0), Number(filter.modifiedBeforeMs ?? Infinity)];

@@ -185,7 +185,8 @@ function trimEverywhere(
 ): DomainEvent[] {
   const { chunkId, row } = chunk;
   const nodeIds = [...new Set([...row.placedNodeIds, ...row.confirmedNodeIds])].sort((left, right) => left - right);
-  // This is a restored chunk that no node has reported. Node 0 does not exist, so the event only deletes the row.
+  // This is a restored chunk that no node has reported. Node 0 does not exist, so the event only deletes the chunk's
+  // row.
   if (nodeIds.length === 0) return [{ kind: "replicaTrimmed", chunkId, nodeId: 0 }];
   const reason = row.placedNodeIds.length === 0 ? "extra" : "purged";
   return nodeIds

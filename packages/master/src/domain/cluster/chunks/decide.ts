@@ -1,4 +1,4 @@
-import { minuteMs, must, ok, refused, type Result } from "@holdfast/base";
+import { minuteMs, must, ok, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -10,6 +10,7 @@ import { drillBehindDamage } from "../nodes/drills.ts";
 import { placementNodes } from "../nodes/placement-nodes.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
+import { notInitialised } from "../setup/initialise.ts";
 import { trimGranted } from "./decide-replicas.ts";
 import { planPlacement } from "./placement/plan.ts";
 import { chunkTable, deadBytesOf, grantedTable } from "./tables.ts";
@@ -31,12 +32,11 @@ export function decideChunksWritten(
   context: DecideContext,
 ): Result<readonly DomainEvent[], Refusal> {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined)
-    return refuseVerbatim("unavailable", "The cluster is not initialised yet. Try again in a moment.");
+  if (cluster === undefined) return notInitialised;
   const events: EventOf<"chunkPlaced">[] = [];
   const seen = new Set<number>();
   for (const chunk of chunks) {
-    if (seen.has(chunk.chunkId)) return refuseVerbatim("invalidArgument", `Chunk ${chunk.chunkId} is named twice.`);
+    if (seen.has(chunk.chunkId)) return refuseVerbatim("invalidArgument", `Chunk ${chunk.chunkId} is listed twice.`);
     seen.add(chunk.chunkId);
     const refusal =
       checkChunk(tables, chunk, cluster) ??
@@ -58,10 +58,9 @@ export function decideGrantChunks(
   context: DecideContext,
 ): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined)
-    return refuseVerbatim("unavailable", "The cluster is not initialised yet. Try again in a moment.");
+  if (cluster === undefined) return notInitialised;
   if (!Number.isInteger(command.count) || command.count < 1 || command.count > grantChunksMax)
-    return refuseVerbatim("invalidArgument", `A grant is for 1 to ${grantChunksMax} chunks.`);
+    return refuseVerbatim("invalidArgument", `A grant must be for 1 to ${grantChunksMax} chunks.`);
   const nodes = placementNodes(tables, context);
   const chunkIds = nextIds(tables, "chunk", command.count);
   const replicasMin = replicasNeeded(cluster, context);
@@ -76,7 +75,7 @@ export function decideGrantChunks(
           avoidNodeIds: command.avoidNodeIds,
         })
       : placesOfPack(tables, command.replacedPackId, { count: command.count, replicasMin });
-  if (!planned.ok) return refused(planned.error);
+  if (!planned.ok) return planned;
   const addressById = new Map(nodes.map((node) => [node.nodeId, node.address]));
   const grantId = nextId(tables, "grant");
   const expiresAtMs = context.atMs + grantLifetimeMs;
@@ -105,7 +104,7 @@ function placesOfPack(
   packId: number,
   { count, replicasMin }: { readonly count: number; readonly replicasMin: number },
 ): Result<readonly (readonly number[])[], Refusal> {
-  if (count !== 1) return refuseVerbatim("invalidArgument", "One chunk replaces a pack.");
+  if (count !== 1) return refuseVerbatim("invalidArgument", "A pack must be replaced by exactly one chunk.");
   const row = tables.get(chunkTable, [packId]);
   if (row === undefined || deadBytesOf(row) === 0)
     return refuseVerbatim("precondition", `Pack ${packId} needs no compaction.`);
@@ -122,7 +121,7 @@ export function decideReleaseChunks(
   context: DecideContext,
 ): DecideResult {
   if (chunkIds.length > grantChunksMax)
-    return refuseVerbatim("invalidArgument", `At most ${grantChunksMax} chunks are released at once.`);
+    return refuseVerbatim("invalidArgument", `A request can release at most ${grantChunksMax} chunks.`);
   const events = [...new Set(chunkIds)].flatMap((chunkId) =>
     trimGranted(tables, { chunkId, reason: "grant-released" }, context),
   );
@@ -140,7 +139,7 @@ export function decideReportBadReplica(
 ): DecideResult {
   const { chunkId, nodeId, reason } = command;
   if (reason !== "missing" && reason !== "corrupt")
-    return refuseVerbatim("invalidArgument", 'The reason is "missing" or "corrupt".');
+    return refuseVerbatim("invalidArgument", 'The reason must be "missing" or "corrupt".');
   const row = tables.get(chunkTable, [chunkId]);
   if (row === undefined) return refuseVerbatim("notFound", `There is no chunk ${chunkId}.`);
   const others = row.confirmedNodeIds.filter((other) => other !== nodeId);
@@ -158,12 +157,13 @@ export function replicasNeeded(cluster: ClusterRecord, context: Pick<DecideConte
 
 function checkChunk(tables: TableReader, chunk: WrittenChunk, { chunkSizeBytes }: ClusterRecord): Refused | undefined {
   const malformed = (problem: string) => refuseVerbatim("invalidArgument", `Chunk ${chunk.chunkId} ${problem}.`);
-  if (chunk.generation !== 1) return malformed(`has generation ${chunk.generation}; a new chunk has 1`);
+  if (chunk.generation !== 1)
+    return malformed(`has generation ${chunk.generation}; a new chunk must have generation 1`);
   if (chunk.lengthBytes < 1 || chunk.lengthBytes > chunkSizeBytes)
-    return malformed(`has ${chunk.lengthBytes} bytes; a chunk has 1 to ${chunkSizeBytes}`);
+    return malformed(`has ${chunk.lengthBytes} bytes; a chunk must have 1 to ${chunkSizeBytes}`);
   if (!isSha256(chunk.sha256)) return malformed("lacks its SHA-256");
   const unknownNodeId = chunk.nodeIds.find((nodeId) => tables.get(nodeTable, [nodeId]) === undefined);
-  if (unknownNodeId !== undefined) return malformed(`is said to be on node ${unknownNodeId}, which does not exist`);
+  if (unknownNodeId !== undefined) return malformed(`refers to node ${unknownNodeId}, which does not exist`);
   if (chunk.confirmedNodeIds.some((nodeId) => !chunk.nodeIds.includes(nodeId)))
     return malformed("is confirmed by a node it was not placed on");
   return undefined;
@@ -177,20 +177,20 @@ function checkDurability(tables: TableReader, chunk: WrittenChunk, replicasMin: 
   const needed = Math.max(1, Math.min(replicasMin, placeCount));
   if (confirmed.size >= needed) return undefined;
   return chunkRejected(
-    `Chunk ${chunk.chunkId} has ${confirmed.size} durable replicas of the ${needed} needed. Nothing was committed; write it again.`,
+    `Chunk ${chunk.chunkId} has ${confirmed.size} of the ${needed} required durable replicas. Nothing was committed. Write it again.`,
   );
 }
 
 function checkGrant(tables: TableReader, chunk: WrittenChunk, context: DecideContext): Refused | undefined {
   if (tables.get(chunkTable, [chunk.chunkId]) !== undefined)
-    return chunkRejected(`Chunk ${chunk.chunkId} is in use already. Write the bytes again under a new grant.`);
+    return chunkRejected(`Chunk ${chunk.chunkId} is already in use. Write the bytes again under a new grant.`);
   const granted = tables.get(grantedTable, [chunk.chunkId]);
   if (granted === undefined)
     return chunkRejected(
-      `Chunk ${chunk.chunkId} was not granted, or its grant ended. Write it again under a new grant.`,
+      `Chunk ${chunk.chunkId} was not granted, or its grant has expired. Write it again under a new grant.`,
     );
   if (context.atMs >= granted.expiresAtMs)
-    return chunkRejected(`The grant of chunk ${chunk.chunkId} ended. Write it again under a new grant.`);
+    return chunkRejected(`The grant of chunk ${chunk.chunkId} has expired. Write it again under a new grant.`);
   return undefined;
 }
 

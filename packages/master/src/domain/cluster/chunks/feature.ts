@@ -96,7 +96,7 @@ export const chunksFeature = [
 
 const lossWords = new Map([
   ["corrupt", "damaged"],
-  ["removed", "gone with that node"],
+  ["removed", "lost, because the node was removed"],
 ]);
 
 function describeChunks(chunkIds: readonly number[]): string {

@@ -6,8 +6,8 @@ import { trimOf } from "./decide-replicas.ts";
 import { chunkTable, grantedTable, isTrimPending } from "./tables.ts";
 
 /**
- * Whether a node's replica is of a chunk that only the masters before the last recovery knew. No upload in flight has such
- * a chunk: a recovery ends all grants, and later ones have higher ids.
+ * Whether a node's replica belongs to a chunk that only the masters before the last recovery knew. No running upload
+ * can use such a chunk, because a recovery ends all grants, and later grants have higher chunk ids.
  */
 export function isOrphan(tables: TableReader, nodeId: number, chunkId: number): boolean {
   if (chunkId > readCounter(tables, idFloorCounter) || tables.get(chunkTable, [chunkId]) !== undefined) return false;
@@ -19,7 +19,7 @@ export function isUnexplained(tables: TableReader, chunkId: number): boolean {
   return chunkId > readCounter(tables, "id:chunk");
 }
 
-/** The events that trim those of a node's replicas that are orphans. */
+/** Returns trim commands for the given replicas of a node, skipping any that are no longer orphans. */
 export function decideFreeOrphans(
   tables: TableReader,
   wanted: {

@@ -17,8 +17,12 @@ export function decideSetRoles(tables: TableReader, request: AdminCommandOf<"set
   if (!changed.ok) return changed;
   const { before, after } = changed.value;
   const changes = [
-    ...(before.wantsMaster === after.wantsMaster ? [] : [after.wantsMaster ? "gets a master" : "gives up its master"]),
-    ...(before.hasGateway === after.hasGateway ? [] : [after.hasGateway ? "gets a gateway" : "gives up its gateway"]),
+    ...(before.wantsMaster === after.wantsMaster
+      ? []
+      : [after.wantsMaster ? "was given the master role" : "lost the master role"]),
+    ...(before.hasGateway === after.hasGateway
+      ? []
+      : [after.hasGateway ? "was given the gateway role" : "lost the gateway role"]),
   ];
   return changes.length === 0 ? unchanged : decided(machineChanged(after, listWords(changes)));
 }
@@ -64,7 +68,10 @@ function withRoles(
   const wantsMaster = master ?? before.wantsMaster;
   const hasGateway = gateway ?? before.hasGateway;
   const refuseLast = (role: string) =>
-    refuse("precondition", `No running machine but ${before.name} has a ${role}. Give another one that role first.`);
+    refuse(
+      "precondition",
+      `No online machine other than ${before.name} has the ${role} role. Add the role to another machine first.`,
+    );
   if (before.wantsMaster && !wantsMaster && !others.some((row) => row.wantsMaster)) return refuseLast("master");
   if (before.hasGateway && !hasGateway && others.every((row) => row.gatewayUrl === "")) return refuseLast("gateway");
   const masters = before.masters.map((each) => ({ ...each, isLeaving: each.isLeaving || !wantsMaster }));
@@ -100,8 +107,8 @@ export function decideAssignment(
   const { kind, masterId } = step;
   if (kind === "release") {
     const remaining = row.masters.filter(({ id }) => id !== masterId);
-    return withMasters(remaining, `stops master-${masterId}, which is no member any more`);
+    return withMasters(remaining, `stops master-${masterId}, which is no longer a member`);
   }
   const masters = row.masters.map((master) => (master.id === masterId ? { ...master, isLeaving: true } : master));
-  return withMasters(masters, `gives up master-${masterId}, because it has another`);
+  return withMasters(masters, `is retiring master-${masterId}, because it runs another master`);
 }

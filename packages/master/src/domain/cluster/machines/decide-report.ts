@@ -10,6 +10,7 @@ import { admitByToken, type JoinProof } from "../nodes/decide-admission.ts";
 import { joinTokenTable } from "../nodes/join-tokens.ts";
 import { nodeByNameTable, nodeByUuidTable, nodeNamePattern, nodeUuidPattern } from "../nodes/tables.ts";
 import { eventsOfCrashes } from "../operations/feature.ts";
+import { notInitialised } from "../setup/initialise.ts";
 import {
   backupKeyTable,
   foundingMasterIdMax,
@@ -43,7 +44,7 @@ export function findMachine(tables: TableReader, secretSha256: Uint8Array): Mach
  */
 export function decideReport(tables: TableReader, report: ReportRequest, context: ReportContext): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return refuse("unavailable", "The cluster is not initialised yet. Try again in a moment.");
+  if (cluster === undefined) return notInitialised;
   const flaw = flawOf(report);
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   const known = findMachine(tables, context.secretSha256);
@@ -85,10 +86,13 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   // The token is only marked as used a moment later, when the machine's node joins with it.
   const usedBy = listAllMachines(tables).find((row) => joinTokenId !== 0 && row.joinTokenId === joinTokenId);
   if (usedBy !== undefined)
-    return refuse("denied", `This join token was used by ${usedBy.name}; each lets one machine in.`);
+    return refuse("denied", `This join token was already used by ${usedBy.name}. Each machine needs its own token.`);
   const givesKeys = proof.isAdmitted || tables.get(joinTokenTable, [joinTokenId])?.givesKeys === true;
   if (!givesKeys && (report.wantsMaster === true || report.wantsGateway === true))
-    return refuse("denied", "This join token is for a node alone, not for a master or a gateway.");
+    return refuse(
+      "denied",
+      "This join token is for storage only, so the machine can't have the master or gateway role.",
+    );
   const present = listMachines(tables).filter(({ machineId }) => !isAway(machineId));
   const lacksMaster = present.filter((row) => row.wantsMaster).length < machinesWanted.master;
   const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
@@ -123,7 +127,7 @@ function freeName(tables: TableReader, report: ReportRequest): string {
   }
 }
 
-/** Applies a machine's report. It can't claim what another machine has reported. */
+/** Applies a machine's report to its row. Masters and nodes that belong to another machine are ignored. */
 function withReport(tables: TableReader, row: MachineRow, report: ReportRequest, context: ReportContext): MachineRow {
   const machines = listAllMachines(tables);
   const founders = report.masters
@@ -158,7 +162,7 @@ function nodeIdsOf(tables: TableReader, { nodeUuids }: ReportRequest): readonly 
 /** Describes the most important change, or returns undefined if nothing has changed. */
 function describeChange(before: MachineRow, after: MachineRow): string | undefined {
   if (before.host !== after.host) return `moved to ${after.host}`;
-  if (before.hasGateway !== after.hasGateway) return "gets a gateway";
+  if (before.hasGateway !== after.hasGateway) return "was given the gateway role";
   const started = after.masters.filter(
     ({ id, address }) => !before.masters.some((old) => old.id === id && old.address === address),
   );
@@ -171,13 +175,12 @@ function describeChange(before: MachineRow, after: MachineRow): string | undefin
 
 function flawOf({ name, host, masters, nodeUuids, gatewayUrl, backupRecipient }: ReportRequest): string | undefined {
   if (nodeUuids.length > 256 || !nodeUuids.every((uuid) => nodeUuidPattern.test(uuid)))
-    return "A machine has up to 256 nodes, each named by 32 hex digits.";
-  if (!nodeNamePattern.test(name)) return "A machine's name is 1 to 63 letters, digits, dots, dashes and underscores.";
-  if (!/^[\w.:-]{1,253}$/.test(host)) return "A machine's address is a host name or an IP address.";
+    return "A machine can have at most 256 nodes, and each node id must be 32 hex digits.";
+  if (!nodeNamePattern.test(name))
+    return "A machine's name must have 1 to 63 letters, digits, dots, dashes or underscores.";
+  if (!/^[\w.:-]{1,253}$/.test(host)) return "A machine's address must be a host name or an IP address.";
   if (!masters.every(({ address }) => /^[\w.:[\]-]{1,255}:\d{1,5}$/.test(address)))
-    return "A master's address is host:port.";
-  if (!/^(https?:\/\/[!-~]{1,500})?$/.test(gatewayUrl)) return "A gateway's address is a URL.";
-  return /^(age1[0-9a-z]{58,2000})?$/.test(backupRecipient)
-    ? undefined
-    : "The key for backups is no public key of age.";
+    return "A master's address must be host:port.";
+  if (!/^(https?:\/\/[!-~]{1,500})?$/.test(gatewayUrl)) return "A gateway's address must be a URL.";
+  return /^(age1[0-9a-z]{58,2000})?$/.test(backupRecipient) ? undefined : "The backup key must be an age public key.";
 }

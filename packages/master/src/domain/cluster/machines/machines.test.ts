@@ -54,13 +54,13 @@ function founded(fields: Partial<ReportRequest> = {}) {
   return { world, awayIds, apply, report, roles };
 }
 
-it("gives new machines the roles that are lacking, and names of their own; a repeated report changes nothing", () => {
+it("gives new machines the missing roles and unique names; a repeated report changes nothing", () => {
   const { report, roles } = founded();
   expect([report(2), report(3), report(4), report(4)]).toEqual([1, 1, 1, 0]);
   expect(roles()).toEqual(["box master gateway", "box-2 master gateway", "box-3 master", "box-4"]);
 });
 
-it("does not count the roles of a machine that is away", () => {
+it("does not count the roles of a machine that is offline", () => {
   const { report, roles, awayIds } = founded();
   for (const number of [2, 3]) report(number);
   awayIds.push(2);
@@ -68,16 +68,16 @@ it("does not count the roles of a machine that is away", () => {
   expect(roles().at(-1)).toBe("box-4 master gateway");
 });
 
-it("lets one machine in for a token, and none without", () => {
+it("admits one machine per token, and none without a token", () => {
   const { report } = founded();
   report(2);
-  expect(report(3, {}, 2)).toContain("was used by box-2");
-  expect(report(9)).toContain("not one of this cluster's");
+  expect(report(3, {}, 2)).toContain("was already used by box-2");
+  expect(report(9)).toContain("does not know the join token");
 });
 
-it("believes a machine that joined as a node nothing about masters, gateways, keys or the nodes of others", () => {
+it("ignores what a storage-only machine reports about masters, gateways, keys or other machines' nodes", () => {
   const { world, report } = founded();
-  expect(report(5, { wantsMaster: true })).toContain("for a node alone");
+  expect(report(5, { wantsMaster: true })).toContain("for storage only");
   report(5);
   const before = listMachines(world.tables);
   const masters = [
@@ -112,7 +112,7 @@ it("keeps the last running master and gateway", () => {
   const take = (role: "master" | "gateway") => apply(decideSetRoles(world.tables, { machineId: 1, [role]: false }));
   report(2, { nodeUuids: uuids(2), gatewayUrl: "http://attic" });
   world.fold({ kind: "nodeDown", nodeId: 2, reason: "", drillId: 0 });
-  for (const role of ["master", "gateway"] as const) expect(take(role)).toContain("No running machine but box");
+  for (const role of ["master", "gateway"] as const) expect(take(role)).toContain("No online machine other than box");
   world.fold({ kind: "nodeUp", nodeId: 2 });
   expect([take("master"), take("gateway")]).toEqual([1, 1]);
 });
@@ -124,14 +124,14 @@ it("keeps a machine whose nodes together hold every replica of a chunk, even by 
   expect(apply(decideRemoveMachine(world.tables, { machineId: 1, isForced: true }))).toContain("last replicas");
 });
 
-it("knows a machine with a new secret by its nodes, but only for the join secret", () => {
+it("recognises a machine with a new secret by its nodes, but only if it presents the join secret", () => {
   const { report, roles } = founded();
   report(5, { nodeUuids: uuids(1) });
   report(8, { nodeUuids: uuids(1) }, 1);
   expect(roles()).toEqual(["box master gateway", "box-2"]);
 });
 
-it("leaves a machine that joined after the backup the roles that it has", () => {
+it("keeps the roles of a machine that joined after the backup", () => {
   const { report, roles } = founded();
   const condition = create(MachineConditionSchema);
   report(2, { condition, masters: [{ ...founder, id: 7 }] }, 1);

@@ -30,7 +30,7 @@ export interface NodeIntroduction {
   readonly capacityBytes: number;
 }
 
-const howToJoin = "Make a join token with `holdfast admin machine add` or on the admin page.";
+const howToJoin = "Create a join token with `holdfast admin machine add` or on the Admin pages.";
 
 /** Finds the join token with which a new node may join. Errors: `denied`, with the reason and what to do. */
 export function admitByToken(
@@ -39,20 +39,19 @@ export function admitByToken(
   { proof, atMs }: { readonly proof: JoinProof; readonly atMs: number },
 ): Result<number, Refusal> {
   if (proof.credentialSha256 === undefined) {
-    if (clusterId === "")
-      return refuse("denied", `A new node needs a join token, and this one showed none. ${howToJoin}`);
+    if (clusterId === "") return refuse("denied", `A new node needs a join token, but none was given. ${howToJoin}`);
     return refuse(
       "denied",
-      "This directory says that it belongs to this cluster, and the cluster does not know it: it is from another time, or a copy. " +
-        "Keep it if masters were lost: it may hold the last replicas of files (docs/administration/recover-from-a-failure.md). " +
-        `Otherwise start with an empty directory. ${howToJoin}`,
+      "This data folder belongs to this cluster, but the cluster has no record of its node. The folder may be a copy, or the masters may have been restored. " +
+        "If masters were lost, keep the folder, because it may hold the last replicas of files (see /help/administration/recover-from-a-failure in the web app). " +
+        `Otherwise, start with an empty data folder. ${howToJoin}`,
     );
   }
   const token = findJoinToken(tables, proof.credentialSha256);
   if (token === undefined) {
     return refuse(
       "denied",
-      `The join token is not one of this cluster's: it is another cluster's, or it ended long ago. ${howToJoin}`,
+      `This cluster does not know the join token. It belongs to another cluster, or expired long ago. ${howToJoin}`,
     );
   }
   const flaw = flawOf(tables, token, atMs);
@@ -63,7 +62,7 @@ function flawOf(tables: TableReader, token: JoinTokenRow, atMs: number): string 
   const { joinTokenId, label, expiresAtMs, endedAtMs, usedByNodeId, state } = token;
   const name = label === "" ? `Join token ${joinTokenId}` : `Join token ${joinTokenId} ("${label}")`;
   if (state === joinTokenState.used) {
-    return `${name} was used by ${nodeName(tables, usedByNodeId)} ${agoText(atMs - endedAtMs)}; each lets one node in.`;
+    return `${name} was used by ${nodeName(tables, usedByNodeId)} ${agoText(atMs - endedAtMs)}. Each node needs its own token.`;
   }
   if (state === joinTokenState.revoked) return `${name} was revoked ${agoText(atMs - endedAtMs)}.`;
   if (state === joinTokenState.expired || expiresAtMs <= atMs) return `${name} expired ${agoText(atMs - expiresAtMs)}.`;

@@ -42,24 +42,36 @@ describe("decideCertificate", () => {
   });
 
   test.each([
-    ["nobody without a proof", request("node", newcomer), nothing, "denied", "showed none"],
+    ["nobody without a proof", request("node", newcomer), nothing, "denied", "none was given"],
     [
       "nobody with a strange token",
       request("node", newcomer),
       { ...token, credentialSha256: new Uint8Array(32) },
       "denied",
-      "not one of",
+      "does not know the join token",
     ],
-    ["no gateway with a token", request("gateway", "gateway-1"), token, "denied", "join secret only"],
+    ["no gateway with a token", request("gateway", "gateway-1"), token, "denied", "needs the cluster's join secret"],
     [
       "nobody as a node of the cluster, with a token",
       request("node", uuidOf(1)),
       token,
       "denied",
-      "certificate of its own",
+      "did not present its certificate",
     ],
-    ["no node as another one", request("node", uuidOf(3), itself), nothing, "denied", "certificate of its own"],
-    ["no node as a gateway of its name", request("gateway", uuidOf(1), itself), nothing, "denied", "join secret only"],
+    [
+      "no node as another one",
+      request("node", uuidOf(3), itself),
+      nothing,
+      "denied",
+      "did not present its certificate",
+    ],
+    [
+      "no node as a gateway of its name",
+      request("gateway", uuidOf(1), itself),
+      nothing,
+      "denied",
+      "needs the cluster's join secret",
+    ],
     [
       "no removed node, whatever it shows",
       request("node", uuidOf(2), { role: "node", id: uuidOf(2) }),
@@ -67,9 +79,9 @@ describe("decideCertificate", () => {
       "precondition",
       "was removed",
     ],
-    ["no master", request("master", "1"), secret, "invalidArgument", "for a node by its uuid"],
-    ["nobody with another kind of name", request("node", "../1"), secret, "invalidArgument", "for a node by its uuid"],
-    ["no gateway with a slash", request("gateway", "a/b"), secret, "invalidArgument", "a gateway by its name"],
+    ["no master", request("master", "1"), secret, "invalidArgument", "a node's uuid"],
+    ["nobody with another kind of name", request("node", "../1"), secret, "invalidArgument", "a node's uuid"],
+    ["no gateway with a slash", request("gateway", "a/b"), secret, "invalidArgument", "a gateway's name"],
   ] as const)("%s", (_who, asked, proof, kind, reason) => {
     expect(decideCertificate(world().tables, asked, { proof, atMs: 1000 })).toMatchObject({
       ok: false,

@@ -27,17 +27,17 @@ export function decideCertificate(
 ): Result<undefined, Refusal> {
   const isNamed = role === "node" ? nodeUuidPattern.test(id) : role === "gateway" && nodeNamePattern.test(id);
   if (!isNamed)
-    return refuse("invalidArgument", "A certificate is for a node by its uuid, or for a gateway by its name.");
+    return refuse("invalidArgument", "A certificate request must contain a node's uuid or a gateway's name.");
   const row = role === "node" ? nodeWithUuid(tables, id) : undefined;
   if (row?.intent === nodeIntent.removed) return refuse("precondition", explainRemoval(tables, row));
   if (caller?.role === role && caller.id === id) return ok(undefined);
   if (proof.isAdmitted) return ok(undefined);
-  if (role === "gateway") return refuse("denied", "A gateway gets its certificate for the cluster's join secret only.");
+  if (role === "gateway") return refuse("denied", "A gateway needs the cluster's join secret to get a certificate.");
   if (row !== undefined) {
     return refuse(
       "denied",
-      `${row.name} is in the cluster and has a certificate of its own, which was not shown. ` +
-        `If it was lost or has expired, replace the node: holdfast admin node replace ${row.name}`,
+      `${row.name} is already in the cluster, but did not present its certificate. ` +
+        `If the certificate was lost or has expired, replace the node: holdfast admin node replace ${row.name}`,
     );
   }
   const admission = admitByToken(tables, { clusterId: "" }, { proof, atMs });

@@ -40,19 +40,19 @@ export function decideStartDrill(tables: TableReader, wanted: WantedDrill, conte
   if (!found.ok) return found;
   const drillKind = drillKinds.get(wanted.kind);
   if (drillKind === undefined)
-    return refuse("invalidArgument", "A drill is a stop, a partition, a slow disk or a damaged replica.");
+    return refuse("invalidArgument", "A drill must be a stop, a partition, a slow disk or a damaged replica.");
   if (durationMs < durationMsMin || durationMs > durationMsMax)
-    return refuse("invalidArgument", "A drill lasts 5 s to 1 hour.");
+    return refuse("invalidArgument", "A drill must last between 5 s and 1 hour.");
   const isSlow = drillKind === "slow";
   if (isSlow && (delayMs < 1 || delayMs > delayMsMax))
-    return refuse("invalidArgument", "A slow disk is 1 ms to 10 s slower.");
+    return refuse("invalidArgument", "The delay of a slow disk must be between 1 ms and 10 s.");
   const obstacle = obstacleOf(tables, { nodeId, name: found.value.name, drillKind }, context);
   if (obstacle !== undefined) return obstacle;
   const chunkId = drillKind === "corrupt" ? pickVictim(tables, wanted, context) : 0;
   if (chunkId === undefined) {
     return refuse(
       "precondition",
-      `${found.value.name} has no replica of a chunk that has another live replica elsewhere.`,
+      `No replica on ${found.value.name} can be damaged safely, because none of its chunks has a replica on another online node.`,
     );
   }
   const drillId = nextId(tables, "drill");
@@ -92,24 +92,24 @@ function obstacleOf(
   if (running !== undefined) {
     return refuse(
       "precondition",
-      `Drill ${running.drillId} (${running.drillKind}) runs on ${name} already. Stop it, or wait for its end.`,
+      `Drill ${running.drillId} (${running.drillKind}) is already running on ${name}. Stop it, or wait until it finishes.`,
     );
   }
   if (context.nodes.get(nodeId)?.liveness !== "live")
-    return refuse("precondition", `${name} is not heard now, so no drill can reach it. Wait until it is live.`);
+    return refuse("precondition", `${name} is not responding, so a drill can't start on it. Wait until it is online.`);
   if (drillKind !== "stop" && drillKind !== "partition") return undefined;
   const other = listDrills(tables).find(cutsOff);
   if (other !== undefined) {
     return refuse(
       "precondition",
-      `Drill ${other.drillId} (${other.drillKind}) has cut off ${namesOf(tables, [other.nodeId])}; two nodes at once are not drilled. Stop it first.`,
+      `Drill ${other.drillId} (${other.drillKind}) has cut off ${namesOf(tables, [other.nodeId])}, and only one node can be cut off at a time. Stop that drill first.`,
     );
   }
   const losses = countLosses(tables, nodeId, { isLeft: (id) => isReadable(tables, id, context), wanted: 1 });
   if (losses.lastReplicasCount > 0) {
     return refuse(
       "precondition",
-      `${chunksText(losses.lastReplicasCount)} would have no live replica while ${name} is cut off. Wait until repair is done.`,
+      `${chunksText(losses.lastReplicasCount)} would have no readable replica while ${name} is cut off. Wait until repair has finished.`,
     );
   }
   const writable = listNodes(tables).filter(
@@ -119,7 +119,7 @@ function obstacleOf(
   if (writable.length >= needed) return undefined;
   return refuse(
     "precondition",
-    `Writes would stop while ${name} is cut off: they need ${needed} other live, active nodes, and there ${writable.length === 1 ? "is 1" : `are ${writable.length}`}.`,
+    `Writes would stop while ${name} is cut off: they need ${needed} other nodes that are online and active, but there ${writable.length === 1 ? "is 1" : `are ${writable.length}`}.`,
   );
 }
 

@@ -104,12 +104,12 @@ describe("intents", () => {
     world.down(4);
     world.run(drain(5));
     expect(world.refusal(drain(1))).toContain(
-      "node-1 can't be drained: 3 replicas of every chunk are wanted, and 2 other nodes are up and active (node-2, node-3)",
+      "node-1 can't be drained: every chunk requires 3 replicas, but only 2 other nodes are online and active (node-2, node-3)",
     );
     expect(world.intent(1)).toBe(nodeIntent.active);
   });
 
-  test("maintenance ends by itself; meanwhile replicas count while the node is up, and are not replaced while it is down", () => {
+  test("maintenance ends automatically; meanwhile replicas count while the node is up, and are not replaced while it is down", () => {
     const world = new World();
     world.chunkOn(1, 2, 3);
     expect(world.run(maintain(1)).ok).toBe(true);
@@ -144,11 +144,11 @@ describe("intents", () => {
     expect(world.run(fail(1)).ok).toBe(true);
     expect(world.health()).toMatchObject({ healthy: 0, under: 1 });
     expect(readStandings(world.tables).counts(1)).toBe(false);
-    expect(world.refusal(maintain(1))).toContain("declared failed");
-    expect(world.refusal(drain(1))).toContain("Remove it, or activate it first");
+    expect(world.refusal(maintain(1))).toContain("marked as failed");
+    expect(world.refusal(drain(1))).toContain("Remove the node, or return it to service");
     expect(world.run(activate(1))).toMatchObject({ value: { events: [{ reason: "readmitted" }] } });
     world.run(drain(1));
-    expect(world.refusal(maintain(1))).toContain("Cancel the drain first");
+    expect(world.refusal(maintain(1))).toContain("Cancel the drain before");
     expect(world.health()).toMatchObject({ healthy: 1, under: 0 });
   });
 
@@ -156,16 +156,16 @@ describe("intents", () => {
     const world = new World();
     world.chunkOn(1, 2);
     world.down(2);
-    expect(world.refusal(fail(1))).toContain("they are lost while node-1 stays away");
+    expect(world.refusal(fail(1))).toContain("can't be read until node-1 returns to service");
     expect(world.run(fail(1, true)).ok).toBe(true);
   });
 
   test("a node can be removed when it is drained, or by force, but never with a last replica", () => {
     const world = new World();
     const chunkId = world.chunkOn(1, 2, 3);
-    expect(world.refusal(remove(1))).toContain("replicas of 1 chunk that would have fewer replicas than wanted");
+    expect(world.refusal(remove(1))).toContain("replicas of 1 chunk that would have too few replicas");
     world.down(2, 3);
-    expect(world.refusal(remove(1, true))).toContain("A last replica is never given up");
+    expect(world.refusal(remove(1, true))).toContain("with a last replica can't be removed");
     world.fold({ kind: "nodeUp", nodeId: 2 }, { kind: "nodeUp", nodeId: 3 });
     world.report(4, { added: [world.replica(chunkId)] });
     expect(world.run(remove(1))).toMatchObject({ value: { events: [{ kind: "nodeRemoved", copiesLeft: 1 }] } });
@@ -233,17 +233,17 @@ describe("drills", () => {
     const world = new World();
     world.chunkOn(1, 2);
     expect(world.run(drill(2, stop ?? 0))).toMatchObject({ value: { outcome: { fleet: { drillId: 1 } } } });
-    expect(world.refusal(drill(2, slow ?? 0, { delayMs: 5 }))).toContain("Drill 1 (stop) runs on node-2 already");
-    expect(world.refusal(drill(1, partition ?? 0))).toContain("two nodes at once are not drilled");
+    expect(world.refusal(drill(2, slow ?? 0, { delayMs: 5 }))).toContain("Drill 1 (stop) is already running on node-2");
+    expect(world.refusal(drill(1, partition ?? 0))).toContain("only one node can be cut off at a time");
     world.run({ case: "stopDrill", value: { drillId: 0, nodeId: 2 } });
     world.liveness.set(2, "suspect");
-    expect(world.refusal(drill(1, stop ?? 0))).toContain("1 chunk would have no live replica");
+    expect(world.refusal(drill(1, stop ?? 0))).toContain("1 chunk would have no readable replica");
     for (const nodeId of [2, 3, 4]) world.liveness.set(nodeId, "dead");
     expect(world.refusal(drill(5, stop ?? 0))).toContain("Writes would stop");
-    expect(world.refusal(drill(4, slow ?? 0, { delayMs: 5 }))).toContain("node-4 is not heard now");
+    expect(world.refusal(drill(4, slow ?? 0, { delayMs: 5 }))).toContain("node-4 is not responding");
     expect(world.refusal(drill(5, 9))).toContain("invalidArgument");
-    expect(world.refusal(drill(5, stop ?? 0, { durationMs: 4999 }))).toContain("5 s to 1 hour");
-    expect(world.refusal(drill(5, slow ?? 0))).toContain("1 ms to 10 s");
+    expect(world.refusal(drill(5, stop ?? 0, { durationMs: 4999 }))).toContain("5 s and 1 hour");
+    expect(world.refusal(drill(5, slow ?? 0))).toContain("1 ms and 10 s");
   });
 
   test("damages only a replica of a chunk with others; the node's later report names the drill", () => {

@@ -24,7 +24,7 @@ export function decideDrain(tables: TableReader, request: AdminCommandOf<"drainN
   if (row.intent === nodeIntent.failed) {
     return refuse(
       "precondition",
-      `${row.name} is declared failed: its replicas don't count, and are made anew from the others. Remove it, or activate it first.`,
+      `${row.name} is marked as failed, so its replicas are already being replaced. Remove the node, or return it to service before you drain it.`,
     );
   }
   const replication = replicationOf(tables);
@@ -32,9 +32,9 @@ export function decideDrain(tables: TableReader, request: AdminCommandOf<"drainN
   if (others.length < replication) {
     return refuse(
       "precondition",
-      `${row.name} can't be drained: ${replication} replicas of every chunk are wanted, and ${others.length} other ` +
-        `${others.length === 1 ? "node is" : "nodes are"} up and active (${others.map((other) => other.name).join(", ") || "none"}). ` +
-        "Add a node, activate one, or lower the number of replicas first.",
+      `${row.name} can't be drained: every chunk requires ${replication} replicas, but only ${others.length} other ` +
+        `${others.length === 1 ? "node is" : "nodes are"} online and active (${others.map((other) => other.name).join(", ") || "none"}). ` +
+        "Add a node, return one to service, or lower the number of replicas first.",
     );
   }
   const copiesTotal = countHeldReplicas(tables, row.nodeId);
@@ -51,7 +51,7 @@ export function decideActivate(tables: TableReader, request: AdminCommandOf<"act
   if (replacement !== undefined) {
     return refuse(
       "precondition",
-      `${name} was replaced by ${namesOf(tables, [replacement.byNodeId])} and only gives its replicas away. It can't work again.`,
+      `${name} was replaced by ${namesOf(tables, [replacement.byNodeId])} and can't return to service.`,
     );
   }
   return decided({ kind: "nodeActivated", nodeId, reason: activationReason(intent) });
@@ -78,18 +78,18 @@ export function decideMaintenance(
   const flaw = flawOfText(reason, "The reason");
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   if (durationMs < 1 || durationMs > maintenanceMsMax)
-    return refuse("invalidArgument", "Maintenance lasts at most 24 hours.");
+    return refuse("invalidArgument", "Maintenance can last at most 24 hours.");
   if (row.intent === nodeIntent.failed)
-    return refuse("precondition", `${row.name} is declared failed. Activate it first, or replace it.`);
+    return refuse("precondition", `${row.name} is marked as failed. Return it to service first, or replace it.`);
   if (row.intent === nodeIntent.draining || row.intent === nodeIntent.drained) {
-    return refuse("precondition", `${row.name} is being drained, which maintenance would end. Cancel the drain first.`);
+    return refuse("precondition", `${row.name} is being drained. Cancel the drain before you start maintenance.`);
   }
   const isLeft = (other: number): boolean => staysReadable(tables, other, context);
   const losses = countLosses(tables, nodeId, { isLeft, wanted: 1 });
   if (losses.lastReplicasCount > 0 && !request.isForced) {
     return refuse(
       "precondition",
-      `${explainLast(tables, row, losses)} Wait for repair, or force it: they can't be read meanwhile.`,
+      `${explainLast(tables, row, losses)} Wait for repair. If you force maintenance, the affected files can't be read while the node is offline.`,
     );
   }
   return decided({ kind: "maintenanceStarted", nodeId, endsAtMs: context.atMs + durationMs, reason });
@@ -110,7 +110,7 @@ export function decideFail(tables: TableReader, request: AdminCommandOf<"failNod
   if (losses.lastReplicasCount > 0 && !request.isForced) {
     return refuse(
       "precondition",
-      `${explainLast(tables, row, losses)} Wait for repair, or force it: they are lost while ${row.name} stays away.`,
+      `${explainLast(tables, row, losses)} Wait for repair. If you force this, the affected files can't be read until ${row.name} returns to service.`,
     );
   }
   return decided({ kind: "nodeFailed", nodeId: row.nodeId, reason: request.reason });
@@ -131,14 +131,14 @@ export function decideRemove(tables: TableReader, request: AdminCommandOf<"remov
     const advice = lastReplicasAdvice(row.name, !replicasCount(row));
     return refuse(
       "precondition",
-      `${explainLast(tables, row, last)} A last replica is never given up by a removal. ${advice}`,
+      `${explainLast(tables, row, last)} A node with a last replica can't be removed, even by force. ${advice}`,
     );
   }
   if (losses.shortCount > 0 && !request.isForced) {
     return refuse(
       "precondition",
-      `${row.name} still holds replicas of ${chunksText(losses.shortCount)} that would have fewer replicas than wanted without it. ` +
-        "Drain it first and wait until it is drained, or force it: repair makes the replicas anew from the others.",
+      `${row.name} still holds replicas of ${chunksText(losses.shortCount)} that would have too few replicas without it. ` +
+        "Drain it first and wait until the drain has finished. If you force the removal, repair recreates the replicas from other nodes.",
     );
   }
   return decided({ kind: "nodeRemoved", nodeId: row.nodeId, copiesLeft: losses.replicasCount });
@@ -147,7 +147,7 @@ export function decideRemove(tables: TableReader, request: AdminCommandOf<"remov
 /** What to do about a node or machine that can't be removed because it has the last replicas of some chunks. */
 export function lastReplicasAdvice(name: string, isAway: boolean): string {
   return isAway
-    ? `Bring ${name} back. If it is lost permanently, \`holdfast admin fsck\` lists the files with their owners, and \`holdfast admin fsck --give-up --include-away\` gives them up.`
+    ? `Bring ${name} back online. If it is lost permanently, \`holdfast admin fsck\` lists the files with their owners, and \`holdfast admin fsck --give-up --include-offline\` deletes them permanently.`
     : `Drain ${name} first.`;
 }
 
@@ -173,6 +173,6 @@ function explainLast(tables: TableReader, row: NodeRow, { lastReplicasCount, unu
   const others =
     unusableNodeIds.length === 0
       ? "no other node has a replica of them"
-      : `the other replicas are on ${namesOf(tables, unusableNodeIds)}, which can't be counted on now`;
+      : `the other replicas are on ${namesOf(tables, unusableNodeIds)}, which can't be relied on at the moment`;
   return `${row.name} holds the last replica of ${chunksText(lastReplicasCount)}: ${others}.`;
 }

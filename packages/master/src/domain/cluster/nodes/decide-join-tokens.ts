@@ -22,9 +22,9 @@ export function decideIssueJoinToken(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, lifetimeMs, label, replacesNodeId, givesKeys } = request;
-  if (!isSha256(tokenSha256)) return refuse("invalidArgument", "A join token is named by its SHA-256.");
+  if (!isSha256(tokenSha256)) return refuse("invalidArgument", "The hash of a join token must be a SHA-256.");
   if (lifetimeMs < lifetimeMsMin || lifetimeMs > lifetimeMsMax)
-    return refuse("invalidArgument", "A join token works for 1 minute to 7 days.");
+    return refuse("invalidArgument", "A join token must be valid for 1 minute to 7 days.");
   const flaw = flawOfText(label, "The label");
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   const replaced = replacesNodeId === 0 ? undefined : checkReplaceable(tables, replacesNodeId);
@@ -32,12 +32,12 @@ export function decideIssueJoinToken(
   const known = findJoinToken(tables, tokenSha256);
   if (known?.state === joinTokenState.out)
     return ok({ events: [], outcome: { fleet: { joinTokenId: known.joinTokenId, drillId: 0 } } });
-  if (known !== undefined) return refuse("invalidArgument", "This join token was issued before; make a new one.");
+  if (known !== undefined) return refuse("invalidArgument", "This join token was already issued. Create a new token.");
   const ended = replacesNodeId === 0 ? [] : revokeTokensFor(tables, replacesNodeId);
   if (outJoinTokenIds(tables).length - ended.length >= joinTokensOutMax) {
     return refuse(
       "tooBusy",
-      `${joinTokensOutMax} join tokens are out already. Revoke some, or wait until they are used or expire.`,
+      `There are already ${joinTokensOutMax} unused join tokens. Revoke some, or wait until they are used or expire.`,
     );
   }
   const joinTokenId = nextId(tables, "joinToken");

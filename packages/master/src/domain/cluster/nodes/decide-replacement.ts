@@ -28,7 +28,7 @@ export function checkReplaceable(tables: TableReader, nodeId: number): Result<No
   const successor = nodeName(tables, replacement.byNodeId);
   return refuse(
     "precondition",
-    `${found.value.name} was replaced by ${successor} already and gives its replicas to it. To replace ${successor}, name that one.`,
+    `${found.value.name} was already replaced by ${successor} and is moving its replicas there. Replace ${successor} instead.`,
   );
 }
 

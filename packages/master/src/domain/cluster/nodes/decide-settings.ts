@@ -3,6 +3,7 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, readHousekeeping } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { checkReplication, notInitialised } from "../setup/initialise.ts";
 import { findNode } from "./refusals.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
@@ -14,34 +15,38 @@ export function decideLabel(tables: TableReader, request: AdminCommandOf<"labelN
   if (!found.ok) return found;
   const { nodeId, zone, rack } = request;
   if (!labelPattern.test(zone) || !labelPattern.test(rack)) {
-    return refuse("invalidArgument", "Zones and racks are at most 63 letters, digits, dots, dashes and underscores.");
+    return refuse(
+      "invalidArgument",
+      "A zone or rack name can have at most 63 letters, digits, dots, dashes or underscores.",
+    );
   }
   if (found.value.zone === zone && found.value.rack === rack) return unchanged;
   return decided({ kind: "nodeLabelled", nodeId, zone, rack });
 }
 
 /**
- * Changes the wanted number of replicas. Errors: `unavailable` (no cluster yet), `invalidArgument` (not 1 to 9, or more
- * than there are active nodes).
+ * Changes the wanted number of replicas. Errors: `unavailable` (no cluster yet), `invalidArgument` (out of range, or
+ * more than there are active nodes).
  */
 export function decideReplication(tables: TableReader, request: AdminCommandOf<"setReplication">): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return refuse("unavailable", "The cluster is not initialised yet; try again in a moment.");
+  if (cluster === undefined) return notInitialised;
   const { replication } = request;
-  if (replication < 1 || replication > 9) return refuse("invalidArgument", "A chunk has 1 to 9 replicas.");
+  const outOfRange = checkReplication(replication);
+  if (outOfRange !== undefined) return outOfRange;
   if (replication === cluster.replication) return unchanged;
   const active = listNodes(tables).filter((row) => row.intent === nodeIntent.active).length;
   if (replication > active && replication > cluster.replication) {
     const nodes = active === 1 ? "There is 1 active node" : `There are ${active} active nodes`;
     return refuse(
       "invalidArgument",
-      `${nodes}, and replicas of a chunk are on different nodes: ${replication} replicas need ${replication} active nodes. Add nodes first.`,
+      `${nodes}, but ${replication} replicas require ${replication} active nodes, because each replica must be on a different node. Add nodes first.`,
     );
   }
   return decided({ kind: "replicationChanged", replication });
 }
 
-/** Pauses or resumes balancing and repair. Changes only the given settings. */
+/** Pauses or resumes balancing and repair, or accepts a mass loss. Settings that the request omits stay unchanged. */
 export function decideHousekeeping(tables: TableReader, request: AdminCommandOf<"setHousekeeping">): DecideResult {
   const current = readHousekeeping(tables);
   const wanted = {

@@ -4,6 +4,7 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { decided, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { notInitialised } from "../setup/initialise.ts";
 import { mayNodesReturn } from "../setup/recovery.ts";
 import { admitByToken, type JoinProof, type NodeIntroduction } from "./decide-admission.ts";
 import { takePlace } from "./decide-replacement.ts";
@@ -21,7 +22,7 @@ import {
 
 /**
  * Smaller relative changes of the capacity cause no event. The stored capacity is only shown while the leader has no
- * heartbeat of the node, and on a disk with other users it changes all the time.
+ * heartbeat from the node, and it changes constantly on a disk that other software also uses.
  */
 const capacityChangeShareMin = 0.25;
 
@@ -36,13 +37,12 @@ export function decideIntroduction(
   entry: { readonly proof: JoinProof; readonly atMs: number },
 ): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined)
-    return refuseVerbatim("unavailable", "The cluster is not initialised yet. Try again in a moment.");
+  if (cluster === undefined) return notInitialised;
   if (introduction.clusterId !== "" && introduction.clusterId !== cluster.clusterId) {
     return refuseVerbatim(
       "wrongCluster",
-      `This node's directory belongs to cluster ${introduction.clusterId}, this is cluster ${cluster.clusterId}. ` +
-        "Nothing in it was touched. Start it with an empty directory, or against its own cluster.",
+      `This node's data folder belongs to cluster ${introduction.clusterId}, but this is cluster ${cluster.clusterId}. ` +
+        "Nothing was changed. Start the node with an empty data folder, or connect it to its own cluster.",
     );
   }
   const flaw = flawOf(introduction);
@@ -89,7 +89,7 @@ function decideJoin(
   if (events.length === 0 && tables.get(nodeByNameTable, [place.name]) !== undefined) {
     return refuseVerbatim(
       "nameTaken",
-      `Another node is called "${place.name}". Give this one a name of its own, or start it with that node's directory.`,
+      `Another node is called "${place.name}". Choose a different name, or use that node's data folder.`,
     );
   }
   return ok({ events: [...events, { kind: "nodeJoined", nodeId, ...own, ...place, joinTokenId }], outcome: {} });
@@ -109,11 +109,11 @@ function isChanged(row: NodeRow, introduction: NodeIntroduction): boolean {
 }
 
 function flawOf(introduction: NodeIntroduction): string | undefined {
-  if (!nodeUuidPattern.test(introduction.nodeUuid)) return "A node's identity is 32 hex digits.";
+  if (!nodeUuidPattern.test(introduction.nodeUuid)) return "A node's identity must be 32 hex digits.";
   if (!nodeNamePattern.test(introduction.name))
-    return "A node's name is 1 to 63 letters, digits, dots, dashes and underscores.";
-  if (!/^.+:\d{1,5}$/.test(introduction.address)) return "A node's address is host:port.";
+    return "A node's name must have 1 to 63 letters, digits, dots, dashes or underscores.";
+  if (!/^.+:\d{1,5}$/.test(introduction.address)) return "A node's address must be host:port.";
   if (introduction.zone.length > 63 || introduction.rack.length > 63)
-    return "The names of zones and racks have at most 63 characters.";
+    return "A zone or rack name can have at most 63 characters.";
   return undefined;
 }

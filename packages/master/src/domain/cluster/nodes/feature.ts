@@ -249,7 +249,7 @@ export const nodesFeature = [
     describe: (event, tables) => {
       const drill = tables.get(drillTable, [event.drillId]);
       const where = drill === undefined ? "" : ` on ${nodeName(tables, drill.nodeId)}`;
-      return `The drill${where} ${event.reason === "stopped" ? "was stopped" : "has ended"}`;
+      return `The drill${where} ${event.reason === "stopped" ? "was stopped" : "has finished"}`;
     },
     timeline: ({ drillId }, tables) => nodeChange({ nodeId: tables.get(drillTable, [drillId])?.nodeId ?? 0 }),
     changes: ({ drillId }, tables) => [{ kind: "node", nodeId: tables.get(drillTable, [drillId])?.nodeId ?? 0 }],
@@ -329,7 +329,7 @@ export const nodesFeature = [
 
 const activatedWords = new Map([
   ["cancelled", "drain cancelled"],
-  ["maintenance-over", "maintenance has ended"],
+  ["maintenance-over", "maintenance finished"],
   ["readmitted", "no longer marked as failed"],
 ]);
 

@@ -52,5 +52,5 @@ export function explainFlapping(
   const holdMs = Math.min(flapHoldMsMax, flapHoldMsMin * 2 ** (flap.downCount - flapsMin));
   const leftMs = row.changedAtMs + holdMs - atMs;
   if (leftMs <= 0) return "";
-  return `went down ${flap.downCount} times in short order: for ${Math.ceil(leftMs / secondMs)} s more it gets new replicas only when no other node can take them`;
+  return `went offline ${flap.downCount} times in quick succession, so for another ${Math.ceil(leftMs / secondMs)} s it gets new replicas only if no other node can store them`;
 }

@@ -46,7 +46,7 @@ class World {
 }
 
 describe("decideIntroduction", () => {
-  test("a new node gets an id of its own; the same words again change nothing", () => {
+  test("a new node gets its own id, and repeating its introduction changes nothing", () => {
     const world = new World();
     expect(world.introduce()).toMatchObject({
       ok: true,
@@ -60,7 +60,7 @@ describe("decideIntroduction", () => {
     expect(listNodes(world.memory.tables).map((row) => row.name)).toEqual(["node-1", "node-2"]);
   });
 
-  test("a new address is an event; a capacity that trembles is none", () => {
+  test("a new address causes an event, but a small change of capacity does not", () => {
     const world = new World();
     world.introduce();
     expect(world.introduce({ capacityBytes: 1240 })).toMatchObject({ ok: true, value: { events: [] } });
@@ -100,7 +100,7 @@ describe("decideIntroduction", () => {
     expect(listNodes(world.memory.tables)).toEqual([]);
   });
 
-  test("before the first event of the log nobody joins", () => {
+  test("no node can join before the cluster is initialised", () => {
     expect(
       decideIntroduction(new MemoryTables().tables, introduction, {
         proof: { isAdmitted: true, credentialSha256: undefined },
@@ -114,7 +114,7 @@ describe("decideIntroduction", () => {
 });
 
 describe("down and up", () => {
-  test("only what differs becomes an event; unknown nodes are passed over", () => {
+  test("only changes of state cause events, and unknown nodes are skipped", () => {
     const world = new World();
     world.introduce();
     const down = [

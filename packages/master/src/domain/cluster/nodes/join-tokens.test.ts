@@ -67,8 +67,13 @@ describe("join tokens", () => {
   });
 
   test.each([
-    { what: "nothing", proof: {}, change: {}, reason: "showed none" },
-    { what: "a strange token", proof: { credentialSha256: hash(7) }, change: {}, reason: "not one of this cluster's" },
+    { what: "nothing", proof: {}, change: {}, reason: "none was given" },
+    {
+      what: "a strange token",
+      proof: { credentialSha256: hash(7) },
+      change: {},
+      reason: "does not know the join token",
+    },
     {
       what: "an expired token",
       proof: { credentialSha256: hash(2) },
@@ -80,7 +85,7 @@ describe("join tokens", () => {
       what: "a forgotten directory",
       proof: {},
       change: { clusterId: "c".repeat(32) },
-      reason: "from another time, or a copy",
+      reason: "has no record of its node",
     },
     {
       what: "a foreign directory",

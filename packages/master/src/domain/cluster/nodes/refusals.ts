@@ -37,7 +37,7 @@ const reasonLengthMax = 200;
 
 /** Describes what is wrong with a text from an administrator; undefined if it is valid. */
 export function flawOfText(text: string, what: string): string | undefined {
-  if (text.length > reasonLengthMax) return `${what} has at most ${reasonLengthMax} characters.`;
+  if (text.length > reasonLengthMax) return `${what} can have at most ${reasonLengthMax} characters.`;
   // eslint-disable-next-line no-control-regex -- control characters are what is looked for
-  return /[\u0000-\u001f\u007f]/.test(text) ? `${what} has no line breaks or control characters.` : undefined;
+  return /[\u0000-\u001f\u007f]/.test(text) ? `${what} must not contain line breaks or control characters.` : undefined;
 }

@@ -117,7 +117,7 @@ describe("replacing a node", () => {
         message: expect.stringContaining(`was replaced by node-${dead} (node 7) on 1970-01-01`),
       },
     });
-    expect(explainRemoval(world.tables, world.row(live))).toContain("this directory can never come back");
+    expect(explainRemoval(world.tables, world.row(live))).toContain("This data folder can't be used again");
   });
 
   test("a dead node with a last replica is not removed, whether it was declared failed or not", () => {
@@ -159,7 +159,7 @@ describe("replacing a node", () => {
   test.each([
     { what: "one that nobody knows", nodeId: 9, kind: "notFound", reason: "There is no node 9" },
     { what: "a removed one", nodeId: 2, kind: "precondition", reason: "was removed" },
-    { what: "a replaced one", nodeId: 3, kind: "precondition", reason: "was replaced by node-3 already" },
+    { what: "a replaced one", nodeId: 3, kind: "precondition", reason: "was already replaced by node-3" },
   ])("$what can't be replaced", ({ nodeId, kind, reason }) => {
     const world = new World();
     world.fold({ kind: "nodeRemoved", nodeId: 2, copiesLeft: 0 });
@@ -177,7 +177,7 @@ describe("replacing a node", () => {
     world.replace(1);
     world.join(1, "a");
     const back = world.run({ case: "activateNode", value: { nodeId: 1 } });
-    expect(back).toMatchObject({ ok: false, error: { message: expect.stringContaining("It can't work again") } });
+    expect(back).toMatchObject({ ok: false, error: { message: expect.stringContaining("can't return to service") } });
     world.replace(2);
     world.fold({ kind: "nodeRemoved", nodeId: 2, copiesLeft: 0 });
     expect(world.join(2, "b")).toMatchObject({

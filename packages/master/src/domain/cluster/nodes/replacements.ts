@@ -19,7 +19,7 @@ export const replacementTable = defineTable({
   value: record<ReplacementRow>({ byNodeId: uint, replacedAtMs: uint }),
 });
 
-/** The node that the user of a join token replaces, by token id. Tokens that replace no node have no row. */
+/** The node to be replaced by whichever node joins with a token, by token id. Other tokens have no row. */
 export const tokenReplacesTable = defineTable({
   name: "tokenReplaces",
   tag: 0x3b,
@@ -46,11 +46,11 @@ export function successorOf(tables: TableReader, nodeId: number): NodeRow | unde
 export function explainRemoval(tables: TableReader, row: NodeRow): string {
   const replacement = tables.get(replacementTable, [row.nodeId]);
   if (replacement === undefined)
-    return `${row.name} was removed from this cluster. Start it with an empty directory to join anew.`;
+    return `${row.name} was removed from this cluster. To join again, start it with an empty data folder.`;
   const successor = tables.get(nodeTable, [replacement.byNodeId])?.name ?? "another node";
   const day = utcMinuteText(replacement.replacedAtMs);
   return (
-    `${row.name} was replaced by ${successor} (node ${replacement.byNodeId}) on ${day} UTC: that one has its name and its replicas, ` +
-    "and this directory can never come back. Start with an empty directory and a join token to join as a new node."
+    `${row.name} was replaced by ${successor} (node ${replacement.byNodeId}) on ${day} UTC. The new node has its name and its replicas. ` +
+    "This data folder can't be used again. To join as a new node, start with an empty data folder and a join token."
   );
 }

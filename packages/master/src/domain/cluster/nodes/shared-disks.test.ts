@@ -1,8 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { shareDisks, type ToldRoom } from "./shared-disks.ts";
+import { shareDisks, type ReportedStorage } from "./shared-disks.ts";
 
-function node(nodeId: number, fileSystemIds: readonly string[], fields: Partial<ToldRoom> = {}): ToldRoom {
+function node(
+  nodeId: number,
+  fileSystemIds: readonly string[],
+  fields: Partial<ReportedStorage> = {},
+): ReportedStorage {
   const disks = fileSystemIds.map((fileSystemId) => ({ fileSystemId, freeBytes: 400 }));
   const freeBytes = 400 * disks.length;
   return { nodeId, isAlive: true, disks, freeBytes, capacityBytes: freeBytes + 100, ...fields };

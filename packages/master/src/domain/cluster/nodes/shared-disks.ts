@@ -1,18 +1,18 @@
 import { sumOf } from "@holdfast/base";
 
 /** A disk as a node reports it. */
-export interface ToldDisk {
+export interface ReportedDisk {
   /** Empty if it is unknown. The disk then counts as not shared. */
   readonly fileSystemId: string;
   readonly freeBytes: number;
 }
 
 /** The storage that a node reports. */
-export interface ToldRoom {
+export interface ReportedStorage {
   readonly nodeId: number;
   /** Dead nodes get no share of the free space. */
   readonly isAlive: boolean;
-  readonly disks: readonly ToldDisk[];
+  readonly disks: readonly ReportedDisk[];
   /** The total over all of the node's disks. */
   readonly freeBytes: number;
   readonly capacityBytes: number;
@@ -36,7 +36,7 @@ interface SharedDisk {
  * Several nodes on one disk each report all of its free space. This function gives each an equal part, so that sums
  * over nodes count every disk once. Cost: proportional to the number of nodes and disks.
  */
-export function shareDisks(nodes: readonly ToldRoom[]): ReadonlyMap<number, RoomShare> {
+export function shareDisks(nodes: readonly ReportedStorage[]): ReadonlyMap<number, RoomShare> {
   const shared = new Map<string, SharedDisk>();
   for (const { nodeId, isAlive, disks } of nodes) {
     for (const { fileSystemId, freeBytes } of disks) {
@@ -61,8 +61,8 @@ interface UsableRoom {
 }
 
 /**
- * The free space of each of these nodes, if no others take replicas: a node that is drained or removed leaves its part
- * of a shared disk to the rest.
+ * Returns the free space of each node, assuming that only these nodes store new replicas. A drained or removed node
+ * therefore leaves its part of a shared disk to the others.
  */
 export function freeBytesAmong(nodes: readonly UsableRoom[]): readonly number[] {
   const reported = nodes.map((node, nodeId) => {
@@ -77,7 +77,7 @@ export function freeBytesAmong(nodes: readonly UsableRoom[]): readonly number[] 
 }
 
 /** Deducts from a node's storage the free space that belongs to the other nodes on its disks. */
-function shareOf(node: ToldRoom, shared: ReadonlyMap<string, SharedDisk>): RoomShare {
+function shareOf(node: ReportedStorage, shared: ReadonlyMap<string, SharedDisk>): RoomShare {
   let diskGroup = node.nodeId;
   let othersBytes = 0;
   for (const { fileSystemId, freeBytes } of node.disks) {

@@ -7,7 +7,7 @@ describe("decideTuning", () => {
   it("says only once that nothing was changed", () => {
     const wanted = { repairDelayMs: 1, repairBytesPerSecond: 0, balanceBytesPerSecond: 0 };
     expect(decideTuning(readerOf(new MemoryView()), wanted)).toMatchObject({
-      error: { message: "Repair waits between 1 second and 30 days. Nothing was changed." },
+      error: { message: "The repair delay must be between 1 second and 30 days. Nothing was changed." },
     });
   });
 });

@@ -5,7 +5,7 @@ import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
-/** What administrators have set instead of the preset's numbers; see `holdfast.fleet.v1.Tuning`. */
+/** The values with which administrators have overridden the preset; see `holdfast.fleet.v1.Tuning`. */
 export type Tuning = AdminCommandOf<"setTuning">;
 
 /** One row; absent before the first change. Use `readTuning`. */
@@ -31,11 +31,11 @@ export function decideTuning(tables: TableReader, wanted: Tuning): DecideResult 
   const { repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond } = wanted;
   const isOutside = (value: number, min: number, max: number): boolean => value !== 0 && (value < min || value > max);
   if (isOutside(repairDelayMs, delayMsMin, delayMsMax))
-    return refuse("invalidArgument", "Repair waits between 1 second and 30 days.");
+    return refuse("invalidArgument", "The repair delay must be between 1 second and 30 days.");
   if (
     [repairBytesPerSecond, balanceBytesPerSecond].some((rate) => isOutside(rate, bytesPerSecondMin, bytesPerSecondMax))
   )
-    return refuse("invalidArgument", "A rate is between 100 kB/s and 100 GB/s.");
+    return refuse("invalidArgument", "A rate must be between 100 kB/s and 100 GB/s.");
   const current = readTuning(tables);
   const isSame =
     repairDelayMs === current.repairDelayMs &&

@@ -1,20 +1,36 @@
-import { ok } from "@holdfast/base";
+import { ok, phrase } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { newestFeatureLevel } from "../../kernel/feature-level.ts";
-import { invalid, unchanged } from "../../kernel/refusals.ts";
+import { invalid, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, type ClusterRecord } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 const mebibyte = 2 ** 20;
 
+/** The highest number of replicas that a cluster can keep of each chunk. */
+export const replicationMax = 9;
+
+/** The refusal for a command that arrives before the first event of the log. */
+export const notInitialised = refuseVerbatim(
+  "unavailable",
+  phrase("The cluster is not initialised yet. Try again in a moment."),
+);
+
+/** Returns a refusal if a number of replicas is out of range. */
+export function checkReplication(replication: number): Refused | undefined {
+  const isValid = replication >= 1 && replication <= replicationMax;
+  return isValid ? undefined : invalid(`The number of replicas must be 1 to ${replicationMax}`);
+}
+
 /** Creates the first event of a log. Every new leader submits this; later calls change nothing. */
 export function decideInitialise(tables: TableReader, wanted: ClusterRecord): DecideResult {
   if (tables.get(clusterTable, []) !== undefined) return unchanged;
   const { clusterId, chunkSizeBytes, replication } = wanted;
-  if (!/^[0-9a-f]{32}$/.test(clusterId)) return invalid("A cluster id is 32 hex digits");
+  if (!/^[0-9a-f]{32}$/.test(clusterId)) return invalid("A cluster id must be 32 hex digits");
   // The lower limit is only reached in tests; the setting requires at least 1 MiB.
-  if (chunkSizeBytes < 1024 || chunkSizeBytes > 64 * mebibyte) return invalid("A chunk has at most 64 MiB");
-  if (replication < 1 || replication > 9) return invalid("A chunk has 1 to 9 replicas");
+  if (chunkSizeBytes < 1024 || chunkSizeBytes > 64 * mebibyte) return invalid("A chunk can have at most 64 MiB");
+  const outOfRange = checkReplication(replication);
+  if (outOfRange !== undefined) return outOfRange;
   return ok({
     events: [
       { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication, etagSuffix: etagSuffixFor(clusterId) },

@@ -17,7 +17,7 @@ export interface TrashRetention {
   readonly days: number;
   /** Files that were trashed earlier count as trashed at this time. */
   readonly sinceMs: number;
-  /** When the log last showed that the cluster was running with this retention; 0 if it has not yet. */
+  /** The last time at which the log recorded that the cluster was running with this retention, or 0 if it never has. */
   readonly notedAtMs: number;
 }
 
@@ -62,7 +62,7 @@ export function decideTrashRetention(
   return decided({ kind: "trashRetentionChanged", days, sinceMs: isLonger ? known.sinceMs : atMs });
 }
 
-/** Stores the retention, and that it held at this time. */
+/** Stores the retention, and records that it was in force at the time of the event. */
 export function evolveTrashRetention(
   tables: Tables,
   { days, sinceMs }: Pick<TrashRetention, "days" | "sinceMs">,

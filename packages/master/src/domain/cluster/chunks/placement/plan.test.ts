@@ -146,7 +146,7 @@ describe("planPlacement", () => {
     });
     const dead = planPlacement(request([node(1), node(2, { liveness: "dead" }), node(3, { isWritable: false })]));
     expect(dead).toMatchObject({ ok: false, error: { kind: "unavailable" } });
-    expect(!dead.ok && dead.error.message).toContain("node-2 is dead, node-3 says that its disk takes no writes");
+    expect(!dead.ok && dead.error.message).toContain("node-2 is offline, node-3 has a disk that is not writable");
     expect(planPlacement(request([]))).toMatchObject({ ok: false, error: { kind: "unavailable" } });
   });
 });

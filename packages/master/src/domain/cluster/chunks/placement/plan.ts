@@ -1,14 +1,6 @@
-import {
-  assert,
-  englishOf,
-  howToMakeRoom,
-  joinSentences,
-  ok,
-  phrase,
-  refused,
-  type Result,
-  type Phrase,
-} from "@holdfast/base";
+import { assert, howToMakeRoom, joinSentences, ok, phrase, type Result } from "@holdfast/base";
+import type { Refusal } from "../../../kernel/decision.ts";
+import { refuseVerbatim, type Refused } from "../../../kernel/refusals.ts";
 import type { PlacementNode } from "../../nodes/placement-nodes.ts";
 import { drawKey, mix } from "./draw.ts";
 import { leastOf, rankOf } from "./partner-order.ts";
@@ -26,13 +18,6 @@ export interface PlacementRequest {
   readonly avoidNodeIds: readonly number[];
 }
 
-/** Why no places were found. The message names the nodes. */
-export interface PlacementRefusal {
-  readonly kind: "noSpace" | "unavailable";
-  readonly message: string;
-  readonly phrase?: Phrase;
-}
-
 /** Nodes that are fuller than this take no new replicas. */
 export const placementFillMax = 0.9;
 
@@ -42,17 +27,24 @@ export const placementFillMax = 0.9;
  */
 export const scatterWidthNodesMax = 10;
 
+const livenessTexts = {
+  unknown: "has not reported yet",
+  live: "is online",
+  suspect: "is not responding",
+  dead: "is offline",
+} as const;
+
 /** Describes a node's liveness, to follow its name. After an election a node is unknown until its first report. */
 export function livenessWords({ liveness }: Pick<PlacementNode, "liveness">): string {
-  return liveness === "unknown" ? "has not reported yet" : `is ${liveness}`;
+  return livenessTexts[liveness];
 }
 
 /** Why a node can't take a new replica now; undefined when it can. */
 export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): string | undefined {
-  if (!node.isActive) return "takes no new replicas (not active)";
+  if (!node.isActive) return "is not active";
   if (node.liveness !== "live") return livenessWords(node);
   if (isNearlyFull(node, chunkSizeBytes)) return `is ${fillPercent(node)} % full`;
-  if (!node.isWritable) return "says that its disk takes no writes";
+  if (!node.isWritable) return "has a disk that is not writable";
   return undefined;
 }
 
@@ -61,13 +53,13 @@ export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): 
  * and only among the fixed partners of the first node. Errors: `unavailable` when too few nodes work, `noSpace` when
  * enough work but are full.
  */
-export function planPlacement(request: PlacementRequest): Result<readonly (readonly number[])[], PlacementRefusal> {
+export function planPlacement(request: PlacementRequest): Result<readonly (readonly number[])[], Refusal> {
   assert(
     request.replicaCount >= request.replicasMin && request.replicasMin >= 1,
     "at least the minimum of replicas is wanted",
   );
   const eligible = chooseCandidates(request);
-  if (eligible.length < request.replicasMin) return refused(explainRefusal(request));
+  if (eligible.length < request.replicasMin) return refusePlacement(request);
   const partners = new Map<number, readonly PlacementNode[]>();
   const sets = request.chunkIds.map((chunkId) => {
     const first = drawOne(eligible, chunkId);
@@ -175,7 +167,8 @@ function fillPercent(node: PlacementNode): number {
 
 const namedNodesMax = 8;
 
-function explainRefusal(request: PlacementRequest): PlacementRefusal {
+/** Returns the refusal, which names the unusable nodes and their states. */
+function refusePlacement(request: PlacementRequest): Refused {
   const obstacles = request.nodes
     .map((node) => ({ node, obstacle: placementObstacle(node, request.chunkSizeBytes) }))
     .filter((entry) => entry.obstacle !== undefined);
@@ -186,15 +179,14 @@ function explainRefusal(request: PlacementRequest): PlacementRefusal {
   const nodes = obstacles.length === 0 ? "no other node has joined" : words.join(", ") + more;
   const isFull = usableCount + fullCount >= request.replicasMin;
   if (isFull) {
-    const full = joinSentences(phrase("The cluster is full ({nodes}). Nothing was changed.", { nodes }), howToMakeRoom);
-    return { kind: "noSpace", message: englishOf(full), phrase: full };
+    const full = phrase("The cluster is full ({nodes}). Nothing was changed.", { nodes });
+    return refuseVerbatim("noSpace", joinSentences(full, howToMakeRoom));
   }
-  return {
-    kind: "unavailable",
-    message:
-      `${usableCount} of the ${request.replicasMin} nodes needed can take a replica: ${nodes}. ` +
-      "Nothing was changed; retry when nodes are back, or add one.",
-  };
+  const tooFew = phrase(
+    "Too few storage nodes are available: {available} of the {required} required ({nodes}). Nothing was changed. Try again later, or ask an administrator to check the nodes.",
+    { available: usableCount, required: request.replicasMin, nodes },
+  );
+  return refuseVerbatim("unavailable", tooFew);
 }
 
 function isOnlyFull(node: PlacementNode, chunkSizeBytes: number): boolean {

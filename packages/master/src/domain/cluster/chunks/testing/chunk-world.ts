@@ -12,14 +12,14 @@ import { addDigests, bucketOf, replicaDigest } from "../inventory-digest.ts";
 import { chunkTable, copySetChunkTable, copySetTable, corruptCounter, isHeld, nodeBucketTable } from "../tables.ts";
 import { MemoryTables } from "./memory-tables.ts";
 
-/** Of every chunk in a `ChunkWorld`. */
+/** The hash of every chunk in a `ChunkWorld`. */
 export const sha256 = new Uint8Array(32).fill(7);
-/** Nodes of a `ChunkWorld`, with ids from 1. */
+/** The number of nodes in a `ChunkWorld`. Their ids start at 1. */
 export const nodeCount = 5;
-/** Of a `ChunkWorld`'s cluster. */
+/** The chunk size of a `ChunkWorld`. */
 export const chunkSizeBytes = 4 * 1024 ** 2;
 
-/** Nodes, chunks and holders for tests of pure code, with everything that is kept incrementally computed anew beside it. */
+/** Nodes, chunks and holders for tests of pure code. It can also recompute all incrementally maintained data. */
 export class ChunkWorld {
   readonly memory = new MemoryTables();
   readonly tables = this.memory.tables;
@@ -135,7 +135,7 @@ export class ChunkWorld {
     });
   }
 
-  /** Everything that is kept incrementally, computed anew from the chunk rows alone. */
+  /** Recomputes all incrementally maintained data from the chunk rows. */
   recomputed(): unknown {
     const isUp = readStandings(this.tables).counts;
     const counts = { total: 0, healthy: 0, under: 0, over: 0, missing: 0, corrupt: 0 };
