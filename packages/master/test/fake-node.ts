@@ -31,7 +31,7 @@ export class FakeNode {
   obeysTrims = true;
   /** The highest term that it reports to have seen. */
   term = 0;
-  /** Nodes from which it can fetch when it is told to. */
+  /** The nodes from which this node can fetch replicas. */
   peers: readonly FakeNode[] = [];
   fetchMs = 200;
   capacityBytes = 1 << 30;

@@ -6,8 +6,8 @@ import { tablesOf } from "../src/domain/store/tables.ts";
 import type { SimMasters } from "./sim-masters.ts";
 
 /**
- * Changes a folder's number of children on one stopped master so that its own checks see nothing, as a bug does, or
- * damage from before the tables had a digest.
+ * Changes a folder's child count on one stopped master in a way that the master's own checks cannot detect. This
+ * simulates a bug, or damage from before the tables had a digest.
  */
 export async function falsify(cluster: SimMasters, id: number, folderId: number): Promise<void> {
   const raw = cluster.world.machine(`master-${id}`).store("/data/projections").open();

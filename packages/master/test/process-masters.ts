@@ -24,7 +24,7 @@ export class ProcessMasters {
   readonly network: Network;
   readonly caller: LeaderCaller;
   readonly addresses: readonly string[];
-  /** Contains all their data. `destroy` deletes it. */
+  /** The folder that contains the data of all masters. `destroy` deletes it. */
   readonly folder: string;
   readonly #processes = new Map<number, ChildProcess>();
   readonly #children = new Set<ChildProcess>();

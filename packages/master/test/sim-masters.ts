@@ -94,7 +94,7 @@ export class SimMasters {
     return running;
   }
 
-  /** Like `kill -9`, or a power cut. */
+  /** Crashes a master, as `kill -9` or a power cut would. */
   crash(id: number, kind: "process" | "powerCut" = "process"): void {
     const running = must(this.masters.get(id), "a master that is crashed runs");
     this.masters.delete(id);
@@ -145,7 +145,9 @@ export function addressOf(id: number): string {
   return `master-${id}:7000`;
 }
 
-/** A leader survives a bug in a controller's decision, but a test has to fail on it. */
+/**
+ * Wraps a logger so that a bug in a controller's decision fails the test. The leader itself would survive such a bug.
+ */
 function failingOnBugs(logger: Logger): Logger {
   return {
     ...logger,

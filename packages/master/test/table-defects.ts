@@ -6,7 +6,10 @@ const inMaster = (file: string, find: string, replace: string): Patch => ({
   replace,
 });
 
-/** Missing checks of the tables that only certain situations show; the others are in the simulator's bank. */
+/**
+ * Planted defects that remove checks of the tables and only show in specific situations. The simulator's bank has the
+ * remaining defects.
+ */
 export const tableDefects: readonly Defect[] = [
   {
     name: "absenceUnchecked",

@@ -19,7 +19,9 @@ export interface BackupPorts {
     BackupHeader,
     "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses" | "replication" | "backupRecipient"
   >;
-  /** Encrypts a backup for its recipient. Errors: `invalidArgument` (the recipient is not a public key). */
+  /**
+   * Encrypts a backup with the recipient's public key. Errors: `invalidArgument` if `recipient` is not a public key.
+   */
   readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 }
 
@@ -31,7 +33,7 @@ export interface BackupSources {
   readonly clock: Clock;
 }
 
-/** Serves the backups that administrators ask for. */
+/** Creates the service that streams backups to administrators. */
 export function createBackupService(sources: BackupSources): ServedService {
   return serve(BackupService, {
     async *backup({ recipient }, { signal }) {
@@ -41,9 +43,9 @@ export function createBackupService(sources: BackupSources): ServedService {
 }
 
 /**
- * Streams a backup. It is encrypted here, so that the cluster's keys never pass through a gateway or plain HTTP
- * unencrypted. With `withoutRows`, the backup has only a header, which includes these fields. Errors: `precondition`,
- * those of `ReadGate.pass` and `BackupPorts.encrypt`.
+ * Streams a backup. The master encrypts it, so that the cluster's keys never pass through a gateway or plain HTTP
+ * unencrypted. If `withoutRows` is given, the backup consists only of a header, which includes the fields of
+ * `withoutRows`. Errors: `precondition`, and the errors of `ReadGate.pass` and `BackupPorts.encrypt`.
  */
 export async function* streamBackup(
   { backup, snapshots, gate, members, clock }: BackupSources,
@@ -52,7 +54,7 @@ export async function* streamBackup(
   withoutRows?: Pick<BackupHeader, "replication" | "backupRecipient">,
 ): AsyncGenerator<Uint8Array> {
   if (backup === undefined || snapshots === undefined)
-    throw new HoldfastError("precondition", "A cluster in memory makes no backups.");
+    throw new HoldfastError("precondition", "This cluster keeps its data in memory, so it cannot be backed up.");
   await gate.pass({ atLeastIndex: 0, signal });
   const snapshot = withoutRows === undefined ? await snapshots.open() : undefined;
   try {

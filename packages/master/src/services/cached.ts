@@ -1,8 +1,8 @@
 import type { Clock } from "@holdfast/runtime";
 
 /**
- * Caches an asynchronous answer for `cacheMs`, or until it is asked for with another `key`. Concurrent callers share
- * one call. Errors are not cached.
+ * Caches the result of `produce` for `cacheMs`, or until a caller passes a different `key`. Concurrent callers share
+ * one call of `produce`. Errors are not cached.
  */
 export function cached<T>(clock: Clock, produce: () => Promise<T>, cacheMs = 1000): (key?: string) => Promise<T> {
   let latest: { readonly atMs: number; readonly key: string; readonly answer: Promise<T> } | undefined;

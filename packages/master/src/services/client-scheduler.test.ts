@@ -4,7 +4,7 @@ import { ClientScheduler } from "./client-scheduler.ts";
 
 const [flooder, other] = [accountClient(1), accountClient(2)];
 
-/** A scheduler on a clock that advances only through work and through waits for timers. */
+/** Creates a scheduler with a clock that only advances during work and while waiting for timers. */
 function createWorld() {
   const state = { nowMs: 0, turnCount: 0 };
   const timers = new Set<{ readonly atMs: number; readonly callback: () => void }>();
@@ -36,7 +36,7 @@ function createWorld() {
   };
 }
 
-test("a client that is alone never waits, but yields to the event loop", async () => {
+test("the only active client never waits, but yields to the event loop", async () => {
   const world = createWorld();
   const ends = Array.from({ length: 500 }, () => world.work(flooder, 2));
   const system = world.work(systemClient, 0);

@@ -2,6 +2,7 @@ import {
   accountClient,
   FairQueue,
   HoldfastError,
+  phrase,
   linkClient,
   systemClient,
   topLevelOf,
@@ -11,19 +12,22 @@ import type { Principal } from "@holdfast/proto/master/v1/principal";
 import type { Clock, Timer, Timers } from "@holdfast/runtime";
 
 /**
- * `runningMax` applies to all clients together. One client can have `aloneMax`, or `contendedMax` while others are active.
- * The numbers of waiting calls add up to less than the 4,096 calls that a server accepts.
+ * The limits for each kind of work. `runningMax` limits the running calls of all clients together. A single client may
+ * run `aloneMax` calls, or `contendedMax` while other clients are active. `perClientMax` and `totalMax` limit the
+ * waiting calls, and add up to less than the 4,096 calls that a server accepts.
  */
 const limitsByKind = {
   /** A short query, or one slice of a long one. It is synchronous, so it never counts as running. */
   step: { runningMax: Infinity, aloneMax: Infinity, contendedMax: Infinity, perClientMax: 512, totalMax: 1024 },
   /**
-   * A command, from its decision until it is applied. A leader that decided hundreds in one turn of the event loop would
-   * miss its heartbeats and lose the lead, and the retries would then depose each next leader in the same way.
+   * A command, from its decision until it is applied. If the leader decided hundreds of commands in one turn of the
+   * event loop, it would miss its heartbeats and lose its leadership. The clients' retries would then overload each new
+   * leader in the same way.
    */
   command: { runningMax: 32, aloneMax: 32, contendedMax: 8, perClientMax: 1024, totalMax: 2048 },
   /**
-   * A query that needs several slices, and holds a snapshot or partial results. More concurrency would not be faster.
+   * A query that needs several slices and holds a snapshot or partial results. Running more of them would not be
+   * faster.
    */
   longQuery: { runningMax: 64, aloneMax: 8, contendedMax: 8, perClientMax: 256, totalMax: 512 },
 } as const;
@@ -32,41 +36,49 @@ const kinds = Object.keys(limitsByKind) as Kind[];
 
 /** A client counts as active for this long after its last call. */
 const activeMs = 200;
-/** Each millisecond of work adds this much debt, and time repays it. A client therefore gets a third of the time. */
+/**
+ * Each millisecond of work adds this many milliseconds of debt, which is repaid as time passes. A client therefore gets
+ * a third of the master's time.
+ */
 const debtPerMs = 3;
-/** A client may work while its debt is at most this, so short bursts are never delayed. */
+/** A client may start work while its debt does not exceed this limit, so short bursts are never delayed. */
 const debtMsAllowed = 60;
-/** A single slow step, which may have been caused by the machine, costs at most this much. */
+/** The maximum debt. It is capped because a slow step may be the fault of the machine and not of the client. */
 const debtMsMax = 1000;
-/** Sockets, disks and timers get a turn after this much work. */
+/** After this much work, the scheduler yields to the event loop so that I/O and timers can run. */
 const turnMs = 5;
-/** An ordinary change has a few events. Each event of a larger one counts as this much work. */
+/** An ordinary command has only a few events. A command with more than this number is charged `eventMs` for each. */
 const unchargedEventsMax = 32;
 const eventMs = 1;
-const sharesMax = 1024;
+const budgetsMax = 1024;
 
-/** The state of one top-level client. */
-interface Share {
-  /** When its debt will have been repaid. */
+/** The debt and the current calls of one top-level client. */
+interface Budget {
+  /** The time at which the client's debt will have been repaid. */
   paidAtMs: number;
   readonly running: Record<Kind, number>;
   readonly waiting: Record<Kind, number>;
 }
 
-/** A call of a client. Its signal is only read after a wait, because creating one is expensive. */
+/**
+ * A client's call. The scheduler reads `signal` only after the call has waited, because creating a signal is expensive.
+ */
 export interface ScheduledCall {
   readonly client: ClientId;
   readonly context: { readonly signal: AbortSignal };
 }
 
 interface Waiter {
-  readonly share: Share;
+  readonly budget: Budget;
   /** Starts the call. It never throws. */
   readonly start: () => void;
   readonly refuse: () => void;
 }
 
-/** Returns the client for which a gateway asks. Calls without a principal are the cluster's own. */
+/**
+ * Returns the client on whose behalf a gateway sends a request. A request without a principal comes from the cluster
+ * itself.
+ */
 export function clientOfPrincipal(principal: Principal | undefined): ClientId {
   const kind = principal?.kind;
   if (kind?.case === "account") return accountClient(kind.value.userId);
@@ -75,23 +87,24 @@ export function clientOfPrincipal(principal: Principal | undefined): ClientId {
 }
 
 /**
- * Divides a master's time and its slots for commands and long queries between clients (ADR 77). It measures how long each
- * synchronous piece of work takes. While other clients are active, a client that has used more than its share waits. A
- * client that is alone only yields to the event loop, and the cluster's own calls are not charged.
+ * Divides a master's time, and its slots for commands and long queries, fairly between clients (ADR 77). The scheduler
+ * measures how long each synchronous piece of work takes. A client that has used too much time must wait while other
+ * clients are active. If no other client is active, it only yields to the event loop. The cluster's own calls are not
+ * charged.
  */
 export class ClientScheduler {
   readonly #clock: Clock;
   readonly #timers: Pick<Timers, "after">;
-  readonly #system = newShare();
-  readonly #shares = new Map<string, Share>();
+  readonly #system = newBudget();
+  readonly #budgets = new Map<string, Budget>();
   readonly #running: Record<Kind, number> = { step: 0, command: 0, longQuery: 0 };
   readonly #waiting: Readonly<Record<Kind, FairQueue<Waiter>>> = {
     step: new FairQueue(limitsByKind.step),
     command: new FairQueue(limitsByKind.command),
     longQuery: new FairQueue(limitsByKind.longQuery),
   };
-  /** The client that was active last, and when any other client was. */
-  readonly #activity = { share: this.#system, atMs: -Infinity, otherAtMs: -Infinity };
+  /** The most recently active client, when it was active, and when any other client was last active. */
+  readonly #activity = { budget: this.#system, atMs: -Infinity, otherAtMs: -Infinity };
   #wakeUp: { readonly atMs: number; readonly timer: Timer } | undefined;
 
   constructor({ clock, timers }: { readonly clock: Clock; readonly timers: Pick<Timers, "after"> }) {
@@ -100,101 +113,103 @@ export class ClientScheduler {
   }
 
   /**
-   * Runs `work` when it is the client's turn, which is usually immediately. Only its synchronous part is charged. Errors:
-   * those of `work`; `tooBusy` if too many calls are waiting; `cancelled` if the caller gave up while it waited.
+   * Runs `work` when it is the client's turn, which is usually immediately. Only the synchronous part of `work` is
+   * charged. Errors: any error from `work`; `tooBusy` if too many calls are waiting; `cancelled` if the caller
+   * cancelled the call while it was waiting.
    */
   run<T>(kind: Kind, { client, context }: ScheduledCall, work: () => T | Promise<T>): T | Promise<T> {
     const nowMs = this.#clock.monotonicMs();
-    const share = this.#shareOf(client, nowMs);
-    this.#noteActivity(share, nowMs);
-    if (share.waiting[kind] === 0 && this.#waitMsOf(kind, share, nowMs) === undefined)
-      return this.#start(kind, share, work);
+    const budget = this.#budgetOf(client, nowMs);
+    this.#noteActivity(budget, nowMs);
+    if (budget.waiting[kind] === 0 && this.#waitMsOf(kind, budget, nowMs) === undefined)
+      return this.#start(kind, budget, work);
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     const start = (): void => {
       try {
         if (context.signal.aborted)
           throw new HoldfastError("cancelled", "The request was cancelled before it started.");
-        resolve(this.#start(kind, share, work));
+        resolve(this.#start(kind, budget, work));
       } catch (error) {
         reject(error);
       }
     };
-    share.waiting[kind]++;
-    const dropped = this.#waiting[kind].push(client, { share, start, refuse: () => reject(tooBusy()) });
+    budget.waiting[kind]++;
+    const dropped = this.#waiting[kind].push(client, { budget, start, refuse: () => reject(tooBusy()) });
     if (dropped !== undefined) {
-      dropped.share.waiting[kind]--;
+      dropped.budget.waiting[kind]--;
       dropped.refuse();
     }
-    this.#wakeAfter(this.#waitMsOf(kind, share, nowMs) ?? 0);
+    this.#wakeAfter(this.#waitMsOf(kind, budget, nowMs) ?? 0);
     return promise;
   }
 
   /**
-   * Charges a client for the work that a large command causes after its decision, which can't be measured here: every
-   * master applies its events, and the indexes, the recovery records and all gateways follow them.
+   * Charges a client for the work that a large command causes after its decision. That work cannot be measured here:
+   * every master applies the events, and the indexes, the recovery records and all gateways process them too.
    */
   chargeForEvents(client: ClientId, eventCount: number): void {
     if (eventCount <= unchargedEventsMax) return;
     const nowMs = this.#clock.monotonicMs();
-    this.#addDebt(this.#shareOf(client, nowMs), { fromMs: nowMs, workMs: eventCount * eventMs });
+    this.#addDebt(this.#budgetOf(client, nowMs), { fromMs: nowMs, workMs: eventCount * eventMs });
   }
 
-  #start<T>(kind: Kind, share: Share, work: () => T | Promise<T>): T | Promise<T> {
+  #start<T>(kind: Kind, budget: Budget, work: () => T | Promise<T>): T | Promise<T> {
     const startedAtMs = this.#clock.monotonicMs();
     try {
-      return kind === "step" ? work() : this.#hold(kind, share, work);
+      return kind === "step" ? work() : this.#hold(kind, budget, work);
     } finally {
       const nowMs = this.#clock.monotonicMs();
-      this.#addDebt(share, { fromMs: startedAtMs, workMs: nowMs - startedAtMs });
-      this.#noteActivity(share, nowMs);
+      this.#addDebt(budget, { fromMs: startedAtMs, workMs: nowMs - startedAtMs });
+      this.#noteActivity(budget, nowMs);
     }
   }
 
-  #addDebt(share: Share, { fromMs, workMs }: { readonly fromMs: number; readonly workMs: number }): void {
-    const paidAtMs = Math.max(share.paidAtMs, fromMs) + debtPerMs * workMs;
-    if (share !== this.#system) share.paidAtMs = Math.min(paidAtMs, this.#clock.monotonicMs() + debtMsMax);
+  #addDebt(budget: Budget, { fromMs, workMs }: { readonly fromMs: number; readonly workMs: number }): void {
+    const paidAtMs = Math.max(budget.paidAtMs, fromMs) + debtPerMs * workMs;
+    if (budget !== this.#system) budget.paidAtMs = Math.min(paidAtMs, this.#clock.monotonicMs() + debtMsMax);
   }
 
-  async #hold<T>(kind: Kind, share: Share, work: () => T | Promise<T>): Promise<T> {
+  async #hold<T>(kind: Kind, budget: Budget, work: () => T | Promise<T>): Promise<T> {
     this.#running[kind]++;
-    share.running[kind]++;
+    budget.running[kind]++;
     try {
       return await work();
     } finally {
       this.#running[kind]--;
-      share.running[kind]--;
+      budget.running[kind]--;
       if (this.#waiting[kind].size > 0) this.#startWaiting();
     }
   }
 
   /**
-   * Returns how long the client must wait: undefined if it may start now, and Infinity if running work must end first.
+   * Returns how long the client must wait: undefined if it may start now, or Infinity if a running call must finish
+   * first.
    */
-  #waitMsOf(kind: Kind, share: Share, nowMs: number): number | undefined {
+  #waitMsOf(kind: Kind, budget: Budget, nowMs: number): number | undefined {
     const { runningMax, aloneMax, contendedMax } = limitsByKind[kind];
     if (this.#running[kind] >= runningMax) return Infinity;
-    if (share === this.#system) return undefined;
-    const isContended = this.#isContended(share, nowMs);
-    if (share.running[kind] >= (isContended ? contendedMax : aloneMax)) return Infinity;
-    const excessMs = share.paidAtMs - nowMs - debtMsAllowed;
+    if (budget === this.#system) return undefined;
+    const isContended = this.#isContended(budget, nowMs);
+    if (budget.running[kind] >= (isContended ? contendedMax : aloneMax)) return Infinity;
+    const excessMs = budget.paidAtMs - nowMs - debtMsAllowed;
     if (excessMs <= 0) return undefined;
     return isContended ? Math.min(Math.ceil(excessMs), activeMs) : 0;
   }
 
-  /** Starts waiting calls in round-robin order, for at most one turn. */
+  /** Starts waiting calls in round-robin order, for at most `turnMs`. */
   #startWaiting(): void {
     const endMs = this.#clock.monotonicMs() + turnMs;
     for (let hasStarted = true; hasStarted;) {
       if (this.#clock.monotonicMs() > endMs) return this.#wakeAfter(0);
       hasStarted = false;
       for (const kind of kinds) {
-        const next = this.#waiting[kind].shift(({ share }) => {
-          const waitMs = this.#waitMsOf(kind, share, this.#clock.monotonicMs());
+        const next = this.#waiting[kind].shift(({ budget }) => {
+          const waitMs = this.#waitMsOf(kind, budget, this.#clock.monotonicMs());
           if (waitMs !== undefined) this.#wakeAfter(waitMs);
           return waitMs === undefined;
         });
         if (next === undefined) continue;
-        next.share.waiting[kind]--;
+        next.budget.waiting[kind]--;
         next.start();
         hasStarted = true;
       }
@@ -207,44 +222,45 @@ export class ClientScheduler {
     this.#wakeUp?.timer.cancel();
     const timer = this.#timers.after(waitMs, () => {
       this.#wakeUp = undefined;
-      // A client that is alone has delayed nobody, so enough of its debt is forgiven for another turn.
+      // The only active client has not delayed anybody, so enough of its debt is forgiven to give it another turn.
       const nowMs = this.#clock.monotonicMs();
       const forgivenMs = nowMs + debtMsAllowed - (debtPerMs - 1) * turnMs;
-      for (const share of this.#shares.values())
-        if (!this.#isContended(share, nowMs)) share.paidAtMs = Math.min(share.paidAtMs, forgivenMs);
+      for (const budget of this.#budgets.values())
+        if (!this.#isContended(budget, nowMs)) budget.paidAtMs = Math.min(budget.paidAtMs, forgivenMs);
       this.#startWaiting();
     });
     this.#wakeUp = { atMs, timer };
   }
 
-  #noteActivity(share: Share, nowMs: number): void {
-    if (share === this.#system) return;
+  #noteActivity(budget: Budget, nowMs: number): void {
+    if (budget === this.#system) return;
     const activity = this.#activity;
-    if (activity.share !== share) activity.otherAtMs = activity.atMs;
-    activity.share = share;
+    if (activity.budget !== budget) activity.otherAtMs = activity.atMs;
+    activity.budget = budget;
     activity.atMs = nowMs;
   }
 
-  #isContended(share: Share, nowMs: number): boolean {
+  #isContended(budget: Budget, nowMs: number): boolean {
     const activity = this.#activity;
-    return nowMs - (activity.share === share ? activity.otherAtMs : activity.atMs) < activeMs;
+    return nowMs - (activity.budget === budget ? activity.otherAtMs : activity.atMs) < activeMs;
   }
 
-  #shareOf(client: ClientId, nowMs: number): Share {
+  #budgetOf(client: ClientId, nowMs: number): Budget {
     if (client === systemClient) return this.#system;
     const name = topLevelOf(client);
-    const known = this.#shares.get(name);
+    const known = this.#budgets.get(name);
     if (known !== undefined) return known;
-    if (this.#shares.size >= sharesMax)
-      for (const [other, { paidAtMs, running, waiting }] of this.#shares)
-        if (paidAtMs <= nowMs && kinds.every((kind) => running[kind] + waiting[kind] === 0)) this.#shares.delete(other);
-    const share = newShare();
-    this.#shares.set(name, share);
-    return share;
+    if (this.#budgets.size >= budgetsMax)
+      for (const [other, { paidAtMs, running, waiting }] of this.#budgets)
+        if (paidAtMs <= nowMs && kinds.every((kind) => running[kind] + waiting[kind] === 0))
+          this.#budgets.delete(other);
+    const budget = newBudget();
+    this.#budgets.set(name, budget);
+    return budget;
   }
 }
 
-function newShare(): Share {
+function newBudget(): Budget {
   const counts = () => ({ step: 0, command: 0, longQuery: 0 });
   return { paidAtMs: -Infinity, running: counts(), waiting: counts() };
 }
@@ -252,6 +268,6 @@ function newShare(): Share {
 function tooBusy(): HoldfastError {
   return new HoldfastError(
     "tooBusy",
-    "Too many requests are waiting for the leader. Nothing was changed. Send fewer requests at a time, and retry in a moment.",
+    phrase("The server is handling too many requests. Nothing was changed. Wait a moment and try again."),
   );
 }

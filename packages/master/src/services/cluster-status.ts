@@ -60,7 +60,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
     const cluster = tables.get(clusterTable, []);
     const rows = listNodes(tables);
     const lastNodeId = readCounter(tables, "id:node");
-    // The cached counts are dropped when a node dies or returns, because they would contradict its state.
+    // The key changes when a node goes offline or returns, so that cached counts never contradict the node's state.
     const cacheKey = `${cluster?.replication} ${rows.map((row) => Number(replicasCount(row))).join("")}`;
     const health = await chunks(cacheKey);
     const usage = tables.get(usageTable, [0]);
@@ -89,7 +89,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
 }
 
 function repairToWire(numbers: RepairNumbers, isPaused: boolean): RepairStatus {
-  // `numbers` are from the last step of repair. It may have been resumed since.
+  // `numbers` describe the last repair step, and an administrator may have resumed repair since then.
   const isResumed = numbers.stoppedReason === pausedReason && !isPaused;
   return create(RepairStatusSchema, {
     waitingChunks: BigInt(numbers.waitingChunks),

@@ -17,17 +17,17 @@ const mastersOn = (...disks: readonly string[]): readonly Master[] =>
 const nodesOn = (...groups: readonly number[]): readonly Node[] =>
   groups.map((diskGroup) => create(NodeSchema, { diskGroup, chunkCount: 1n }));
 
-test("a cluster on several disks whose masters all answer has no warnings", () => {
+test("there are no warnings if the cluster uses several disks and all masters respond", () => {
   expect(warningsOf(mastersOn("a", "b", "b"), nodesOn(1, 1, 2))).toEqual([]);
 });
 
-test("names the masters that don't answer, and whether another one may fail", () => {
+test("lists the unreachable masters, and warns if the cluster cannot survive another failure", () => {
   const [three = ""] = warningsOf(mastersOn("a", "", "b"), []);
   expect(three).toContain("master-2 cannot be reached. If another master fails,");
   expect(warningsOf(mastersOn("a", "", "b", "c", "d"), [])).toEqual(["master-2 cannot be reached."]);
 });
 
-test("warns about one disk with all masters, even if the replicas are on several disks", () => {
+test("warns if all masters share a disk, even if the replicas are on several disks", () => {
   expect(warningsOf(mastersOn("a", "a", "a"), nodesOn(1, 2))).toEqual([
     expect.stringContaining("all files become unavailable"),
   ]);

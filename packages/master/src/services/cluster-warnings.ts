@@ -1,33 +1,34 @@
 import { listWords } from "@holdfast/base";
 import type { Master, Node } from "@holdfast/proto/model/v1/model";
 
-/** Returns the disk that all reachable masters use, or undefined if they use several or the disk is unknown. */
+/** Returns the id of the disk that all reachable masters share, or undefined if they use different or unknown disks. */
 export function diskOfMasters(masters: readonly Master[]): string | undefined {
   const disks = new Set(masters.filter(isReachable).map(({ fileSystemId }) => fileSystemId));
-  const [only = ""] = disks;
-  return disks.size === 1 && only !== "" ? only : undefined;
+  const [disk = ""] = disks;
+  return disks.size === 1 && disk !== "" ? disk : undefined;
 }
 
-/** Warnings about risks for the whole cluster, the most urgent first. */
+/** Returns warnings about risks to the whole cluster, with the most urgent first. */
 export function warningsOf(masters: readonly Master[], nodes: readonly Node[]): readonly string[] {
   const warnings: string[] = [];
   const missing = masters.filter((master) => !isReachable(master));
   if (missing.length > 0) {
     const names = listWords(missing.map(({ name }) => name));
-    // How many more masters may fail before there is no majority.
+    // The number of additional masters that can fail before the cluster loses its majority.
     const spareCount = masters.length - missing.length - (Math.floor(masters.length / 2) + 1);
     const consequence =
       spareCount > 0 ? "" : " If another master fails, files will be unavailable until a master is back online.";
     warnings.push(`${names} cannot be reached.${consequence}`);
   }
-  const holders = nodes.filter(({ chunkCount }) => chunkCount > 0n);
-  const groups = new Set(holders.map(({ diskGroup }) => diskGroup));
-  // The disk group 0 belongs to nodes that have not reported, and so proves nothing.
+  const nodesWithReplicas = nodes.filter(({ chunkCount }) => chunkCount > 0n);
+  const diskGroups = new Set(nodesWithReplicas.map(({ diskGroup }) => diskGroup));
+  // Disk group 0 means that a node has not reported its disk yet.
+  const nodesShareDisk = nodesWithReplicas.length > 1 && diskGroups.size === 1 && !diskGroups.has(0);
   if (diskOfMasters(masters) !== undefined)
     warnings.push(
       "All masters are on one disk. If that disk fails, all files become unavailable, wherever their replicas are stored.",
     );
-  else if (holders.length > 1 && groups.size === 1 && !groups.has(0)) warnings.push("All replicas are on one disk.");
+  else if (nodesShareDisk) warnings.push("All replicas are on one disk.");
   return warnings;
 }
 

@@ -10,15 +10,19 @@ import {
 } from "@holdfast/proto/master/v1/commands";
 import { errorKindToWire, retryClassOf } from "@holdfast/rpc";
 
-/** A file changes at most about six rows, so a group of this size stays below a thousand rows. */
+/** Storing a file changes about six rows at most, so a group of this size changes fewer than a thousand rows. */
 const requestsMax = 128;
 
-/** Validates a group, and sets its pack as the chunk of each file that is stored in it. Errors: `invalidArgument`. */
+/**
+ * Validates a group and returns its requests. Each file that has an extent gets the group's pack as its chunk. Errors:
+ * `invalidArgument`.
+ */
 export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readonly ExecuteRequest[] {
-  if (requests.length > requestsMax || !requests.every((one) => one.actor === requests[0]?.actor && fitsInGroup(one)))
+  const hasOneActor = requests.every(({ actor }) => actor === requests[0]?.actor);
+  if (requests.length > requestsMax || !hasOneActor || !requests.every(fitsInGroup))
     throw new HoldfastError(
       "invalidArgument",
-      `A group has at most ${requestsMax} folders and small files of one actor. Nothing was changed.`,
+      `A command group may only create up to ${requestsMax} folders and small files, all for the same actor. Nothing was changed.`,
     );
   for (const request of requests) {
     const command = request.command?.command;
@@ -28,24 +32,30 @@ export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readon
   return requests;
 }
 
-/** Whether a command that comes alone creates a folder, or a file of at most one chunk with the folders of its key. */
+/**
+ * Whether a single command only creates a folder, or stores a file of at most one chunk and the folders in its S3 key.
+ */
 export function isOneSmallChange(request: ExecuteRequest): boolean {
-  return isSmall(request, 1);
+  return isSmall(request, { chunksMax: 1 });
 }
 
 function fitsInGroup(request: ExecuteRequest): boolean {
   const command = request.command?.command;
-  return isSmall(request, 0) && !(command?.case === "commitFile" && isDeepKey(command.value.object?.key));
+  const hasDeepKey = command?.case === "commitFile" && isDeepKey(command.value.object?.key);
+  return isSmall(request, { chunksMax: 0 }) && !hasDeepKey;
 }
 
-function isSmall(request: ExecuteRequest, chunksMax: number): boolean {
+function isSmall(request: ExecuteRequest, { chunksMax }: { readonly chunksMax: number }): boolean {
   const command = request.command?.command;
   const isFolderOrFile =
     command?.case === "createFolder" || (command?.case === "commitFile" && command.value.chunks.length <= chunksMax);
   return isFolderOrFile && command.value.createParents !== true;
 }
 
-/** Collects answers and refusals. Throws any other error, after which the caller repeats the whole group. */
+/**
+ * Collects the result or the refusal of each command. Throws internal errors and errors that a retry may resolve, so
+ * that the caller sends the whole group again.
+ */
 export function answerOfGroup(results: readonly PromiseSettledResult<ExecuteResponse>[]): ExecuteGroupResponse {
   const answers = results.map((result) => {
     if (result.status === "fulfilled") return { answer: { case: "done", value: result.value } } as const;

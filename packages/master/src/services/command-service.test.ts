@@ -49,7 +49,7 @@ describe("command service", () => {
     expect(await execute({ requestId: "r", actor: "user:1", command })).toEqual(first);
   });
 
-  it("denies a command on files that names an account but no principal, instead of running it for the cluster", async () => {
+  it("denies a file command that has a user id but no principal, instead of running it as the cluster", async () => {
     const send = (command: object) =>
       execute({ requestId: "r", actor: "user:1", principal: undefined, command: { command } });
     const purge = { case: "purgeEntry", value: { entryId: BigInt(rootId), userId: 99n } };
@@ -57,7 +57,7 @@ describe("command service", () => {
     await expect(send({ case: "endUserSessions", value: { userId: BigInt(userId) } })).resolves.toBeDefined();
   });
 
-  it("decides a burst of commands a few at a time, and answers all", async () => {
+  it("decides a burst of commands a few at a time, and responds to all of them", async () => {
     const { handler } = master;
     const submit = handler.submit.bind(handler);
     let inFlightMax = 0;
@@ -77,7 +77,7 @@ describe("command service", () => {
     expect(inFlightMax).toBeLessThanOrEqual(32);
   });
 
-  it("refuses the calls of an account that has a thousand waiting, but serves others first", async () => {
+  it("refuses an account that has a thousand waiting calls, and serves other accounts first", async () => {
     const command = { command: { case: "emptyTrash", value: { userId: BigInt(userId) } } };
     const principal = { kind: { case: "account", value: { userId: BigInt(userId) } } };
     const send = (number: number) => execute({ requestId: `r${number}`, actor: "user:1", principal, command });

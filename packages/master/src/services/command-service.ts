@@ -59,8 +59,9 @@ function changedEntry(tables: TableReader, principal: Principal, entryId: number
 }
 
 /**
- * Returns the ETag of the version that a command stored, or the empty ETag if it stored none. Storing the same content
- * again keeps the version, whose ETag can have a restore mark. That of a new file has none.
+ * Returns the ETag of the version that a command stored, or an empty string if it stored none. Storing identical
+ * content keeps the existing version, and the ETag of that version may include a restore mark. The ETag of a new file
+ * never does.
  */
 function storedEtag(tables: TableReader, { entryId = 0, versionId = 0, isReplaced }: CommandOutcome): string {
   if (versionId === 0) return "";
@@ -81,7 +82,10 @@ export interface CommandServiceOptions {
   readonly revocations: Pick<RevocationTracker, "untilRecorded">;
 }
 
-/** Turns a `noSpace` into `tooBusy` while deleted files are about to free space, and explains it if they cannot. */
+/**
+ * Turns a `noSpace` error into `tooBusy` if deleted files are about to free up space. If their space cannot be freed
+ * yet, adds the reason to the error.
+ */
 function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: CommandServiceOptions): HoldfastError {
   const { packId, blockedBytes } = planInPlace();
   if (packId !== undefined || freedSpace.isComing()) return new HoldfastError("tooBusy", makingRoomMessage);
@@ -93,13 +97,19 @@ function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: Com
   return new HoldfastError("noSpace", joinSentences(refusal.phrase ?? refusal.message, blocked), { cause: refusal });
 }
 
-/** Anybody can cause sign-in attempts, so they must not share a queue with the cluster's own commands. */
+/**
+ * Returns the client to charge for a command. Anybody can trigger sign-in attempts, so these must not share a queue
+ * with the cluster's own commands.
+ */
 function clientOfCommand(request: ExecuteRequest | undefined): ClientId {
   const isAttempt = request?.command?.command.case === "countAttempts";
   return isAttempt ? anonymousClient(undefined) : clientOfPrincipal(request?.principal);
 }
 
-/** Executes commands at the leader. If a caller cancels, a change in flight continues, and a retry gets its outcome. */
+/**
+ * Creates the service that executes commands on the leader. If a caller cancels, a change that is already in flight
+ * continues, and a retry receives its outcome.
+ */
 export function createCommandService(options: CommandServiceOptions): ServedService {
   const { store, submitter, guarded, scheduler } = options;
   const submit = async (command: DomainCommand, submission: Submission): Promise<SubmitResult> => {
@@ -110,7 +120,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       throw isHoldfastError(error, "noSpace") ? explainNoSpace(error, options) : error;
     }
   };
-  // A command that may be in a group is submitted before the first await.
+  // Commands that can be part of a group must be submitted before the first await, or they would miss its log entry.
   const execute = async (request: ExecuteRequest): Promise<ExecuteResponse> => {
     const { requestId, actor } = request;
     if (requestId === "")
@@ -135,11 +145,11 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     });
     if (mayRevoke(readerOf(store), command, result.events)) await options.revocations.untilRecorded();
     const { entryId = 0 } = result.outcome;
-    // Uploads are frequent and their callers know enough about the file, so their answer has no entry.
+    // Uploads are frequent, and their callers already know the file's details, so the response omits the entry.
     const hasEntry = principal.kind !== "cluster" && command.kind !== "commitFile" && entryId !== 0;
     return create(ExecuteResponseSchema, {
       entry: hasEntry ? changedEntry(readerOf(store), principal, entryId) : undefined,
-      // Gateways of version 0.1.0 send no groups until they see this.
+      // Gateways of version 0.1.0 only send command groups after they have seen this flag.
       takesGroups: true,
       takesStaged: mayStage,
       tag: storedEtag(readerOf(store), result.outcome),
@@ -151,7 +161,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     async execute(request, context: Pick<CallContext, "caller" | "signal">) {
       const { caller } = context;
       if (caller?.role === "node") requireOwnReport(request, readerOf(store), caller.id);
-      // As a group of one, it is folded once instead of twice.
+      // A small change is submitted as a group of one, because its events are then folded once instead of twice.
       return scheduler.run("command", { client: clientOfCommand(request), context }, () =>
         isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request),
       );

@@ -24,7 +24,7 @@ export interface FleetControlOptions {
   readonly sendCommand: (nodeId: number, command: HeartbeatResponse) => boolean;
 }
 
-/** Carries out the requests of administrators that change nothing in the log. */
+/** Creates the service for administrators' requests that do not write to the log. */
 export function createFleetControlService(options: FleetControlOptions): ServedService {
   return serve(FleetControlService, {
     async transferLeadership({ masterId }) {
@@ -39,14 +39,15 @@ export function createFleetControlService(options: FleetControlOptions): ServedS
   });
 }
 
-/** Checks the target first, because writes are blocked during a transfer even if it cannot succeed. */
+/** Checks the target master first, because a transfer blocks writes even if it cannot succeed. */
 async function transferLeadership({ raft, masters }: FleetControlOptions, masterId: number): Promise<void> {
   const target = (await masters()).find((master) => master.masterId === masterId);
   if (target === undefined) throw new HoldfastError("notFound", `There is no master ${masterId}.`);
   if (target.role === "leader") return;
   if (target.role === "unreachable" || target.isLearner) {
-    const reason = target.isLearner ? "has no vote" : "does not answer";
-    throw new HoldfastError("precondition", `${target.name} ${reason}, so it can't lead. Nothing was changed.`);
+    const reason = target.isLearner ? "is not a voting member" : "is not responding";
+    const message = `${target.name} cannot become the leader because it ${reason}. Nothing was changed.`;
+    throw new HoldfastError("precondition", message);
   }
   await raft.transferLeadership(masterId as PeerId);
 }

@@ -19,7 +19,10 @@ export interface FleetQueryServiceOptions extends FleetQueryOptions {
   readonly progress: FleetProgress;
 }
 
-/** Answers queries about nodes, at the leader only, because they need its heartbeats. */
+/**
+ * Creates the service for queries about nodes. Only the leader answers them, because only the leader receives
+ * heartbeats.
+ */
 export function createFleetQueryService(options: FleetQueryServiceOptions): ServedService {
   const { gate, leadership, progress, ...fleet } = options;
   const tables = readerOf(options.store);

@@ -19,17 +19,17 @@ import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { HeartbeatSession, type SessionOptions } from "./fleet/heartbeat-session.ts";
 import { requireLeader } from "../observed/leadership.ts";
 
-/** The heartbeat streams of this master. */
+/** Manages the heartbeat streams between this master and the nodes. */
 export interface Fleet {
-  /** Pass it to `network.listen`. */
+  /** The RPC service to pass to `network.listen`. */
   readonly service: ServedService;
-  /** Call it with every applied batch. */
+  /** Must be called for every applied batch. */
   onApplied(batch: AppliedBatch): void;
-  /** Sends a command to a node. Returns false when there is no stream to it or its queue is full. */
+  /** Sends a command to a node. Returns false if the node has no open stream or the stream's queue is full. */
   sendCommand(nodeId: number, command: HeartbeatResponse): boolean;
-  /** Call it when masters may have come, gone or moved. */
+  /** Must be called when a master may have been added or removed, or may have changed its address. */
   onMastersChanged(): void;
-  /** Call it when leadership ends. Closes all streams and names the new leader. */
+  /** Must be called when this master stops leading. Redirects all nodes to the new leader and closes their streams. */
   endLeadership(): void;
 }
 
@@ -37,13 +37,13 @@ export interface Fleet {
 export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
   const options: SessionOptions = { ...given, listingLock: new Semaphore(1) };
   const sessions = new Sessions();
-  let toldAddresses = options.masterAddresses().join();
+  let announcedAddresses = options.masterAddresses().join();
   return {
     service: serve(FleetService, {
       heartbeat: (requests, context) => heartbeat(options, sessions, requests, context),
       pollDrills: async (request: PollDrillsRequest, { caller }: CallContext) => {
         if (caller !== undefined && caller.id !== request.nodeUuid)
-          throw new HoldfastError("denied", "A node asks only for its own drills. Nothing was done.");
+          throw new HoldfastError("denied", "A node may only poll for its own drills.");
         return pollDrills(options, request);
       },
     }),
@@ -57,8 +57,8 @@ export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
     sendCommand: (nodeId, command) => sessions.ofNode(nodeId).some((session) => session.sendCommand(command)),
     onMastersChanged: () => {
       const addresses = [...options.masterAddresses()];
-      if (addresses.join() === toldAddresses) return;
-      toldAddresses = addresses.join();
+      if (addresses.join() === announcedAddresses) return;
+      announcedAddresses = addresses.join();
       const command = create(HeartbeatResponseSchema, { order: { case: "masters", value: { addresses } } });
       for (const session of sessions.all()) session.sendCommand(command);
     },
@@ -68,7 +68,10 @@ export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
   };
 }
 
-/** The open streams, also by node, because thousands of commands per second are sent to single nodes. */
+/**
+ * The open sessions. They are indexed by node, because the leader sends thousands of commands per second to specific
+ * nodes.
+ */
 class Sessions {
   readonly #all = new Set<HeartbeatSession>();
   readonly #byNode = new Map<number, HeartbeatSession[]>();
@@ -81,7 +84,9 @@ class Sessions {
     return this.#all;
   }
 
-  /** Oldest first. There are two while a new stream replaces an old one. */
+  /**
+   * Returns a node's sessions, oldest first. A node has two sessions while a new stream is replacing the old stream.
+   */
   ofNode(nodeId: number): readonly HeartbeatSession[] {
     return this.#byNode.get(nodeId) ?? [];
   }
@@ -90,7 +95,7 @@ class Sessions {
     this.#all.add(session);
   }
 
-  /** Call it when a stream's node was accepted. Ignored if the stream has ended meanwhile. */
+  /** Indexes a session once its node has been accepted. Does nothing if the session has ended in the meantime. */
   join(session: HeartbeatSession, nodeId: number): void {
     if (this.#all.has(session)) this.#byNode.set(nodeId, [...this.ofNode(nodeId), session]);
   }
@@ -110,17 +115,17 @@ function pollDrills({ leadership, store }: SessionOptions, { nodeUuid }: PollDri
   requireLeader(leadership);
   const tables = readerOf(store);
   const known = tables.get(nodeByUuidTable, [nodeUuid]);
-  if (known === undefined) throw new HoldfastError("notFound", "This cluster does not know the node.");
+  if (known === undefined) throw new HoldfastError("notFound", "This node is not a member of the cluster.");
   const drillIds = drillsOf(tables, known.nodeId).map(({ drillId }) => BigInt(drillId));
   return create(PollDrillsResponseSchema, { drillIds });
 }
 
-/** The preset may follow from the number of machines. */
+/** Unless an administrator has chosen a preset, the preset depends on the number of machines. */
 function mayChangePreset({ kind }: DomainEvent): boolean {
   return kind === "machineChanged" || kind === "nodeJoined" || kind === "nodeRemoved";
 }
 
-/** Tells the sessions of the nodes that an applied event concerns. */
+/** Passes an applied event to the sessions of the nodes that it affects. */
 function notifySessions(sessions: Sessions, event: DomainEvent, tables: TableReader): void {
   if (event.kind === "chunkPlaced") {
     for (const nodeId of event.nodeIds.filter((placedId) => !event.confirmedNodeIds.includes(placedId)))

@@ -56,7 +56,7 @@ export interface FsckServiceOptions {
 /** A page of orphans ends at the first bucket boundary at which it has reached one of these limits. */
 const pageBucketsMax = 32;
 const pageReplicasMax = 10_000;
-/** Nodes accept no higher generation of a chunk. */
+/** The highest generation of a chunk that nodes accept. */
 const generationMax = 2 ** 26 - 1;
 
 /** Serves `holdfast admin fsck`. It keeps no state between calls, so any leader can continue a listing. */
@@ -121,7 +121,7 @@ async function listOrphans(
   const tables = readerOf(store);
   const node = requireNode(store, nodeId);
   const page = create(ListOrphansResponseSchema);
-  // A node that has died since the caller chose it would never answer. The status lists it as offline.
+  // If the node has gone offline since the caller chose it, it would never respond. The status lists it as offline.
   if (!replicasCount(node)) return page;
   let replicaCount = 0;
   for (let bucket = firstBucket; bucket < inventoryBucketCount; bucket++) {
@@ -162,8 +162,13 @@ async function freeOrphans(options: FsckServiceOptions, request: FreeOrphansRequ
   const wanted = plainOf(FreeOrphansRequestSchema, request);
   requireAtMost(wanted.orphans.length, freedAtOnceMax);
   requireNode(options.store, wanted.nodeId);
-  if (wanted.orphans.some(({ chunkId, generation }) => chunkId === 0 || generation === 0 || generation > generationMax))
-    throw new HoldfastError("invalidArgument", "Name orphans as ListOrphans does. Nothing was changed.");
+  const isValid = ({ chunkId, generation }: (typeof wanted.orphans)[number]): boolean =>
+    chunkId > 0 && generation > 0 && generation <= generationMax;
+  if (!wanted.orphans.every(isValid))
+    throw new HoldfastError(
+      "invalidArgument",
+      "Send orphans exactly as ListOrphans returns them. Nothing was changed.",
+    );
   const { orphansKeptReason } = await getStatus(options, wanted.includeAway);
   if (orphansKeptReason !== "") throw new HoldfastError("precondition", `${orphansKeptReason} Nothing was changed.`);
   const { events } = await options.submitter.submit({
@@ -180,5 +185,6 @@ function requireNode(store: KeyValueStore, nodeId: number): NodeRow {
 }
 
 function requireAtMost(count: number, max: number): void {
-  if (count > max) throw new HoldfastError("invalidArgument", `Name at most ${max} at once. Nothing was changed.`);
+  if (count > max)
+    throw new HoldfastError("invalidArgument", `A request may contain at most ${max} items. Nothing was changed.`);
 }

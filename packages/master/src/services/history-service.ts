@@ -11,7 +11,10 @@ import { requireLeader, type Leadership } from "../observed/leadership.ts";
 
 const reportIdLengthMax = 64;
 
-/** Gives other masters this one's samples, and takes the gateways' counts of failed requests. */
+/**
+ * Creates the service that sends this master's samples to other masters, and receives the gateways' counts of failed
+ * requests.
+ */
 export function createHistoryService(options: {
   readonly samples: SampleStore;
   readonly failedRequests: FailedRequests;

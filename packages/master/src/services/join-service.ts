@@ -9,9 +9,10 @@ import { readerOf } from "../domain/store/tables.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 
-/** Texts from unknown callers are shortened to this length in the log. */
-const shownMax = 64;
-const noIssuerMessage = "This cluster has no certificates: it is on loopback, or a trusted network.";
+/** Text from unauthenticated callers is truncated to this length in the log. */
+const loggedLengthMax = 64;
+const noIssuerMessage =
+  "This cluster does not issue certificates, because it runs without TLS on localhost or a trusted network.";
 
 export interface CertificateIssuer {
   /** Returns a certificate as PEM. Errors: `invalidArgument` (invalid key or proof). */
@@ -33,7 +34,10 @@ export interface JoinServiceOptions {
   readonly logger: Logger;
 }
 
-/** Issues certificates. Only the leader does, because it knows the valid tokens and the removed nodes. */
+/**
+ * Creates the service that issues certificates. Only the leader issues them, because it knows which join tokens are
+ * valid and which nodes have been removed.
+ */
 export function createJoinService(options: JoinServiceOptions): ServedService {
   const { clusterId, issuer, store, leadership, joinGate, clock, logger } = options;
   const warn = limitWarnings(logger, clock);
@@ -44,11 +48,11 @@ export function createJoinService(options: JoinServiceOptions): ServedService {
       const atMs = Math.floor(clock.wallMs());
       const decided = decideCertificate(readerOf(store), { role, id, caller }, { proof: joinGate(credential), atMs });
       if (!decided.ok) {
-        const asked = { role: role.slice(0, shownMax), id: id.slice(0, shownMax) };
+        const asked = { role: role.slice(0, loggedLengthMax), id: id.slice(0, loggedLengthMax) };
         warn("fleet.certificate_refused", { ...asked, reason: decided.error.message });
         throw new HoldfastError(decided.error.kind, decided.error.message);
       }
-      // The decision has refused all roles except these two.
+      // `decideCertificate` has already refused every other role.
       const identity: PeerIdentity = { clusterId, role: role === "node" ? "node" : "gateway", id };
       const certificate = issuer.issue({ publicKey, proof }, identity, atMs);
       logger.info("fleet.certificate_issued", { role, id });

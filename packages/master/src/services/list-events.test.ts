@@ -15,7 +15,7 @@ const noBytes = new Uint8Array(0);
 const down = (nodeId: number) => ({ kind: "nodeDown", nodeId, reason: "no heartbeat", drillId: 0 }) as const;
 const crash = { crashId: 7, name: "node-2", reason: "signal SIGKILL", count: 1, isRestarted: true, ageMs: 0 };
 
-/** Three nodes, of which the machine attic runs two. */
+/** Creates three nodes. The machine "attic" runs two of them. */
 function cluster() {
   const world = new DomainWorld();
   let index = 0;
@@ -65,7 +65,7 @@ test("events are filtered by machine, node, kind, words and time, and name the p
   expect(() => list({ kinds: ["gossip"] })).toThrow("The valid kinds are");
 });
 
-test("neither files, sign-ins nor a flood of damaged replicas push a failure out", () => {
+test("file events, sign-ins and a flood of damaged replicas do not push a failure out of the timeline", () => {
   const { project, list } = cluster();
   project([down(1)]);
   for (let count = 0; count <= Math.max(listedBatchesMax, timelineEventsMax); count++)
@@ -86,7 +86,7 @@ test("a crash that is reported again is one event", () => {
   expect(eventsOfCrashes(world.tables, 1, [crash, { ...crash, crashId: 8 }])).toMatchObject([{ crashId: 8 }]);
 });
 
-test("soon after a repair, another one is only an event if a node has failed since", () => {
+test("a repair soon after another repair is only listed if a node has failed in between", () => {
   const { world, happen } = cluster();
   happen([{ kind: "repairEnded", durationMs: 1, missingCount: 0 }]);
   const began = (afterMs: number) => decideRepairBegan(world.tables, 5, world.atMs + afterMs);

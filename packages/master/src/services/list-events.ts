@@ -39,17 +39,18 @@ export function* listEvents(tables: TableReader, request: ListEventsRequest): Sl
 }
 
 /**
- * Lists events of every kind from the event log. Events that the timeline also has are taken from there, with details.
+ * Lists events of every kind from the event log. If an event is also in the timeline, the timeline's more detailed
+ * version is used.
  */
 function* listAll(tables: TableReader, page: Page): Slices<readonly Partial<TimelineEvent>[]> {
   const batches = listBatches(tables, page);
   const afterIndex = (batches.at(-1)?.index ?? Infinity) - 1;
   const known = yield* findTimelineEvents(tables, { ...page, afterIndex, eventsMin: Infinity, matches: () => true });
-  const knownByPlace = new Map(known.map((event) => [`${event.index} ${event.position}`, event]));
+  const knownByPosition = new Map(known.map((event) => [`${event.index} ${event.position}`, event]));
   return batches.flatMap(({ index, atMs, actor, items, drillIds }) =>
     items
       .map(({ type, summary }, position) => {
-        const event = knownByPlace.get(`${index} ${position}`);
+        const event = knownByPosition.get(`${index} ${position}`);
         if (event?.type === type) return { ...event, repeatCount: 0 };
         const words = { type, summary, detail: byPerson(tables, actor, summary), severity: "info" };
         return { index, atMs, actor, drillId: drillIds[position] ?? 0, ...words };
@@ -93,7 +94,7 @@ function filtersOf(tables: TableReader, { kinds, machine, node, text, untilMs }:
 }
 
 function isAboutNode(tables: TableReader, name: string): Filter {
-  // The name of a removed node is free again, so the newest node with that name is meant.
+  // The name of a removed node can be reused, so the filter matches the newest node with that name.
   const wantedId =
     tables.get(nodeByNameTable, [name])?.nodeId ?? listAllNodes(tables).findLast((row) => row.name === name)?.nodeId;
   if (wantedId === undefined) throw new HoldfastError("notFound", `There is no node ${name}.`);

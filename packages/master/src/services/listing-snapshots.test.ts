@@ -6,7 +6,7 @@ import { createMemoryStore, createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";
 import { ListingSnapshots } from "./listing-snapshots.ts";
 
-it("snapshots are closed after the last page, an error or a silence, when there are too many, and at the stop", async () => {
+it("snapshots are closed after the last page, after an error, when idle, when there are too many, and on stop", async () => {
   const world = createSimWorld(1);
   const { clock, timers } = world.machine("master-1").startProcess();
   const client = accountClient(1);

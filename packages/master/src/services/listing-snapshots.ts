@@ -2,12 +2,15 @@ import { ClientTree, ignoreHoldfastError, type ClientId } from "@holdfast/base";
 import type { ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Clock, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 
-/** An open snapshot costs memory for every row that is written meanwhile, so their number and lifetime are limited. */
+/**
+ * An open snapshot uses memory for every row that is written while it is open, so their number and lifetime are
+ * limited.
+ */
 const snapshotsMax = 32;
 const idleMsMax = 20_000;
 const lifetimeMsMax = 120_000;
 
-interface Open {
+interface OpenSnapshot {
   readonly snapshot: KeyValueSnapshot;
   readonly endsAtMs: number;
 }
@@ -19,24 +22,30 @@ export interface ListingSnapshotsOptions {
 }
 
 /**
- * Keeps the snapshots of listings between their pages. Losing one is harmless: the next page comes from a new one, and the
- * gateway sees by its index and the folder's ETag whether the pages belong together. When there are too many,
- * the client that has the most loses its oldest.
+ * Keeps a listing's snapshot open between its pages. Losing a snapshot is harmless: the next page is read from a new
+ * snapshot, and the gateway uses the log index and the folder's ETag to check that the pages are consistent. When too
+ * many snapshots are open, the client with the most snapshots loses its oldest.
  */
 export class ListingSnapshots {
   readonly #options: ListingSnapshotsOptions;
-  /** The snapshots that wait for a request, by id. A snapshot is removed while a page is read from it. */
-  readonly #waiting = new Map<bigint, Open & { readonly timer: Timer }>();
+  /**
+   * The snapshots that are waiting for the next request, by id. A snapshot is not in this map while a page is read from
+   * it.
+   */
+  readonly #waiting = new Map<bigint, OpenSnapshot & { readonly timer: Timer }>();
   readonly #idsByClient = new ClientTree<bigint>();
   #lastId: bigint;
 
   constructor(options: ListingSnapshotsOptions) {
     this.#options = options;
-    // Ids start from the time, so that those of another master or of an earlier start are unlikely to match one here.
+    // Ids start at the current time, so that an id from another master or from before a restart is unlikely to match.
     this.#lastId = BigInt(Math.floor(options.clock.wallMs())) * 1000n;
   }
 
-  /** Reads a page from the snapshot with this id, or else from a new one. If more pages follow, it names the snapshot. */
+  /**
+   * Reads a page from the snapshot with this id, or from a new snapshot if there is none. If more pages follow, the
+   * response includes the id of the snapshot.
+   */
   async read(
     client: ClientId,
     snapshotId: bigint | undefined,
@@ -62,7 +71,7 @@ export class ListingSnapshots {
     for (const id of this.#waiting.keys()) this.#drop(id);
   }
 
-  #keep(client: ClientId, open: Open): bigint {
+  #keep(client: ClientId, open: OpenSnapshot): bigint {
     const { clock, timers } = this.#options;
     if (this.#waiting.size === snapshotsMax) this.#drop(this.#idsByClient.itemsOfLargest().values().next().value);
     this.#lastId += 1n;
@@ -73,7 +82,8 @@ export class ListingSnapshots {
     return id;
   }
 
-  #take(id = 0n): Open | undefined {
+  #take(id: bigint | undefined): OpenSnapshot | undefined {
+    if (id === undefined) return undefined;
     const open = this.#waiting.get(id);
     open?.timer.cancel();
     this.#waiting.delete(id);

@@ -56,7 +56,7 @@ const pieceBytes = 256 << 10;
 const streamsPerMachineMax = 6;
 const reportBytesMax = 64 << 10;
 
-/** Serves the supervisors of all machines. */
+/** Creates the service that the supervisors of all machines call. */
 export function createMachineService(options: MachineServiceOptions): ServedService {
   const { store, submitter, leadership, gate, machines, members, clock } = options;
   const tables = readerOf(store);
@@ -66,19 +66,19 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
     async report(report, { signal }) {
       requireLeader(leadership);
       if (toBinary(ReportRequestSchema, report).length > reportBytesMax)
-        throw new HoldfastError("tooLarge", "The report is too long.");
+        throw new HoldfastError("tooLarge", "The machine's report is too large.");
       const secretSha256 = hashSecret(report.secret);
       const proof = options.joinGate(report.credential);
       const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
       const decide = (state: TableReader, { atMs }: { readonly atMs: number }) =>
         decideReport(state, report, { secretSha256, proof, atMs, isAway, memberIds: members().map(({ id }) => id) });
-      // Unknown machines are refused before they cost a round of Raft.
+      // A dry run refuses unknown machines before they can cause a Raft round trip.
       const decided = decide(tables, { atMs: clock.wallMs() });
       if (!decided.ok) throw new HoldfastError(decided.error.kind, decided.error.message);
       if (decided.value.events.length > 0) await submitter.submit({ actor: "supervisor", decide });
-      // The supervisor stops the masters that the answer lacks, so a deposed leader must not answer.
+      // The supervisor stops any master that the response does not list, so a deposed leader must not respond.
       await gate.pass({ atLeastIndex: 0, signal });
-      const row = must(findMachine(tables, secretSha256), "a machine that was let in is in the tables");
+      const row = must(findMachine(tables, secretSha256), "an admitted machine is in the tables");
       machines.note(row.machineId, report.condition);
       const earlier = row.isRemoved ? undefined : report.condition?.earlierLabelsPosition;
       if (earlier !== undefined) await submitComparison(options, secretSha256, plainOf(LogPositionSchema, earlier));
@@ -103,7 +103,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
     async *fetchBackup({ secret, isWithoutRows }, { signal }) {
       using _stream = openStream(tables, secret, streamCounts);
       const key = tables.get(backupKeyTable, []);
-      if (key === undefined) throw new HoldfastError("precondition", "The cluster has no key for backups yet.");
+      if (key === undefined) throw new HoldfastError("precondition", "The cluster does not have a backup key yet.");
       const replication = tables.get(clusterTable, [])?.replication ?? 1;
       const withoutRows = isWithoutRows ? { replication, backupRecipient: key.recipient } : undefined;
       for await (const data of streamBackup(options, key.recipient, signal, withoutRows))
@@ -112,7 +112,10 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
   });
 }
 
-/** Compares a machine's recovery records from before the last recovery with what that recovery knew. */
+/**
+ * Compares the recovery records that a machine had before the last recovery with the recovered state, and commits the
+ * result.
+ */
 async function submitComparison(
   { store, submitter }: MachineServiceOptions,
   secretSha256: Uint8Array,
@@ -131,14 +134,17 @@ async function* streamRecoveryRecords(
 ): AsyncGenerator<FetchLabelsResponse> {
   const joinSecret = backup?.cluster.joinSecret ?? "";
   if (joinSecret === "")
-    throw new HoldfastError("precondition", "The cluster has no secret to encrypt recovery records with.");
+    throw new HoldfastError(
+      "precondition",
+      "Recovery records cannot be encrypted, because the cluster has no join secret.",
+    );
   const from = {
     versionId: requestInteger(afterVersionId, "after_version_id"),
     changeNumber:
       afterChangeNumber === undefined ? undefined : requestInteger(afterChangeNumber, "after_change_number"),
   };
   await gate.pass({ atLeastIndex: 0, signal });
-  // This keeps the records small, because the record of a file that is still staged contains its bytes.
+  // Waiting keeps the records small, because the record of a staged file contains the file's content.
   await staging.untilMoved();
   const hasRows = hasLevel(readerOf(store), featureLevels.isolation);
   await using cleanup = new AsyncDisposableStack();
@@ -173,7 +179,7 @@ function answerTo(
   const tables = readerOf(store);
   const machines = listAllMachines(tables);
   const started = machines.flatMap(({ masters }) => masters).filter(({ address }) => address !== "");
-  // What a machine reported is newer than the address that Raft uses.
+  // An address that a machine has reported takes precedence, because it is newer than the address that Raft uses.
   const addressById = new Map([...members(), ...started].map(({ id, address }) => [id, address]));
   const { joinSecret = "", authority = "", sealingKeys = "" } = (needsKeys ? backup?.cluster : undefined) ?? {};
   const { name: presetName, isChosen } = preset();
@@ -202,21 +208,25 @@ function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | 
   const { title, cause } = describeRollback(evidence);
   const consequence = isCertain(evidence)
     ? describeSuspension("rolledBack").title
-    : "If you restored a snapshot, start once with --rolled-back";
-  const message = `${title}. ${cause}. ${consequence} (docs/administration/recover-from-a-failure.md).`;
+    : "If you restored a snapshot, start Holdfast once with --rolled-back";
+  const message = `${title}. ${cause}. ${consequence}. See /help/administration/recover-from-a-failure in the web app.`;
   return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });
 }
 
-/** Counts a long call of a machine, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`. */
+/**
+ * Authenticates a machine and counts its long-running call until the result is disposed. The number of these calls is
+ * limited, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`.
+ */
 function openStream(
   tables: TableReader,
   secret: string,
   counts: Map<number, number>,
 ): Disposable & { readonly machineId: number } {
   const row = findMachine(tables, hashSecret(secret));
-  if (row?.isRemoved !== false) throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
+  if (row?.isRemoved !== false) throw new HoldfastError("denied", "This machine is not a member of the cluster.");
   const count = (): number => counts.get(row.machineId) ?? 0;
-  if (count() >= streamsPerMachineMax) throw new HoldfastError("tooBusy", "This machine is fetching too much at once.");
+  if (count() >= streamsPerMachineMax)
+    throw new HoldfastError("tooBusy", "This machine has too many open streams. Try again later.");
   counts.set(row.machineId, count() + 1);
   return { machineId: row.machineId, [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
 }
@@ -224,6 +234,6 @@ function openStream(
 /** Returns the hash under which a machine's secret is stored. Errors: `unauthenticated` if it is malformed. */
 function hashSecret(secret: string): Uint8Array {
   if (!/^[0-9a-f]{64}$/.test(secret))
-    throw new HoldfastError("unauthenticated", "A machine shows a secret of 64 hex digits.");
+    throw new HoldfastError("unauthenticated", "A machine secret must consist of 64 hex digits.");
   return plainBytes(createHash("sha256").update(secret).digest());
 }

@@ -6,7 +6,7 @@ import { cached } from "./cached.ts";
 import type { ClockComparison } from "../clocks/clock-comparison.ts";
 import { clockWarning } from "../clocks/plan.ts";
 
-/** A master that takes longer is shown as unreachable. */
+/** A master that does not respond within this time is shown as unreachable. */
 const peerTimeoutMs = 500;
 
 export interface PeerMaster {
@@ -24,10 +24,10 @@ export interface MasterListOptions {
   readonly raft: Pick<RaftNode, "status">;
 }
 
-/** All masters by id. Those that don't answer have the role "unreachable". */
+/** Returns all masters, sorted by id. Masters that do not respond have the role "unreachable". */
 export type MasterList = () => Promise<readonly Master[]>;
 
-/** Asks the other masters at most once a second. */
+/** Creates a `MasterList` that queries the other masters at most once a second. */
 export function createMasterList({ clock, self, peers, clocks, raft }: MasterListOptions): MasterList {
   const others = cached(clock, async () => {
     const asked = peers();
@@ -37,18 +37,23 @@ export function createMasterList({ clock, self, peers, clocks, raft }: MasterLis
         answers.get(id) ?? create(MasterSchema, { masterId: id, name, role: "unreachable", address }),
     );
   });
-  return async () =>
-    // A member may have left since they were asked.
-    [...(await others()).filter(({ masterId }) => peers().some(({ id }) => id === masterId)), self()]
+  return async () => {
+    // A master may have left the cluster since its response was cached.
+    const members = (await others()).filter(({ masterId }) => peers().some(({ id }) => id === masterId));
+    return [...members, self()]
       .toSorted((left, right) => left.masterId - right.masterId)
       .map((master) => {
         const aheadMs = clocks.aheadMs(master.masterId);
-        const clocked = { caution: clockWarning(aheadMs) ?? "", clockAheadMs: BigInt(aheadMs) };
-        return create(MasterSchema, { ...master, ...clocked, ...seenByRaft(master, raft.status()) });
+        const clockFields = { caution: clockWarning(aheadMs) ?? "", clockAheadMs: BigInt(aheadMs) };
+        return create(MasterSchema, { ...master, ...clockFields, ...seenByRaft(master, raft.status()) });
       });
+  };
 }
 
-/** Takes a master's lag from Raft. Its own answer is up to a second old, so under load it would always seem to lag. */
+/**
+ * Returns what the leader's Raft node knows about a master. The master's own response is up to a second old, so under
+ * load it would always appear to lag.
+ */
 function seenByRaft({ masterId, role }: Master, status: RaftStatus): Partial<Pick<Master, "isLearner" | "lagEntries">> {
   if (role === "unreachable") return { isLearner: status.learners.some((id) => id === masterId) };
   if (role === "leader") return { lagEntries: 0n };

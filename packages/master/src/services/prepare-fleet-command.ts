@@ -11,8 +11,8 @@ const setsMax = 32;
 const chunksPerSetMax = 4;
 
 /**
- * Adds data that a decision can't search for, because it can only read single rows: for a drill that damages a replica,
- * chunks that may be suitable. The decision checks them again. Other commands are returned unchanged.
+ * Adds candidate chunks to a command that starts a corruption drill. A decision cannot search for them itself, because
+ * it can only read single rows, but it checks the candidates again. Other commands are returned unchanged.
  */
 export async function prepareFleetCommand(store: KeyValueStore, command: DomainCommand): Promise<DomainCommand> {
   if (command.kind !== "fleet" || command.request.case !== "startDrill") return command;

@@ -98,7 +98,7 @@ describe("space", () => {
 });
 
 describe("entries", () => {
-  it("are returned with the folders above them", async () => {
+  it("are returned with their ancestors", async () => {
     const [a = 0] = await makeFolders(["a"]);
     const [b = 0] = await makeFolders(["b"], a);
     const { entry, ancestors, index } = await ask<GetEntryResponse>("getEntry", {
@@ -180,7 +180,7 @@ describe("folder pages", () => {
     await expect(list({ cursor: Uint8Array.of(255) })).resolves.toMatchObject({ entries: [] });
   });
 
-  it("of the trash contain the former folders, and whether these still exist", async () => {
+  it("in the trash include each item's former folder, and whether it still exists", async () => {
     const make = async (parentId: number, name: string): Promise<number> =>
       (await master.execute(createFolder(userId, parentId, name))).outcome.entryId ?? 0;
     const outer = await make(rootId, "outer");
@@ -310,7 +310,7 @@ describe("accounts", () => {
 });
 
 describe("freshness", () => {
-  it("asks Raft unless an index is given", async () => {
+  it("checks with Raft unless the request has a log index", async () => {
     await makeFolders(["a"]);
     const before = master.raft.readIndexCount;
     await ask("listFolder", {
@@ -323,7 +323,7 @@ describe("freshness", () => {
     expect(master.raft.readIndexCount).toBe(before + 1);
   });
 
-  it("concurrent reads share a round, unless it began before them", async () => {
+  it("concurrent reads share a Raft round, unless the round began before they arrived", async () => {
     const before = master.raft.readIndexCount;
     await Promise.all(
       Array.from({ length: 50 }, () => ask("listFolder", { userId: BigInt(userId), folderId: BigInt(rootId) })),

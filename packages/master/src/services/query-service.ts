@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, phrase, must } from "@holdfast/base";
 import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -60,7 +60,7 @@ export interface QueryServiceOptions {
   readonly hasUnreadableChunks: () => Promise<boolean>;
   /** Bytes of files that the cluster can still store. */
   readonly freeBytes: (tables: TableReader) => number;
-  /** Gives other work a turn. */
+  /** Yields to the event loop, so that other work can run. */
   readonly pause: () => Promise<void>;
   readonly encryptionKeys: readonly Uint8Array[];
   readonly clusterStatus: (signal: AbortSignal) => Promise<GetClusterStatusResponse>;
@@ -75,7 +75,10 @@ interface Read {
   readonly snapshotId?: bigint | undefined;
 }
 
-/** Answers queries: those that features declare, and those that need more than the tables. */
+/**
+ * Creates the query service. Most queries are declared by features in `queryRules`. The handlers here need more than
+ * the tables.
+ */
 export function createQueryService(options: QueryServiceOptions): ServedService {
   const tables = readerOf(options.store);
   const rows = new QueryRows(options.store);
@@ -158,13 +161,15 @@ async function answerSearch<A extends { readonly entries: readonly FoundEntry[] 
   return found;
 }
 
-/** Runs the slices of a query, each when it is its client's turn. Errors: `cancelled`, `tooBusy`, and those of the query. */
+/**
+ * Runs the slices of a query, each in its client's turn. Errors: `cancelled`, `tooBusy`, and any error from the query.
+ */
 async function inTurns<T>(
   { scheduler, pause }: QueryServiceOptions,
   call: ScheduledCall,
   nextSlice: () => IteratorResult<undefined, T>,
 ): Promise<T> {
-  // The scheduler may be measuring the caller, and would otherwise charge the first slice twice.
+  // The scheduler may still be timing the caller. Without this await, it would charge the first slice twice.
   await Promise.resolve();
   for (;;) {
     const slice = await scheduler.run("step", call, nextSlice);
@@ -174,7 +179,7 @@ async function inTurns<T>(
   }
 }
 
-/** Restarts a query that did not fit into one slice on a snapshot, so that its answer shows one consistent state. */
+/** Runs a query again on a snapshot if it did not finish in one slice, so that its result is consistent. */
 async function answerOnSnapshot(
   options: QueryServiceOptions,
   slicesOn: (tables: TableReader) => ReturnType<typeof answerQuery>,
@@ -187,7 +192,10 @@ async function answerOnSnapshot(
   });
 }
 
-/** All pages of a listing are read from the snapshot of the first. A folder that fits into one slice needs none. */
+/**
+ * Returns a page of a listing. All pages are read from the same snapshot, but a folder that fits into one slice does
+ * not need a snapshot.
+ */
 async function answerListing(options: QueryServiceOptions, request: Read, call: ScheduledCall): Promise<object> {
   const { store, snapshots, scheduler } = options;
   const slicesOn = (tables: TableReader) =>
@@ -201,7 +209,7 @@ async function answerListing(options: QueryServiceOptions, request: Read, call: 
     let source: ByteView = snapshot;
     const slices = slicesOn(readerOf({ get: (key) => source.get(key) }));
     return inTurns(options, call, () => {
-      // While nothing was applied since, the store has the same rows, and many of them in its cache.
+      // If nothing has been applied since the snapshot, the store has the same rows, and many of them are in its cache.
       source = readProgress(readerOf(store)).appliedIndex === appliedIndex ? store : snapshot;
       return slices.next();
     });
@@ -229,7 +237,7 @@ function slicesOf(
   return answerQuery(tables, query, principalFromWire(request.principal, request, access), contextOf(options, tables));
 }
 
-/** Marks the files that can't be read. That costs nothing while the cluster has none. */
+/** Marks the files that cannot be read. This costs nothing while the cluster has no unreadable chunks. */
 async function markFiles(
   options: QueryServiceOptions,
   files: readonly (FileMessage | undefined)[],
@@ -245,8 +253,9 @@ function hashToWire({ index, stateHash }: StateHashAt) {
 }
 
 function noEncryptionKeys(): HoldfastError {
-  const message =
-    "This cluster has no secret of its own, so it can't keep codes and keys of people safe. Nothing was changed. Start the masters with --authority-file or --join-secret-file.";
+  const message = phrase(
+    "This server cannot store secrets securely, because it has no encryption key. Nothing was changed. An administrator must start the masters with --authority-file or --join-secret-file.",
+  );
   return new HoldfastError("precondition", message, { reason: "NoUsableKey" });
 }
 

@@ -9,15 +9,18 @@ import {
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { ChangeFeed, FeedMessage } from "../projections/change-feed.ts";
 
-/** Streams changes to watchers, on every master. Errors: `invalidArgument`, `tooBusy` (too many watchers). */
+/**
+ * Creates the service that streams changes to watchers. Every master serves it. Errors: `invalidArgument`, `tooBusy`
+ * (too many watchers).
+ */
 export function createWatchService(feed: ChangeFeed, watchersMax = 1024): ServedService {
   let watcherCount = 0;
   return serve(WatchService, {
     async *watch(request: WatchRequest, context: CallContext): AsyncGenerator<WatchResponse, void, undefined> {
       if (request.fromIndex > BigInt(Number.MAX_SAFE_INTEGER))
-        throw new HoldfastError("invalidArgument", "The index to watch from is not one of this log.");
+        throw new HoldfastError("invalidArgument", "The log index to watch from is out of range.");
       if (watcherCount >= watchersMax) {
-        const message = `This master has ${watchersMax} watchers already. Watch at another master, or later.`;
+        const message = `This master has reached its limit of ${watchersMax} watchers. Use another master, or try again later.`;
         throw new HoldfastError("tooBusy", message);
       }
       watcherCount += 1;

@@ -1,6 +1,6 @@
 /**
- * Counts what the tables hold, from the rows of entries, versions and shares alone. It uses none of the product's sums,
- * indexes or access checks, so that it can contradict them.
+ * Counts the contents of the tables, using only the rows of entries, versions and shares. It does not use the product's
+ * totals, indexes or access checks, so it can detect mistakes in them.
  */
 import { roles, toHex } from "@holdfast/base";
 import { entryKind, entryTable } from "../../src/domain/files/tree/entries.ts";
@@ -13,7 +13,7 @@ import { readCounter } from "../../src/domain/kernel/state.ts";
 import { usersTable } from "../../src/domain/kernel/users.ts";
 import type { TableReader } from "../../src/domain/store/tables.ts";
 
-/** The accounts whose roles are worked out. */
+/** The accounts for which the census computes roles. */
 export const userIds = [1, 2, 3, 4];
 
 /** A file or folder that has not been deleted permanently. */
@@ -26,7 +26,7 @@ export interface CountedEntry {
   readonly depth: number;
   readonly ownerId: number;
   readonly isInTrash: boolean;
-  /** It is below a delete marker. */
+  /** Whether the file is hidden by a delete marker. */
   readonly isHidden: boolean;
   /** Oldest first. */
   readonly versions: readonly Version[];
@@ -93,7 +93,7 @@ export function roleOn(entry: CountedEntry | undefined, userId: number): number 
   return entry?.roles[userIds.indexOf(userId)] ?? 0;
 }
 
-/** A text that is equal for versions with the same content. */
+/** Returns a string that is equal for versions with the same content. */
 export function contentKeyOf({ chunkIds, inlineContent }: Version): string {
   return `${chunkIds.join()}:${toHex(inlineContent.subarray(0, 8))}`;
 }

@@ -20,7 +20,7 @@ const stackFramesMax = 60;
 /** Rows that one log entry may change. */
 const batchRowsMax = 3000;
 
-/** Two in five commands are of these kinds, which build up the state that the others attack. */
+/** Two in five commands are of these kinds, which create the state that the other commands attack. */
 const frequentKinds = [
   ...Array.from({ length: 5 }, () => "commitFile"),
   ...Array.from({ length: 4 }, () => "moveEntry"),
@@ -104,7 +104,10 @@ interface Accepted {
   readonly identifiers: Record<string, unknown>;
 }
 
-/** The next command and its sender. Many commands continue an accepted one, as a part continues its upload. */
+/**
+ * Draws the next command and its sender. Many commands follow up on an accepted command, for example by adding a part
+ * to its upload.
+ */
 function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted: ReadonlyMap<string, Accepted>) {
   for (;;) {
     const kind = random.pick(random.chance(0.4) ? frequentKinds : commandKinds);
@@ -115,7 +118,7 @@ function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted
       (random.chance(kind === "acceptTransfer" ? 0 : 0.7) ? earlier?.sender : undefined) ??
       drawSender(random, world, census);
     const { userId } = sender;
-    // The gateway lets no disabled or removed account in.
+    // The gateway does not let disabled or deleted accounts sign in.
     if (userId !== 0 && world.tables.get(usersTable, [userId])?.isDisabled !== false) continue;
     const visible = census.all.filter((entry) => userId === 0 || roleOn(entry, userId) > 0 || entry.isInTrash);
     const identifiers = earlier?.identifiers ?? {};
@@ -135,7 +138,7 @@ function subjectOf(kind: string): RegExp | undefined {
   return subjects.find((subject) => subject.test(kind));
 }
 
-/** A session, a restricted app password, one that is also limited to a folder, or the visitor of a link. */
+/** Draws a sender: a session, a restricted app password (which may also be limited to a folder), or a link visitor. */
 function drawSender(random: SeededRandom, world: DomainWorld, census: Census): Sender {
   const userId = random.pick([1, 1, ...userIds]);
   const linkId = 1 + random.integer(readCounter(world.tables, "id:user"));
@@ -177,8 +180,8 @@ function commit(world: DomainWorld, events: readonly DomainEvent[]): void {
 }
 
 /**
- * Tables that throw when they are written from more than `stackFramesMax` calls below here. Counting calls is
- * repeatable, whereas a real overflow depends on which functions V8 has optimised.
+ * Wraps tables so that a write throws if the stack is more than `stackFramesMax` calls deeper than it is here. Counting
+ * calls is repeatable, whereas a real stack overflow depends on which functions V8 has optimised.
  */
 function withSmallStack(tables: Tables): Tables {
   const framesMax = stackDepth() + stackFramesMax;
@@ -186,7 +189,7 @@ function withSmallStack(tables: Tables): Tables {
   return {
     ...tables,
     set(table, key, value) {
-      // Looking at the stack is slow, and a recursion that matters writes many rows.
+      // Only some writes are checked, because inspecting the stack is slow and any relevant recursion writes many rows.
       if (++writeCount % 32 === 0 && stackDepth() > framesMax) throw new RangeError("the small stack has overflowed");
       tables.set(table, key, value);
     },

@@ -32,7 +32,7 @@ const names = ["a", "b", "c", "a.tmp", "a~", "a.bak", "shared", "vault"];
 const uploadIds = ["a", "b", "c", "d", "e", "f"].map((digit) => digit.repeat(32));
 const dayMs = 86_400_000;
 
-/** What the values of a command are drawn from. */
+/** The state from which the values of a command are drawn. */
 export interface Source {
   readonly random: SeededRandom;
   readonly world: DomainWorld;
@@ -72,7 +72,7 @@ function randomFields(schema: DescMessage, source: Source): Fields {
     if (!(name in fields) && !random.chance(presenceOf(schema, name))) continue;
     const draw = () => source.identifiers[name] ?? (known[name] ?? (() => valueByType(field, source)))();
     const value = field.fieldKind === "list" ? Array.from({ length: lengthOf(name, random) }, draw) : draw();
-    // S3 spells the id of a version as text.
+    // S3 represents a version id as a string.
     fields[name] = field.scalar === ScalarType.STRING && typeof value === "number" ? String(value) : value;
   }
   // A piece of an upload is committed under the name with which it was stored.
@@ -102,13 +102,15 @@ function withContent(fields: Fields, { random, world }: Source): Fields {
   return { ...fields, chunks, inlineContent, ["sizeBytes" in fields ? "sizeBytes" : "lengthBytes"]: lengthBytes };
 }
 
-/** The references for the fields of one message. They share an entry, so that ids, names and versions fit together. */
+/**
+ * Returns ids and names for the fields of one message. They all refer to the same entry, so that they are consistent.
+ */
 function referencesByName({ random, world, census, userId, visible }: Source): ValuesByName {
   const pickEntry = (isWanted: (entry: CountedEntry) => boolean): CountedEntry => {
     const wanted = (random.chance(0.95) ? visible : census.all).filter(isWanted);
     return random.pick(wanted.length > 0 ? wanted : census.all);
   };
-  // Some commands try to stack deep trees: they take the top of one, and put it at the bottom of another.
+  // Some commands try to stack deep trees, by moving the top of one tree to the bottom of another.
   const isStacking = random.chance(0.3) && visible.some((entry) => entry.depth > 100);
   const isFile = ({ isFolder }: CountedEntry) => !isFolder;
   const isNearTop = ({ depth }: CountedEntry) => depth < 5;
@@ -167,7 +169,7 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
   };
 }
 
-/** The values that refer to nothing in the tables. */
+/** Returns values for the fields that do not refer to rows in the tables. */
 function plainValuesByName({ random, world }: Source): ValuesByName {
   return {
     ifRevision: () => 0,

@@ -1,4 +1,7 @@
-/** What must hold after every command, whoever sent it. Each function returns the violations that it finds. */
+/**
+ * The invariants that must hold after every command, whoever sent it. Each function yields the violations that it
+ * finds.
+ */
 import { asAccount, roles, type Principal } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { folderDepthMax, inheritedDepthMax } from "../../src/domain/files/changes/depth.ts";
@@ -21,7 +24,7 @@ export interface Sender {
   readonly principal: Principal;
   /** The account; 0 for the visitor of a link. */
   readonly userId: number;
-  /** It may not delete permanently. */
+  /** Whether the sender lacks the permission to delete permanently. */
   readonly isRestricted: boolean;
   readonly isAdministrator?: boolean;
 }
@@ -37,7 +40,7 @@ export interface Step {
 
 /** No tree gets too deep, and no command adds to an account beyond its quota or its limits. */
 export function* checkLimits({ world, sender, before, after }: Step): Generator<string> {
-  // An administrator may give a removed account's files to an heir, however full that account is.
+  // An administrator may transfer a deleted account's files to another account, even if that account is full.
   const { isAdministrator = false } = sender;
   for (const { entryId, isFolder, depth } of after.all) {
     const isDeeper = depth > (before.byId.get(entryId)?.depth ?? 0);
@@ -70,7 +73,7 @@ function holdingsOf({ all }: Census, ownerId: number): { readonly entryCount: nu
   };
 }
 
-/** Access to an existing file or folder grows only through somebody who may share or move it. */
+/** Only somebody who may share or move an existing file or folder can give others more access to it. */
 export function* checkAccess({ sender, command, before, after }: Step): Generator<string> {
   if (sender.isAdministrator === true) return;
   // The owner agreed to this when they offered the transfer.
@@ -81,7 +84,7 @@ export function* checkAccess({ sender, command, before, after }: Step): Generato
     const senderRole = roleOn(former, sender.userId);
     if (entry.ownerId !== former.ownerId && senderRole < roles.owner)
       yield `entry ${entry.entryId} was taken from its owner`;
-    // Editors can restore what they deleted, and can move what they could also copy.
+    // Editors can restore the items that they deleted, and can move any item that they could also copy.
     if (former.isInTrash) continue;
     const neededRole = command.kind === "moveEntry" ? roles.editor : roles.manager;
     for (const userId of userIds)
@@ -106,7 +109,7 @@ export function* checkExposure({ world, after }: Step): Generator<string> {
   }
 }
 
-/** A version disappears only through somebody who may destroy it, and a file changes only through its editors. */
+/** Only somebody who may delete a version can make it disappear, and only editors can change a file. */
 export function* checkData(step: Step): Generator<string> {
   const { sender, before, after } = step;
   for (const former of before.all) {
@@ -130,7 +133,7 @@ function mayDestroy({ world, sender, command }: Step, file: CountedEntry, versio
   }
   if (sender.isAdministrator === true || (isOwner && !sender.isRestricted)) return true;
   if (version.isKept) return false;
-  // S3 has no trash, so every S3 key of the owner deletes permanently what S3 has stored (SECURITY.md).
+  // S3 has no trash, so any of the owner's S3 keys can permanently delete objects stored through S3 (SECURITY.md).
   const isS3 =
     "bucket" in command || "sourceBucket" in command || ("object" in command && command.object !== undefined);
   if (isS3 && isOwner && version.isFromS3 === true) return true;

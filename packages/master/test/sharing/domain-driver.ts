@@ -23,11 +23,11 @@ import { hasLocks } from "../../src/domain/files/tree/locks.ts";
 import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../src/testing/domain-world.ts";
 
-/** So few that they collide, in folders and in "Shared with me". */
+/** There are only a few names, so that they often collide in folders and in "Shared with me". */
 const names = ["Plans", "plans", "Plans (2)", "Plans 2", "a.txt"];
 const conflict = ConflictPolicy.KEEP_BOTH;
 
-/** Carries out the inputs of the model of sharing in the masters' domain, and answers in the model's words. */
+/** Runs the inputs of the sharing model against the masters' domain, and returns the results in the model's format. */
 export class DomainDriver {
   readonly world = new DomainWorld();
   readonly #entryIds = new Map<string, number>();
@@ -43,7 +43,7 @@ export class DomainDriver {
     }
   }
 
-  /** `state`: the model's after this input. It tells the keys of what a copy holds. */
+  /** `state` is the model's state after this input. It provides the keys of the entries inside a copied folder. */
   execute(input: SharingInput, state: SharingState): string {
     const principal = must(this.#principals.get(input.by), "only known people and links ask");
     const refusal = (kind: string) =>
@@ -62,7 +62,7 @@ export class DomainDriver {
     const decided = decide(this.world.tables, command, asking, this.world.context);
     if (!decided.ok) return refusal(decided.error.kind);
     this.world.apply(decided.value);
-    // The model stops links immediately, also those that go to the trash next.
+    // The model stops links immediately, including links that are about to be moved to the trash.
     while (this.world.apply(decideReviewLinks(this.world.tables, this.world.atMs)) > 0);
     const { entryId = 0, linkId = 0 } = decided.value.outcome;
     if (input.kind === "link") {
@@ -74,7 +74,7 @@ export class DomainDriver {
     return "done";
   }
 
-  /** One small step of each controller that tidies up after a permanent deletion or a change of access. */
+  /** Runs one small step of each controller that cleans up after a permanent deletion or a change of access. */
   tidy(): void {
     for (const step of [decideContinuePurge, decideRemoveOrphans, decideRemoveOrphanedLinks])
       this.world.apply(step(this.world.tables, 2));
@@ -90,7 +90,7 @@ export class DomainDriver {
     }
   }
 
-  /** Undefined for a query. */
+  /** Returns the command for an input, or undefined if the input is a query. */
   #commandOf(input: SharingInput): DomainCommand | undefined {
     const userId = this.#userIdOf(input.by);
     const entryId = "key" in input ? this.#idOf(input.key) : 0;
@@ -110,7 +110,7 @@ export class DomainDriver {
       case "move":
       case "copy": {
         const targetParentId = this.#idOf(input.target);
-        // The model knows no names, so it would miss a renaming, which locks don't.
+        // The model has no names, so it cannot see a rename. Locks do apply to a rename.
         const isInPlace =
           input.kind === "move" && this.world.tables.get(entryTable, [entryId])?.parentId === targetParentId;
         const targetName = isInPlace && hasLocks(this.world.tables) ? "" : newName();
@@ -165,7 +165,7 @@ export class DomainDriver {
     if (input.kind === "listTrash") return listAnswer(this.#keysOf(world.ask(principal, "listTrash", {}).entries));
     if (input.kind === "stat") {
       const { entry, ancestors } = world.ask(principal, "getEntry", { entryId });
-      // Without the asker's own root and "Shared with me".
+      // Omit the caller's own root folder and "Shared with me".
       const shown = ancestors.slice(ancestors.findIndex((one) => Number(one.entryId) === sharedWithMeId) + 1);
       const role = entry?.role ?? (principal.kind === "link" ? roles.viewer : roles.owner);
       return statAnswer(role, this.#keysOf([...shown, must(entry, "it was found")]));
@@ -176,7 +176,7 @@ export class DomainDriver {
     return listAnswer(this.#keysOf(entries));
   }
 
-  /** Line 8: the names differ, also without regard to case, and each leads to its entry. */
+  /** Checks that the names in "Shared with me" are unique, ignoring case, and that each name resolves to its entry. */
   #checkReceivedNames(principal: Principal, entries: readonly Entry[]): void {
     expect(new Set(entries.map(({ name }) => name.toLowerCase())).size).toBe(entries.length);
     for (const { name, entryId } of entries)
@@ -198,7 +198,7 @@ export class DomainDriver {
     return must(this.world.tables.get(entryTable, [this.#idOf(key)]), "the entry is there");
   }
 
-  /** Of a link: its id. */
+  /** Returns the id of an account or, for a link visitor, the id of the link. */
   #userIdOf(by: string): number {
     const principal = this.#principals.get(by);
     return principal?.kind === "account" ? principal.userId : principal?.kind === "link" ? principal.linkId : 0;

@@ -1,15 +1,15 @@
 import { expect, inject, test } from "vitest";
 import { compareWithModel } from "./random-commands.ts";
 
-test("three people and the visitors of links get the answers of a plain model, whatever they do", () => {
+test("random commands from three users and link visitors give the same results as a simple model", () => {
   const counts = compareWithModel({ numRuns: inject("isSoak") ? 1000 : 50 });
-  // If everything were refused, the two would agree trivially.
+  // If every command were refused, the domain and the model would agree trivially.
   const ofGuests = ["create", "write", "move", "copy", "trash", "restore", "share", "unshare", "unhide"];
   const wanted = [...ofGuests.map((kind) => `${kind} by guest: done`), "create by visitor: done"];
   expect(wanted.filter((label) => !counts.has(label))).toEqual([]);
 });
 
-test("so do people who lock what they work on", () => {
+test("random commands that include locks give the same results as the model", () => {
   const counts = compareWithModel({ numRuns: inject("isSoak") ? 1000 : 15 }, { hasLocks: true });
   const labels = [...counts.keys()];
   const wanted = [/^lock.*done/, /^lock.*locked/, /^(write|create|move|trash).*locked/];

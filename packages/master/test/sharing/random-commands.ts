@@ -1,4 +1,4 @@
-/** Random commands of three people and the visitors of links, given to the masters' domain and to a plain model. */
+/** Sends random commands from three users and link visitors both to the masters' domain and to a simple model. */
 import fc from "fast-check";
 import { expect } from "vitest";
 import {
@@ -12,14 +12,14 @@ import {
 import { checkAgreement } from "../../src/testing/check-agreement.ts";
 import { DomainDriver } from "./domain-driver.ts";
 
-/** Repeated for their weight. */
+/** A kind that is listed several times is drawn more often. */
 const kinds = [
   ...["create", "create", "create", "write", "move", "move", "move", "copy"],
   ...["trash", "trash", "trash", "restore", "restore", "purge", "emptyTrash"],
   ...["share", "share", "share", "share", "unshare", "unshare", "unhide", "link", "unlink"],
 ] as const;
 
-/** Locks refuse so much that they have runs of their own. */
+/** Locks are tested in separate runs, because they cause so many commands to be refused. */
 const kindsWithLocks = [
   ...kinds,
   ...["lock", "lock", "lock", "lock", "lock", "write", "unlock", "breakLocks"],
@@ -28,13 +28,13 @@ const kindsWithLocks = [
 /** Copies stay small enough to be made in one step. */
 const entriesMax = 20;
 
-/** Numbers choose among what there is, so that every list of steps makes sense, also when it is shrunk. */
+/** A step selects among the existing items by number, so that every list of steps remains valid when it is shrunk. */
 const choice = fc.nat(59);
 const stepOf = (among: readonly (typeof kindsWithLocks)[number][]) =>
   fc.record({ kind: fc.constantFrom(...among), by: choice, entry: choice, other: choice, variant: choice });
 type Step = ReturnType<typeof stepOf> extends fc.Arbitrary<infer T> ? T : never;
 
-/** Most commands of a run would be refused without something that is shared. */
+/** Each run begins by sharing something, because most commands would otherwise be refused. */
 const opening: readonly SharingInput[] = [
   { by: "ann", kind: "create", key: "ann", made: "above" },
   { by: "ann", kind: "create", key: "above", made: "shared" },
@@ -46,8 +46,8 @@ const opening: readonly SharingInput[] = [
 ];
 
 /**
- * Throws with the shortest run in which the domain answers differently from the model. Returns how often each kind of
- * command got each answer, as in "move by guest: denied".
+ * Compares the domain with the model. If their results differ, throws an error with the shortest failing run. Otherwise
+ * returns how often each kind of command had each result, with keys such as "move by guest: denied".
  */
 export function compareWithModel(
   parameters: Pick<fc.Parameters, "numRuns" | "endOnFailure">,
@@ -69,7 +69,7 @@ class Comparison {
   readonly #driver = new DomainDriver();
   readonly #counts: Map<string, number>;
   readonly #story: string[] = [];
-  /** All that ever existed, so that what is gone is asked for too. */
+  /** Every entry that has ever existed, so that commands also target deleted entries. */
   readonly #isFolderByKey = new Map<string, boolean>(people.map((key) => [key, true]));
   readonly #links: string[] = [];
   #state: SharingState = emptyAccounts;
@@ -78,7 +78,7 @@ class Comparison {
     this.#counts = counts;
   }
 
-  /** Executes the step's command; then everybody looks at what it was about. */
+  /** Executes the step's command, and then lets every user query the entry that it affected. */
   take(one: Step): void {
     const input = this.#inputOf(one);
     if (input === undefined) return;
@@ -130,7 +130,7 @@ class Comparison {
     );
     const trashed = state.filter(({ trashedBy }) => trashedBy !== undefined);
     const shared = state.filter(({ shares }) => Object.keys(shares).length > 0);
-    // Mostly an entry to which the command applies, and rarely a root folder.
+    // Usually picks an entry to which the command applies, and only rarely a root folder.
     const among = (fitting: SharingState) =>
       fitting.length > 0 && variant % 5 > 0 ? pick(fitting, entry).key : pick(all, entry);
     const key = among(state.slice(people.length));

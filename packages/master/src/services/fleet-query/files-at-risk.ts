@@ -12,12 +12,12 @@ import type { TableReader } from "../../domain/store/tables.ts";
 const filesMax = 10_000;
 /** Counting also stops after this many chunks, because a few large files may have many. */
 const chunksMax = 50_000;
-/** Number of example files. */
+/** The maximum number of example files in a prediction. */
 export const examplesMax = 20;
 /** Maximum number of folders in a path. */
 const depthMax = 4096;
 
-/** Files with chunks in certain copy sets. */
+/** The files that have chunks in the given copy sets. */
 export interface FilesAtRisk {
   /** Number of distinct files, at most 10,000. */
   readonly count: number;
@@ -25,7 +25,8 @@ export interface FilesAtRisk {
 }
 
 /**
- * Counts the files that need chunks of these sets, in any version. The cost is limited, however many chunks there are.
+ * Counts the files that have a version with a chunk in one of these copy sets. The cost is bounded, regardless of the
+ * number of chunks.
  */
 export async function countFiles(
   store: KeyValueStore,
@@ -33,26 +34,26 @@ export async function countFiles(
   { sets, signal }: { readonly sets: readonly Pick<CountedSet, "key">[]; readonly signal: AbortSignal },
 ): Promise<FilesAtRisk> {
   const entryIds = new Set<number>();
-  let left = chunksMax;
+  let chunksLeft = chunksMax;
   for (const { key } of sets) {
-    if (left <= 0 || entryIds.size >= filesMax) break;
-    for await (const [[, , chunkId]] of tableRange(store, copySetChunkTable, { prefix: [key], limit: left })) {
+    if (chunksLeft <= 0 || entryIds.size >= filesMax) break;
+    for await (const [[, , chunkId]] of tableRange(store, copySetChunkTable, { prefix: [key], limit: chunksLeft })) {
       signal.throwIfAborted();
       const versionIds = holdersOf(tables, chunkId, filesMax - entryIds.size);
-      left -= Math.max(1, versionIds.length);
+      chunksLeft -= Math.max(1, versionIds.length);
       for (const versionId of versionIds) {
         const entryId = readVersion(tables, versionId)?.entryId ?? 0;
         if (entryId !== 0) entryIds.add(entryId);
       }
-      if (left <= 0 || entryIds.size >= filesMax) break;
+      if (chunksLeft <= 0 || entryIds.size >= filesMax) break;
     }
   }
   return { count: entryIds.size, entryIds: [...entryIds] };
 }
 
 /**
- * The path of an entry from its owner's root folder, with the prefix "(in the trash)" for trashed entries. Undefined
- * when it was deleted.
+ * Returns the path of an entry from its owner's root folder, with the prefix "(in the trash)" for a trashed entry.
+ * Returns undefined if the entry has been deleted permanently.
  */
 export function pathOf(tables: TableReader, entryId: number): string | undefined {
   const names: string[] = [];

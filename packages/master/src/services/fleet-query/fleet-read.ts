@@ -16,21 +16,21 @@ export interface FleetQueryOptions {
   readonly writeCopiesMin: number;
   /** Returns the total copy rate, or 0 if nothing was copied recently. */
   readonly copyBytesPerSecond: () => number;
-  /** Gives other work a turn. */
+  /** Yields to the event loop, so that other work can run. */
   readonly pause: () => Promise<void>;
   readonly history: Pick<History, "store" | "nowMs">;
   readonly masters: MasterList;
 }
 
 /**
- * A query at the leader that has passed the read gate: the tables contain everything that was committed before the
- * query.
+ * The context of a query on the leader after it has passed the read gate. The tables contain every change that was
+ * committed before the query arrived.
  */
 export interface FleetRead extends FleetQueryOptions {
   readonly tables: TableReader;
   /** Index of the last applied entry. */
   readonly index: number;
-  /** Leader time, never before that of the last batch. */
+  /** The leader time. It is never earlier than the time of the last batch. */
   readonly nowMs: number;
   readonly term: number;
   readonly signal: AbortSignal;

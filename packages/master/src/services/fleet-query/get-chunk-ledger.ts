@@ -23,7 +23,10 @@ import type { FleetRead } from "./fleet-read.ts";
 /** Maximum number of entries in an answer. */
 const entriesMax = 200;
 
-/** Why replicas of a chunk were added and removed. Errors: `notFound`, `invalidArgument`, `cancelled`. */
+/**
+ * Returns the history of a chunk's replicas: when and why each was added or removed. Errors: `notFound`,
+ * `invalidArgument`, `cancelled`.
+ */
 export async function getChunkLedger(request: GetChunkLedgerRequest, read: FleetRead): Promise<GetChunkLedgerResponse> {
   const chunkId = requestInteger(request.chunkId, "chunk_id");
   const found = [
@@ -32,7 +35,7 @@ export async function getChunkLedger(request: GetChunkLedgerRequest, read: Fleet
   ].toSorted((left, right) => Number(left.index - right.index));
   const row = read.tables.get(chunkTable, [chunkId]);
   if (found.length === 0 && row === undefined)
-    throw new HoldfastError("notFound", `Nothing is known of a chunk ${chunkId}, or it is too long ago.`);
+    throw new HoldfastError("notFound", `Chunk ${chunkId} does not exist, and there is no recent history for it.`);
   return create(GetChunkLedgerResponseSchema, {
     entries: found.slice(-entriesMax),
     placedNodeIds: [...(row?.placedNodeIds ?? [])],
@@ -40,7 +43,9 @@ export async function getChunkLedger(request: GetChunkLedgerRequest, read: Fleet
   });
 }
 
-/** Reads a whole ring. Administrators ask this rarely, so there is no index by chunk. */
+/**
+ * Scans a whole ring for entries about a chunk. There is no index by chunk, because administrators rarely need this.
+ */
 async function readRing(ring: LedgerRing, chunkId: number, { store, signal }: FleetRead): Promise<LedgerEntry[]> {
   const entries: LedgerEntry[] = [];
   for await (const [, row] of tableRange(store, ring.rows)) {

@@ -11,26 +11,27 @@ import { troubledNodes } from "../../history/merge-samples.ts";
 import { resolutionFor } from "../../history/sample-store.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
-/** A chart ends at the newest sample, which can be this much older than now. */
+/** A chart ends at the newest sample, which can be up to this old. */
 const chartMarginMs = 15_000;
 
 /**
- * Returns the samples of the last `rangeMs`, narrowed to the requested and the troubled nodes. A range of 0 returns the
- * samples with all their nodes. Errors: `invalidArgument`.
+ * Returns the samples of the last `rangeMs`. They include only the requested nodes and the nodes that had problems. If
+ * `rangeMs` is 0, the samples include all nodes. Errors: `invalidArgument`.
  */
 export function getHistory(request: GetHistoryRequest, { history }: FleetRead): GetHistoryResponse {
   const rangeMs = requestInteger(request.rangeMs, "range_ms");
   const { intervalMs } = resolutionFor(rangeMs);
   const nowMs = history.nowMs();
-  const rangeStartMs = rangeMs === 0 ? 0 : nowMs - rangeMs - chartMarginMs;
+  const wantsAllNodes = rangeMs === 0;
+  const rangeStartMs = wantsAllNodes ? 0 : nowMs - rangeMs - chartMarginMs;
   const afterMs = Math.max(requestInteger(request.afterMs, "after_ms"), rangeStartMs);
   const nodeIds = new Set(request.nodeIds);
   const narrow = (sample: HistorySample): HistorySample => {
-    if (rangeMs === 0) return sample;
+    if (wantsAllNodes) return sample;
     const wanted = sample.nodes.filter(({ nodeId }) => nodeIds.has(nodeId));
     return { ...sample, nodes: [...new Set([...wanted, ...troubledNodes(sample)])] };
   };
-  // While the clock may be wrong, the store keeps samples that lie in its future. They are not shown.
+  // The store keeps samples that are dated in the future, because the clock may be wrong. They are not returned.
   const isPast = ({ atMs }: HistorySample): boolean => atMs <= nowMs + clockToleranceMs;
   const newest = history.store.newest();
   return create(GetHistoryResponseSchema, {
@@ -40,6 +41,6 @@ export function getHistory(request: GetHistoryRequest, { history }: FleetRead): 
       .samples(intervalMs)
       .filter((sample) => sample.atMs > afterMs && isPast(sample))
       .map(narrow),
-    newest: rangeMs === 0 || newest === undefined || !isPast(newest) ? undefined : narrow(newest),
+    newest: wantsAllNodes || newest === undefined || !isPast(newest) ? undefined : narrow(newest),
   });
 }

@@ -15,7 +15,7 @@ import type { FleetRead } from "./fleet-read.ts";
 import { inSlices } from "./in-slices.ts";
 import { readScenario } from "./read-scenario.ts";
 
-/** The node, pair, zone and disk whose loss would be worst. */
+/** Returns the node, pair of nodes, zone and disk whose failure would do the most damage. */
 export async function getWeakest(read: FleetRead): Promise<GetWeakestResponse> {
   const now = await readScenario(read);
   const mastersGroup = await findMastersGroup(read, now);
@@ -32,7 +32,8 @@ export async function getWeakest(read: FleetRead): Promise<GetWeakestResponse> {
 }
 
 /**
- * The disk group of the nodes on the disk that all masters use. Undefined when there is no such disk, or no node on it.
+ * Returns the disk group of the nodes that share a disk with all masters. Returns undefined if the masters use
+ * different disks, or if no node uses their disk.
  */
 async function findMastersGroup({ masters, observer }: FleetRead, { nodes }: Scenario): Promise<number | undefined> {
   const fileSystemId = diskOfMasters(await masters());
@@ -48,13 +49,16 @@ interface Baseline {
   readonly lostKeys: ReadonlySet<string>;
 }
 
-/** Losing all masters means losing all files, because only the masters know which chunks belong to a file. */
+/**
+ * Describes the loss of a disk. If all masters are on that disk, every file is lost, because only the masters know
+ * which chunks belong to a file.
+ */
 async function diskToWire(disk: WeakSpot, baseline: Baseline, read: FleetRead): Promise<WeakPoint> {
   const point = await toWire(disk, baseline, read);
-  const isMasters = baseline.now.nodes.some(
+  const holdsMasters = baseline.now.nodes.some(
     ({ nodeId, diskGroup }) => diskGroup === baseline.mastersGroup && disk.nodeIds.includes(nodeId),
   );
-  if (isMasters) point.filesLost = BigInt(read.tables.get(usageTable, [0])?.fileCount ?? 0);
+  if (holdsMasters) point.filesLost = BigInt(read.tables.get(usageTable, [0])?.fileCount ?? 0);
   return point;
 }
 

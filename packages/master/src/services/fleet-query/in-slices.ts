@@ -1,8 +1,8 @@
 import type { FleetRead } from "./fleet-read.ts";
 
 /**
- * Runs a generator with pauses, so that heartbeats and proposals are not delayed. It works on one state; later changes
- * are ignored. Errors: `cancelled`.
+ * Runs a generator to completion and pauses after each step, so that heartbeats and Raft proposals are not delayed.
+ * Errors: `cancelled`.
  */
 export async function inSlices<T>(
   steps: Generator<undefined, T, undefined>,

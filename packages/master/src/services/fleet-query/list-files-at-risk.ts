@@ -22,7 +22,10 @@ const filesMax = 100;
 /** Limits the cost, because a few large files may have many chunks. */
 const chunksMax = 2000;
 
-/** Lists the files that have too few replicas, those with the fewest first. In a healthy cluster it reads no chunk. */
+/**
+ * Lists the files that have too few replicas, starting with the files that have the fewest. In a healthy cluster it
+ * reads no chunk rows.
+ */
 export async function listFilesAtRisk(read: FleetRead): Promise<ListFilesAtRiskResponse> {
   const { tables, store, copySets, signal } = read;
   const wanted = tables.get(clusterTable, [])?.replication ?? 1;
@@ -49,7 +52,7 @@ export async function listFilesAtRisk(read: FleetRead): Promise<ListFilesAtRiskR
   return create(ListFilesAtRiskResponseSchema, { files });
 }
 
-/** Describes a version, or returns nothing if its file was deleted. */
+/** Describes a version, or returns an empty list if the version or its file has been deleted. */
 function describe(
   tables: TableReader,
   { versionId, chunkId, replicaCount }: { versionId: number; chunkId: number; replicaCount: number },

@@ -26,7 +26,10 @@ const kinds = new Map<number, TaskKind>([
   [nodeIntent.failed, "failed"],
 ]);
 
-/** One task for each node that is not active. Cost: proportional to the number of copy sets, not chunks. */
+/**
+ * Returns one task for each node that is not active. The cost is proportional to the number of copy sets, not of
+ * chunks.
+ */
 export function nodeTasks(tables: TableReader, progress: FleetProgress): readonly NodeTask[] {
   const standings = readStandings(tables);
   return listNodes(tables).flatMap((row) => {
@@ -41,9 +44,9 @@ function taskOf(tables: TableReader, { nodeId }: NodeRow, { kind, standings, dra
   const losses = countLosses(tables, nodeId, { isLeft: standings.stays, wanted });
   const isDrain = kind === "drain";
   const replacedByNodeId = tables.get(replacementTable, [nodeId])?.byNodeId ?? 0;
-  // A node that is down can't be drained. What counts is how many replicas the other nodes still lack.
-  const isGone = replacedByNodeId !== 0 && !standings.counts(nodeId);
-  const replicasLeft = isGone ? losses.shortCount : losses.replicasCount;
+  // An offline node cannot be drained, so the progress of its replacement is measured by the replicas that are missing.
+  const isReplacedWhileOffline = replacedByNodeId !== 0 && !standings.counts(nodeId);
+  const replicasLeft = isReplacedWhileOffline ? losses.shortCount : losses.replicasCount;
   return create(NodeTaskSchema, {
     nodeId,
     kind,

@@ -20,11 +20,12 @@ import { countFiles, examplesMax, pathOf } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";
 import { readScenario } from "./read-scenario.ts";
 
-/** A question, as the start of a sentence and as the scenario that it describes. */
+/** A what-if question from an administrator. */
 interface Question {
+  /** The beginning of the summary, such as "Without node-1". */
   readonly subject: string;
   readonly scenario: Scenario;
-  /** Why the command would be refused, if the question is about such a command. */
+  /** If the question is about a command that would be refused, the reason for the refusal. */
   readonly refusal?: string | undefined;
 }
 
@@ -63,7 +64,7 @@ async function ask(question: PredictRequest["question"], now: Scenario, read: Fl
   switch (question.case) {
     case "lostNodes": {
       const ids = [...new Set(question.value.nodeIds)];
-      if (ids.length === 0) throw new HoldfastError("invalidArgument", "Name at least one node.");
+      if (ids.length === 0) throw new HoldfastError("invalidArgument", "Specify at least one node.");
       const names = ids.map((nodeId) => nodeOf(now.nodes, nodeId).name);
       return { subject: `Without ${listWords(names)}`, scenario: withoutNodes(now, ids) };
     }
@@ -75,11 +76,11 @@ async function ask(question: PredictRequest["question"], now: Scenario, read: Fl
     case "command":
       return askCommand(question.value, now, read);
     default:
-      throw new HoldfastError("invalidArgument", "Ask about nodes, a zone, or a command.");
+      throw new HoldfastError("invalidArgument", "Specify the nodes, the zone or the command to simulate.");
   }
 }
 
-/** Runs the command's own decision without committing it, to find out whether it would be refused. */
+/** Runs the command's decision without committing its events, to find out whether the command would be refused. */
 async function askCommand(wire: FleetCommand, now: Scenario, read: FleetRead): Promise<Question> {
   const command = fleetFromWire(wire);
   const { tables, store, nowMs, term, writeCopiesMin, observer } = read;
@@ -104,23 +105,23 @@ function subjectOf(request: AdminCommand, nodes: readonly ReplicaNode[]): string
     case "drainNode":
       return `With ${name(request.value.nodeId)} drained`;
     case "activateNode":
-      return `With ${name(request.value.nodeId)} at work`;
+      return `With ${name(request.value.nodeId)} back in service`;
     case "startMaintenance":
-      return `While ${name(request.value.nodeId)} is away for maintenance`;
+      return `While ${name(request.value.nodeId)} is offline for maintenance`;
     case "failNode":
-      return `With ${name(request.value.nodeId)} declared dead`;
+      return `With ${name(request.value.nodeId)} marked as failed`;
     case "removeNode":
       return `With ${name(request.value.nodeId)} removed`;
     case "setReplication":
       return `With ${request.value.replication} replicas of every chunk`;
     case "issueJoinToken":
       return request.value.replacesNodeId === 0
-        ? "With a node more, until something moves to it"
-        : `With a new node of the same size in the place of ${name(request.value.replacesNodeId)}`;
+        ? "With an additional node, before any replicas move to it"
+        : `With ${name(request.value.replacesNodeId)} replaced by a new node of the same size`;
     case "startDrill":
-      return `While the drill goes on at ${name(request.value.nodeId)}`;
+      return `During the drill on ${name(request.value.nodeId)}`;
     default:
-      return "With this command carried out";
+      return "After this command";
   }
 }
 

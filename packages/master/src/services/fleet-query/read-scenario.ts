@@ -3,7 +3,7 @@ import { readReplicaNodes } from "../../controllers/replication/read-replicas.ts
 import { clusterTable } from "../../domain/kernel/state.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
-/** The cluster as it is now. */
+/** Returns the current state of the cluster, as the starting point for predictions. */
 export async function readScenario(read: FleetRead): Promise<Scenario> {
   const { copySets, tables, observer, preset, writeCopiesMin, copyBytesPerSecond } = read;
   const sets = await copySets.sets();

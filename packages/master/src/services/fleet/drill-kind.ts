@@ -8,6 +8,6 @@ const kinds = new Map([
 ]);
 
 /** Converts a drill's name in the log to `holdfast.fleet.v1.DrillKind`. */
-export function drillKindToWire(word: string): DrillKind {
-  return kinds.get(word) ?? DrillKind.UNSPECIFIED;
+export function drillKindToWire(name: string): DrillKind {
+  return kinds.get(name) ?? DrillKind.UNSPECIFIED;
 }

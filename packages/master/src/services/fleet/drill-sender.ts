@@ -23,7 +23,7 @@ export class DrillSender {
     this.#options = options;
   }
 
-  /** Call it after a report. Repeats commands that were lost. */
+  /** Compares the drills in a node's report with the log, and sends them again if a command was lost. */
   compare(reportedIds: readonly number[]): void {
     const tables = readerOf(this.#options.store);
     const wanted = this.#running(tables);
@@ -31,7 +31,7 @@ export class DrillSender {
     if (!isSame) this.#send(tables, wanted);
   }
 
-  /** Call it after a drill of the node began or ended, with the tables right after that. */
+  /** Sends the running drills. Call it with the current tables after a drill on this node has started or ended. */
   sendAll(tables: TableReader): void {
     this.#send(tables, this.#running(tables));
   }

@@ -33,7 +33,7 @@ function reportOf(nodeUuid: string, change: MessageInitShape<typeof HeartbeatReq
   });
 }
 
-/** A leader whose sessions read the given reports to the end. Returns the kinds of commands that were sent. */
+/** Creates a leader whose sessions process the given reports and return the kinds of commands that they sent. */
 async function leaderOf(): Promise<{
   master: TestMaster;
   read: (caller: PeerIdentity | undefined, reports: readonly HeartbeatRequest[]) => Promise<readonly string[]>;
@@ -83,7 +83,7 @@ describe("identity of a heartbeat stream", () => {
     const before = listAllNodes(master.tables);
     const moved = { address: "evil.example:8000", sequence: 2n };
     expect(await read(identityOf(second), [reportOf(first, moved)])).toEqual([
-      expect.stringMatching(/^refused: The certificate shown is that of node 2{32}, .* Nothing was changed\.$/),
+      expect.stringMatching(/^refused: The certificate belongs to node 2{32}, .* Nothing was changed\.$/),
     ]);
     expect(await read(identityOf(first), [reportOf(second, {})])).toEqual([expect.stringMatching(/^refused: /)]);
     expect(listAllNodes(master.tables)).toEqual(before);
@@ -96,7 +96,7 @@ describe("identity of a heartbeat stream", () => {
       const reports = [reportOf(first, { sequence: 3n }), reportOf(second, later)];
       expect(await read(caller, reports)).toEqual([
         "welcome",
-        expect.stringMatching(/^refused: This stream is that of node 1{32}, /),
+        expect.stringMatching(/^refused: This stream belongs to node 1{32}, /),
       ]);
       expect(listAllNodes(master.tables).map(({ nodeUuid, address }) => [nodeUuid, address])).toEqual([
         [first, "1.example:8000"],

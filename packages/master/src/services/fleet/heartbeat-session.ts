@@ -27,10 +27,11 @@ import type { Leadership } from "../../observed/leadership.ts";
 import { reportFromWire, type NodeReport } from "../../observed/node-report.ts";
 import { TrimSender } from "./trim-sender.ts";
 
-/** When more commands are waiting for a slow stream, new ones are dropped and sent again later. */
+/** The maximum number of queued commands for a slow stream. Additional commands are dropped and sent again later. */
 const waitingCommandsMax = 2000;
-/** Maximum number of remembered replicas whose chunk was not committed yet. */
+/** The maximum number of replicas to remember that were reported before their chunk was committed. */
 const earlyReplicasMax = 20_000;
+const ownReportsOnlyMessage = "A node may only send its own reports. Nothing was changed.";
 
 type NodeCommand = NonNullable<MessageInitShape<typeof HeartbeatResponseSchema>["order"]>;
 
@@ -69,8 +70,9 @@ interface Joined {
 }
 
 /**
- * A node's heartbeat stream at the leader: accepts the node, processes its reports in order, and sends it commands. Ends
- * when the node disconnects or is refused, when the node opens a new stream, or when this master stops leading.
+ * The leader's side of a node's heartbeat stream. The session accepts the node, processes its reports in order, and
+ * sends it commands. It ends when the node disconnects, is refused or opens a new stream, or when this master stops
+ * leading.
  */
 export class HeartbeatSession {
   readonly commands = new AsyncQueue<HeartbeatResponse>();
@@ -95,7 +97,7 @@ export class HeartbeatSession {
     return this.#joined?.nodeId;
   }
 
-  /** Processes the stream until it ends. Errors: `invalidArgument`, those of the store. */
+  /** Processes the node's reports until the stream ends. Errors: `invalidArgument`, and any error from the store. */
   async read(requests: AsyncIterable<HeartbeatRequest>): Promise<void> {
     for await (const request of requests) {
       const report = reportFromWire(request);
@@ -108,7 +110,7 @@ export class HeartbeatSession {
     }
   }
 
-  /** Ends the stream. With `redirect`, tells the node who leads now. */
+  /** Ends the stream. If the reason is `redirect`, first sends the node the address of the current leader. */
   end(reason: "redirect" | "closed"): void {
     if (reason === "redirect")
       this.#push({ case: "redirect", value: { leaderAddress: this.#options.leadership.leaderAddress() } });
@@ -121,31 +123,31 @@ export class HeartbeatSession {
   }
 
   /**
-   * Call it when a chunk was committed with a place on this node that is not confirmed yet. The node may have reported
-   * its replica earlier.
+   * Handles a committed chunk whose replica on this node is not confirmed yet. The node may have reported that replica
+   * before the commit.
    */
   onPlaced(chunkId: number): void {
     const replica = this.#early.get(chunkId);
     if (replica !== undefined) this.#joined?.replicas.note("held", replica);
   }
 
-  /** Call it when these replicas were not found on the node. Earlier reports about them are not valid any more. */
+  /** Handles replicas that were not found on the node, by discarding earlier reports that they exist. */
   onMissing(chunkIds: readonly number[]): void {
     for (const chunkId of chunkIds) this.#early.delete(chunkId);
     this.#joined?.replicas.forget(chunkIds);
   }
 
-  /** Call it when a trim command for this node was committed. */
+  /** Sends the node a trim command that has just been committed. */
   onTrimOrdered(chunkId: number, generation: number): void {
     this.#joined?.trims.send(chunkId, generation);
   }
 
-  /** Call it when a drill on this node began or ended. */
+  /** Sends the node its drills after one of them has started or ended. */
   onDrillChanged(tables: TableReader): void {
     this.#joined?.drills.sendAll(tables);
   }
 
-  /** Call it when the node was removed. */
+  /** Closes the stream because the node has been removed from the cluster. */
   onRemoved(tables: TableReader): void {
     const row = this.#joined === undefined ? undefined : tables.get(nodeTable, [this.#joined.nodeId]);
     if (row !== undefined) this.#refuse("precondition", `${explainRemoval(tables, row)} Its replicas are not needed.`);
@@ -162,14 +164,14 @@ export class HeartbeatSession {
     this.#push({ case: "refusedNodes", value: { nodeUuids: [...readRefusedNodes(tables).keys()] } });
   }
 
-  /** Sends a command, once. Returns false when the stream has ended or its queue is full. */
+  /** Queues a command without retrying it. Returns false if the stream has ended or its queue is full. */
   sendCommand(command: HeartbeatResponse): boolean {
     return this.commands.length < waitingCommandsMax && this.commands.push(command);
   }
 
   /**
-   * Returns whether this master may process the report, and otherwise redirects the node. A node that has seen a higher
-   * term knows a newer leader, or shows that the masters were rolled back.
+   * Returns whether this master may process the report, and redirects the node if not. If the node has seen a higher
+   * term, then either there is a newer leader or the masters' data has been rolled back.
    */
   #checkLeadership(report: NodeReport): boolean {
     const { leadership, store, rollbackGuard } = this.#options;
@@ -188,15 +190,15 @@ export class HeartbeatSession {
     const { name, address, nodeUuid } = introduction;
     const tables = readerOf(store);
     if (this.#caller !== undefined && this.#caller.id !== nodeUuid) {
-      const whose = `The certificate shown is that of ${describeIdentity(this.#caller)}, and the report is of node ${nodeUuid}.`;
-      return this.#refuse("denied", `${whose} A node speaks only for itself. Nothing was changed.`);
+      const mismatch = `The certificate belongs to ${describeIdentity(this.#caller)}, but the report is from node ${nodeUuid}.`;
+      return this.#refuse("denied", `${mismatch} ${ownReportsOnlyMessage}`);
     }
-    // Must be checked before anything is committed, so that a copy of a data folder can't change the node's address.
+    // Check this before committing anything, so that a copy of a node's data folder cannot change the node's address.
     const known = tables.get(nodeByUuidTable, [nodeUuid]);
     const committedAddress = known === undefined ? "" : (tables.get(nodeTable, [known.nodeId])?.address ?? "");
     const claimOf = (nodeId: number): StreamClaim => ({ nodeId, name, incarnation, address, committedAddress });
-    const doubt = known === undefined ? undefined : observer.doubtOf(claimOf(known.nodeId));
-    if (doubt !== undefined) return this.#refuse(doubt.kind, doubt.message);
+    const refusal = known === undefined ? undefined : observer.doubtOf(claimOf(known.nodeId));
+    if (refusal !== undefined) return this.#refuse(refusal.kind, refusal.message);
     if (!(await this.#introduce(report))) return undefined;
     const { nodeId } = must(tables.get(nodeByUuidTable, [nodeUuid]), "a node that was admitted is in the tables");
     const opened = observer.openStream(claimOf(nodeId));
@@ -243,8 +245,8 @@ export class HeartbeatSession {
   async #process(joined: Joined, report: NodeReport): Promise<boolean> {
     const { observer, logger } = this.#options;
     if (report.introduction.nodeUuid !== joined.nodeUuid) {
-      const whose = `This stream is that of node ${joined.nodeUuid}, and the report is of node ${report.introduction.nodeUuid}.`;
-      this.#refuse("denied", `${whose} A node speaks only for itself. Nothing was changed.`);
+      const mismatch = `This stream belongs to node ${joined.nodeUuid}, but the report is from node ${report.introduction.nodeUuid}.`;
+      this.#refuse("denied", `${mismatch} ${ownReportsOnlyMessage}`);
       return false;
     }
     const outcome = observer.accept(joined.nodeId, joined.streamNumber, report);
@@ -257,7 +259,7 @@ export class HeartbeatSession {
     joined.drills.compare(report.drillIds);
     if (!(await this.#introduce(report))) return false;
     for (const replica of report.added) this.#noteHeld(joined, "added", replica);
-    // These replicas may have been found damaged since they were written, so this does not clear the damage.
+    // These replicas may have been found damaged since they were written, so reporting them must not clear the damage.
     for (const replica of report.stillHeld) this.#noteHeld(joined, "listed", replica);
     for (const replica of report.corrupt) joined.replicas.note("corrupt", replica);
     for (const replica of report.trimmed) joined.replicas.note("trimmed", replica);
@@ -267,11 +269,11 @@ export class HeartbeatSession {
   }
 
   /**
-   * Runs in the background, so that reports don't wait: after an election the digests of a thousand nodes are loaded
-   * one after another.
+   * Compares the node's inventory in the background, so that its reports are not delayed. After an election, the leader
+   * may have to load the digests of a thousand nodes one after another.
    */
   #compare({ buckets }: Joined, digests: NodeReport["digests"]): void {
-    // The digests come again with every tenth report.
+    // Skipping a comparison is harmless, because the node sends its digests with every tenth report.
     if (this.#isComparing) return;
     this.#isComparing = true;
     buckets.compare(digests).then(
@@ -282,7 +284,7 @@ export class HeartbeatSession {
 
   #noteHeld(joined: Joined, kind: "added" | "listed", replica: HeldReplica): void {
     const row = readerOf(this.#options.store).get(chunkTable, [replica.chunkId]);
-    // If the damage is already known, the replica was written or verified after it.
+    // If the leader already knows of the damage, the node has rewritten or verified the replica since then.
     const isKnownDamaged = row?.corruptNodeIds.includes(joined.nodeId) === true;
     joined.replicas.note(kind === "added" && !isKnownDamaged ? "held" : kind, replica);
     if (row !== undefined) return;
@@ -294,13 +296,15 @@ export class HeartbeatSession {
     }
   }
 
-  /** Accepts the node, and commits new properties if there are any. Returns false when the node is refused. */
+  /**
+   * Admits the node, and commits any changes to its properties. Returns false if the node was refused or redirected.
+   */
   async #introduce({ introduction, joinCredential }: NodeReport): Promise<boolean> {
     const { store, submitter, joinGate } = this.#options;
     const proof = { ...joinGate(joinCredential), hasCertificate: this.#caller !== undefined };
-    // Most reports change nothing, which a trial on the applied tables shows without a round of Raft.
-    const known = decideIntroduction(readerOf(store), introduction, { proof, atMs: 0 });
-    if (known.ok && known.value.events.length === 0) return true;
+    // Most reports change nothing. A dry run on the applied tables detects that without a Raft round trip.
+    const dryRun = decideIntroduction(readerOf(store), introduction, { proof, atMs: 0 });
+    if (dryRun.ok && dryRun.value.events.length === 0) return true;
     const actor = `node:${readerOf(store).get(nodeByUuidTable, [introduction.nodeUuid])?.nodeId ?? 0}`;
     try {
       await submitter.submit({

@@ -4,7 +4,10 @@ import type { JoinProof } from "../../domain/cluster/nodes/decide-admission.ts";
 /** Checks the secret or token of a joining node. Only hashes are compared, in constant time. */
 export type JoinGate = (credential: string) => JoinProof;
 
-/** See `MasterConfig.joinSecret`: undefined admits every node, an empty secret only nodes with a join token. */
+/**
+ * Creates the gate for `MasterConfig.joinSecret`. If the secret is undefined, every node is admitted. If it is empty,
+ * nodes need a join token.
+ */
 export function createJoinGate(joinSecret: string | undefined): JoinGate {
   const secretSha256 = joinSecret === undefined || joinSecret === "" ? undefined : sha256(joinSecret);
   return (credential) => {

@@ -13,7 +13,7 @@ function ranked(world: ChunkWorld, changes: Readonly<Record<number, Partial<Obse
 const gray = { warning: { isGray: true, reason: "slow" } };
 const heldBack = { warning: { isGray: false, reason: "went down often" } };
 
-test("slow nodes come after busy ones, and before silent ones", () => {
+test("slow nodes rank after busy nodes, and before nodes that are not responding", () => {
   const world = new ChunkWorld();
   expect(ranked(world, { 1: gray, 2: { activeReadCount: 5000 }, 3: { liveness: "suspect" } })).toEqual([2, 1, 3]);
 });
@@ -23,7 +23,7 @@ test("a flapping node, which gets no new replicas, is used for reads as usual", 
   expect(ranked(world, { 1: heldBack, 2: { activeReadCount: 8 }, 3: { activeReadCount: 16 } })).toEqual([1, 2, 3]);
 });
 
-test("a node that was declared failed is included only when no other node has a replica", () => {
+test("a node that is marked as failed is included only if no other node has a replica", () => {
   const world = new ChunkWorld();
   world.fold({ kind: "nodeFailed", nodeId: 1, reason: "smoke" });
   expect(ranked(world)).not.toContain(1);

@@ -4,13 +4,13 @@ import { nodeTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import type { ObservedNode } from "../../domain/kernel/decision.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** Sorts the nodes with replicas of a chunk for a reader. */
+/** Sorts the nodes that have a replica of a chunk into the order in which a reader should try them. */
 export type PlaceRanker = (tables: TableReader, nodeIds: readonly number[]) => readonly ChunkPlace[];
 
 /**
- * Creates a ranker that sorts the nodes whose replicas count by liveness, then puts slow nodes last, then sorts by
- * load. Equally good nodes take turns, because loads are reported only once a second. If all nodes are down, they are
- * returned anyway, because a node may be wrongly considered dead.
+ * Creates a ranker that sorts nodes by liveness, then puts slow nodes last, then sorts by load. Nodes of equal rank
+ * take turns, because they report their load only once a second. Nodes whose replicas do not count are omitted unless
+ * there are no others, because a node may wrongly be considered offline.
  */
 export function createPlaceRanker(observedNodes: () => ReadonlyMap<number, ObservedNode>): PlaceRanker {
   let turn = 0;
@@ -33,9 +33,9 @@ export function createPlaceRanker(observedNodes: () => ReadonlyMap<number, Obser
   };
 }
 
-/** Smaller differences in the number of streams are ignored. */
+/** Loads are compared in steps of this many active reads and writes, so that small differences are ignored. */
 const loadStep = 4;
-/** Each criterion outweighs all later ones: liveness, then slowness, then load. A lower rank is better. */
+/** A lower rank is better. The values are spaced so that liveness outweighs slowness, and slowness outweighs load. */
 const livenessRanks = { live: 0, unknown: 10_000, suspect: 20_000, dead: 30_000 } as const;
 const grayRank = 5000;
 

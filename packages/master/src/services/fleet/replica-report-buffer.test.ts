@@ -55,7 +55,7 @@ function bufferOf(chunkCount: number): {
 }
 
 describe("ReplicaReportBuffer", () => {
-  test("when a replica is missing, earlier reports that it exists are dropped, but not that it is damaged", async () => {
+  test("a missing replica discards earlier reports that it exists, but keeps reports of damage", async () => {
     const { buffer, world, batches } = bufferOf(4);
     buffer.note("added", replica(1));
     buffer.note("held", replica(2));
@@ -70,7 +70,7 @@ describe("ReplicaReportBuffer", () => {
     expect(batches.at(-1)).toMatchObject([{ kind: "replicaLost", chunkIds: [1] }]);
   });
 
-  test("several reports become one commit after a delay; the last one about a replica counts, but listings never overwrite", async () => {
+  test("reports are committed together after a delay, and the last report about a replica wins unless it is a listing", async () => {
     const { buffer, world, batches } = bufferOf(4);
     for (const chunkId of [1, 2, 3, 4]) buffer.note("added", replica(chunkId));
     buffer.note("corrupt", replica(3));

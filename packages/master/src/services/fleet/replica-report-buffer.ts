@@ -8,13 +8,13 @@ import {
   type HeldReplica,
 } from "../../domain/cluster/chunks/decide-replicas.ts";
 
-/** Reports are collected for this time, so that many small ones become few events. */
+/** Reports are collected for this long, so that many small reports result in only a few events. */
 const flushDelayMs = 200;
 /** Delay before a failed commit is retried. */
 const retryDelayMs = 1000;
 /** Maximum number of replicas per commit. Each changes three rows. */
 export const flushReplicasMax = 256;
-/** Further reports are dropped. The next comparison of digests finds them again. */
+/** Reports beyond this limit are dropped. The next comparison of digests detects the same differences again. */
 const waitingReplicasMax = 100_000;
 
 export interface ReplicaReportBufferOptions {
@@ -25,14 +25,14 @@ export interface ReplicaReportBufferOptions {
 }
 
 /**
- * What was reported about a replica. `held` is `added` while no damage was known; unlike `added`, it never clears
- * damage that is reported before the commit.
+ * What a node reported about a replica. `held` means that the replica was added while no damage was known. Unlike
+ * `added`, it never clears damage that is reported before the commit.
  */
 type Kind = "added" | "held" | "corrupt" | "trimmed" | "listed" | "missing";
 
 /**
- * Collects a node's reports about replicas and commits them in batches. Of several reports about one replica the last one
- * counts.
+ * Collects a node's reports about its replicas and commits them in batches. If there are several reports about the same
+ * replica, the last report wins.
  */
 export class ReplicaReportBuffer {
   readonly #options: ReplicaReportBufferOptions;
@@ -40,14 +40,17 @@ export class ReplicaReportBuffer {
   #timer: Timer | undefined;
   #isCommitting = false;
   #isStopped = false;
-  /** Called once, after everything that is waiting now was committed. */
+  /** The callbacks to run once all waiting reports have been committed. */
   #afterFlush: (() => void)[] = [];
 
   constructor(options: ReplicaReportBufferOptions) {
     this.#options = options;
   }
 
-  /** Adds a report about a replica. A listing does not overwrite other reports, which are newer or more exact. */
+  /**
+   * Adds a report about a replica. The result of a listing never overwrites a waiting report, which is newer or more
+   * precise.
+   */
   note(kind: Kind, replica: HeldReplica): void {
     if (this.#isStopped || this.#waiting.size >= waitingReplicasMax) return;
     const present = this.#waiting.get(replica.chunkId);
@@ -64,13 +67,16 @@ export class ReplicaReportBuffer {
     }
   }
 
-  /** Calls back when all earlier reports are committed, immediately if there are none, and never after `stop`. */
+  /**
+   * Calls `callback` once all earlier reports have been committed, or immediately if none are waiting. `stop` discards
+   * pending callbacks.
+   */
   whenCommitted(callback: () => void): void {
     if (this.#waiting.size === 0 && !this.#isCommitting) callback();
     else this.#afterFlush.push(callback);
   }
 
-  /** Drops everything that is waiting. The node reports it again to the next leader. */
+  /** Discards all waiting reports. The node sends them again to the next leader. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -86,7 +92,10 @@ export class ReplicaReportBuffer {
     });
   }
 
-  /** Commits the next batch of reports, and retries it later if it is refused. It rejects only because of a bug. */
+  /**
+   * Commits the next batch of reports, and schedules a retry if the commit fails. The promise only rejects if there is
+   * a bug.
+   */
   async #flush(): Promise<void> {
     const taken = [...this.#waiting].slice(0, flushReplicasMax);
     for (const [chunkId] of taken) this.#waiting.delete(chunkId);

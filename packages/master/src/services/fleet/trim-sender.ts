@@ -4,7 +4,7 @@ import { OnDemandWork, untilWoken, type Clock, type KeyValueStore, type Timers }
 import { trimTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 
-/** Maximum number of commands per round. The others follow in later rounds. */
+/** The maximum number of commands per round. The remaining commands are sent in later rounds. */
 const commandsPerRoundMax = 1000;
 /** Commands that were not carried out are sent again at this interval. */
 const roundMs = 2000;
@@ -12,8 +12,8 @@ const roundMs = 2000;
 export interface TrimSenderOptions {
   readonly nodeId: number;
   /**
-   * The current term, which is sent with the commands because nodes refuse outdated leaders. The commands themselves may
-   * have been committed in earlier terms.
+   * The current term. It is sent with each command, because nodes refuse commands from outdated leaders. The commands
+   * themselves may have been committed in earlier terms.
    */
   readonly term: number;
   readonly store: KeyValueStore;
@@ -35,7 +35,7 @@ export class TrimSender {
     this.#rounds = new OnDemandWork({ ...options, intervalMs: roundMs }, () => this.#sendAll());
   }
 
-  /** Sends the open commands. */
+  /** Starts sending the commands that the node has not carried out yet. */
   start(): void {
     this.#rounds.start();
   }
@@ -50,7 +50,9 @@ export class TrimSender {
     this.#send(chunkId, generation);
   }
 
-  /** Returns when the next round is due. */
+  /**
+   * Sends one round of commands. Returns `untilWoken` if there are none, and otherwise 0 so that another round follows.
+   */
   async #sendAll(): Promise<number> {
     const { store, nodeId, onFailed } = this.#options;
     const range = { prefix: [nodeId], limit: commandsPerRoundMax } as const;

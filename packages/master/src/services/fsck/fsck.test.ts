@@ -83,7 +83,7 @@ it("lists every unreadable version once, in short pages, also for a chunk with m
   expect(pauseCount).toBeGreaterThan(1);
 });
 
-it("gives up only what is named and unreadable, and a file keeps its readable versions", () => {
+it("deletes only the requested versions that are unreadable, and keeps a file's readable versions", () => {
   const { world, userId, rootId, save, lose, giveUp, sizesOf } = cluster();
   const folderId = world.folder(userId, rootId, "folder");
   const [gone, fine, unnamed] = [save("gone", 5, folderId), save("fine", 6), save("unnamed", 7)];
@@ -104,7 +104,7 @@ it("a file that falls back to an older version is not shown as changed by its ow
   expect(files.map(({ entry }) => entry?.name)).toEqual(["later", "saved"]);
 });
 
-it("gives up what is on nodes that are away only when told to, and cancels such an upload", () => {
+it("deletes data that may be on offline nodes only on request, and cancels an affected upload", () => {
   const { world, userId, rootId, save, giveUp } = cluster();
   const { versionId } = save("file", 5);
   const uploadId = "a".repeat(32);
@@ -133,7 +133,7 @@ it("gives up what is on nodes that are away only when told to, and cancels such 
   expect(world.tables.get(uploadTable, [uploadId])).toBeUndefined();
 });
 
-it("frees no chunk that a file or an upload in flight has, or whose id the log never issued", () => {
+it("never frees a chunk that a file or a running upload uses, or whose id the log never issued", () => {
   const { world, save } = cluster();
   const { chunkIds } = save("file", 5);
   world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }]);
@@ -156,13 +156,13 @@ it("keeps orphans while a file may still be recovered from them", () => {
   expect(why({})).toBe("");
   expect(why({ checkingNodeNames: ["node-1"] })).toContain("still checking node-1");
   expect(why({ hasUnreadableChunks: true })).toContain("can't be read");
-  expect(why({ knownVersionId: 69 })).toContain("attic knows files that the restore lacks");
-  expect(why({ machines: [{ ...machine, earlierLabelsVersionId: undefined }] })).toContain("has not said yet");
+  expect(why({ knownVersionId: 69 })).toContain("attic has records of files that were not restored");
+  expect(why({ machines: [{ ...machine, earlierLabelsVersionId: undefined }] })).toContain("has not yet reported");
   const away = { machines: [{ ...machine, isAway: true, earlierLabelsVersionId: undefined }] };
-  expect([why(away, false), why(away, true)]).toEqual([expect.stringContaining("--include-away"), ""]);
+  expect([why(away, false), why(away, true)]).toEqual([expect.stringContaining("--include-offline"), ""]);
 });
 
-it("names a file below a delete marker by its key, as an older version", async () => {
+it("lists a file that is hidden by a delete marker under its key, as an older version", async () => {
   const { world, userId, rootId, save, lose } = cluster();
   const bucket = { userId, bucket: "data" };
   const bucketId = world.folder(userId, rootId, "data");

@@ -25,12 +25,12 @@ import { requestInteger } from "../../domain/kernel/request.ts";
 import { userName } from "../../domain/kernel/users.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 
-/** A page ends at the first item boundary at which it has read this many rows, or holds this many items. */
+/** A page ends after the item with which it reaches either limit: the number of rows read, or the number of items. */
 const pageRowsMax = 5000;
 const pageItemsMax = 500;
-/** After this many rows, the leader's other work gets a turn. */
+/** After reading this many rows, the listing pauses so that the leader's other work can run. */
 const sliceRowsMax = 200;
-/** Stands for the holder of a chunk that no version holds. No version has this id. */
+/** The placeholder for the holder of a chunk that belongs to no version. No real version has this id. */
 const noVersionId = 0;
 
 export interface UnreadableSource {
@@ -40,13 +40,17 @@ export interface UnreadableSource {
   readonly pause: () => Promise<void>;
 }
 
-/** A page of `FsckService.ListUnreadable`. It reads only what is unreadable, so it is free in a healthy cluster. */
+/**
+ * Returns a page of `FsckService.ListUnreadable`. It only reads rows about unreadable chunks, so it costs nothing in a
+ * healthy cluster.
+ */
 export async function listUnreadable(
   source: UnreadableSource,
   cursor: UnreadableCursor | undefined,
 ): Promise<ListUnreadableResponse> {
   const tables = readerOf(source.store);
   const page = create(ListUnreadableResponseSchema);
+  // For each version seen so far, the id of its first unreadable chunk.
   const firstUnreadable = new Map<number, number | undefined>();
   let rowCount = 0;
   for await (const { copySet, chunkId, holderOffset, versionId } of holdersAfter(source, cursor)) {
@@ -65,7 +69,7 @@ export async function listUnreadable(
   return page;
 }
 
-/** Yields each holder of each chunk in the sets, from the cursor on. */
+/** Yields each holder of each chunk in the copy sets, starting at the cursor. */
 async function* holdersAfter({ store, setKeys }: UnreadableSource, cursor: UnreadableCursor | undefined) {
   const firstChunkId = requestInteger(cursor?.chunkId ?? 0n, "chunk_id");
   for (const copySet of setKeys.filter((key) => key >= (cursor?.copySet ?? "")).toSorted()) {
@@ -73,7 +77,7 @@ async function* holdersAfter({ store, setKeys }: UnreadableSource, cursor: Unrea
     const range = { prefix: [copySet, bucketOf(startId), startId], through: [copySet] } as const;
     for await (const [[, , chunkId]] of tableRange(store, copySetChunkTable, range)) {
       const offset = chunkId === startId ? (cursor?.holderOffset ?? 0) : 0;
-      // The limit is more than a page can take, so that a page never ends because of it.
+      // The limit exceeds the size of a page, so that it never cuts a page short.
       const versionIds = holdersFrom(readerOf(store), chunkId, { offset, limit: pageRowsMax + 1 });
       for (const [position, versionId] of (versionIds.length > 0 ? versionIds : [noVersionId]).entries())
         yield { copySet, chunkId, holderOffset: offset + position, versionId };
@@ -81,7 +85,10 @@ async function* holdersAfter({ store, setKeys }: UnreadableSource, cursor: Unrea
   }
 }
 
-/** A version is listed with the first of its chunks that can't be read, and so only once. Yields for each row that it reads. */
+/**
+ * Describes a version if `chunkId` is its first unreadable chunk, so that each version is listed only once. Otherwise
+ * returns an empty list. The generator yields once for each row that it reads.
+ */
 function* describeVersion(
   tables: TableReader,
   { versionId, chunkId }: { readonly versionId: number; readonly chunkId: number },
@@ -115,7 +122,9 @@ function* describeVersion(
   ];
 }
 
-/** Describes the upload that holds a chunk, or returns nothing if there is none or it was cancelled. */
+/**
+ * Describes the upload that holds a chunk. Returns an empty list if there is no such upload or it has been cancelled.
+ */
 function describeUpload(tables: TableReader, chunkId: number): readonly UnreadableUpload[] {
   const row = tables.get(chunkTable, [chunkId]);
   const upload = row?.holderUploadId ? tables.get(uploadTable, [row.holderUploadId]) : undefined;

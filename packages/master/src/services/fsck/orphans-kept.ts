@@ -1,6 +1,6 @@
 import { listWords } from "@holdfast/base";
 
-/** What decides whether a file may still need the chunks that nothing holds. */
+/** The facts that determine whether a file might still need the orphaned chunks. */
 export interface OrphansView {
   readonly checkingNodeNames: readonly string[];
   readonly hasUnreadableChunks: boolean;
@@ -16,27 +16,27 @@ export interface OrphansView {
 }
 
 /**
- * Returns why orphans must not be freed now and what to do about it. As in the status message, the text is empty if
- * they may be freed. With `includeAway`, offline machines and nodes are treated as lost.
+ * Explains why orphans must not be freed now, and what to do about it. Returns an empty string if they may be freed, as
+ * `GetFsckStatusResponse.orphans_kept_reason` does. With `includeAway`, offline machines and nodes are treated as lost.
  */
 export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): string {
   if (view.checkingNodeNames.length > 0) return stillChecking(view.checkingNodeNames);
   if (view.hasUnreadableChunks)
-    return "Some files can't be read, and their content may be among these chunks. Give up those files first.";
+    return "Some files can't be read, and these chunks may contain their data. Delete the unreadable files first.";
   const away = [...view.machines.filter(({ isAway }) => isAway).map(({ name }) => name), ...view.awayNodeNames];
   if (away.length > 0 && !includeAway)
-    return `What is away may know the files of these chunks: ${listWords([...new Set(away)])}. Bring it back, or add --include-away if it is lost permanently.`;
+    return `These chunks may belong to files that only an offline machine or node has a record of: ${listWords([...new Set(away)])}. Bring it back online, or add --include-offline if it is permanently lost.`;
   for (const { name, isAway, earlierLabelsVersionId } of view.machines) {
     if (isAway) continue;
     if (earlierLabelsVersionId === undefined)
-      return `${name} has not said yet which files it knew before the restore. Try again in a moment.`;
+      return `${name} has not yet reported which files it had recorded before the restore. Try again in a moment.`;
     if (earlierLabelsVersionId > view.knownVersionId)
-      return `${name} knows files that the restore lacks. Restore again with its node-1/labels-before-TIME, or delete these folders there to do without them (docs/administration/recover-from-a-failure.md).`;
+      return `${name} has records of files that were not restored. To recover them, restore again using the node-1/labels-before-TIME folders on that machine. If you do not need the files, delete those folders. See /help/administration/recover-from-a-failure in the web app.`;
   }
   return "";
 }
 
-/** The refusal while nodes are being compared or searched. */
+/** Returns the message for a request that must wait until the leader has compared or searched these nodes. */
 export function stillChecking(nodeNames: readonly string[]): string {
   return `The leader is still checking ${listWords(nodeNames)}. Try again in a moment.`;
 }

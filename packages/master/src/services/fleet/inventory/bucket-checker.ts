@@ -7,7 +7,7 @@ import { readerOf } from "../../../domain/store/tables.ts";
 import { tableRange } from "../../../application/table-range.ts";
 import { bucketRuns, planBucketChecks, reconcileBucket, stateAfterListing, type BucketState } from "./plan.ts";
 
-/** Maximum number of buckets requested at once. */
+/** The maximum number of buckets in one request to a node. */
 const listedBucketsMax = 16;
 
 export interface BucketCheckerOptions {
@@ -20,30 +20,38 @@ export interface BucketCheckerOptions {
   readonly requestListing: (buckets: readonly number[]) => void;
   /** Called after each comparison, once every bucket has matched at least once. */
   readonly onMatched: () => void;
-  /** Receives the differences that a listing showed. Must call back when they are committed. */
+  /** Receives the differences that a listing revealed, and must call `whenCommitted` once they have been committed. */
   readonly note: (
     found: { readonly unexpected: readonly HeldReplica[]; readonly missingChunkIds: readonly number[] },
     whenCommitted: () => void,
   ) => void;
 }
 
-/** Compares a node's inventory with the expected one, bucket by bucket, for one stream. */
+/**
+ * Compares a node's inventory with the replicas that the log expects it to have, bucket by bucket. Each stream has its
+ * own checker.
+ */
 export class BucketChecker {
   readonly #options: BucketCheckerOptions;
   #states: ReadonlyMap<number, BucketState> = new Map();
   /** Buckets that differ and were not requested yet. */
   readonly #waiting = new Set<number>();
-  /** Requested buckets, with the replicas that were expected before the request. */
+  /** The buckets that have been requested, each with the replicas that were expected at the time of the request. */
   readonly #asked = new Map<number, ReadonlyMap<number, CopySetChunkRow>>();
   #isAsking = false;
-  /** Buckets whose digest has never been the expected one; undefined before the first digests. */
+  /**
+   * The buckets whose digest has not yet matched the expected digest. Undefined until the node sends its first digests.
+   */
   #unmatched: readonly number[] | undefined;
 
   constructor(options: BucketCheckerOptions) {
     this.#options = options;
   }
 
-  /** Compares the digests of a report: those of all buckets, in order. */
+  /**
+   * Compares the digests in a report with the expected digests. `nodeDigests` has one element for each bucket, in
+   * order.
+   */
   async compare(nodeDigests: readonly number[]): Promise<void> {
     const { nodeId, digests } = this.#options;
     await digests.ready(nodeId);
@@ -62,7 +70,7 @@ export class BucketChecker {
     await this.#askNext();
   }
 
-  /** Compares a listed bucket. Ignores it if this stream did not request it. */
+  /** Processes the node's listing of a bucket. Ignores the listing if this stream did not request it. */
   async take(bucket: number, replicas: readonly HeldReplica[]): Promise<void> {
     const expected = this.#asked.get(bucket);
     if (expected === undefined) return;
@@ -74,7 +82,7 @@ export class BucketChecker {
     await this.#askNext();
   }
 
-  /** Requests the next buckets when all requested ones have arrived. */
+  /** Requests the next buckets, unless a requested listing is still outstanding. */
   async #askNext(): Promise<void> {
     if (this.#isAsking || this.#asked.size > 0 || this.#waiting.size === 0) return;
     this.#isAsking = true;

@@ -15,7 +15,7 @@ const compare = (
 ): { bucket: number; nodeDigest: number; expectedDigest: number }[] => [{ bucket: 3, nodeDigest, expectedDigest }];
 
 describe("planBucketChecks", () => {
-  test("a bucket whose first digest differs is listed at once", () => {
+  test("a bucket whose first digest differs is listed immediately", () => {
     expect(planBucketChecks(none, compare(5, 5)).toList).toEqual([]);
     expect(planBucketChecks(none, compare(5, 6)).toList).toEqual([3]);
   });
@@ -28,7 +28,7 @@ describe("planBucketChecks", () => {
     expect(planBucketChecks(differing, compare(6, 5)).states.get(3)).toMatchObject({ unsettledCount: 2 });
   });
 
-  test("a difference during writes is checked when it stops changing, or after some time", () => {
+  test("a bucket that differs during writes is listed when it stops changing, or after several comparisons", () => {
     let states = planBucketChecks(none, compare(1, 1)).states;
     for (let step = 2; step <= 6; step++) {
       const plan = planBucketChecks(states, compare(step + 1, step));
@@ -40,7 +40,7 @@ describe("planBucketChecks", () => {
     expect(planBucketChecks(states, compare(7, 7)).toList).toEqual([]);
   });
 
-  test("extra replicas that are left alone cause no further listing until something changes", () => {
+  test("ignored extra replicas cause no additional listing until something changes", () => {
     const expectedDigest = replicaDigest(replica(1));
     const nodeDigest = addDigests(expectedDigest, replicaDigest(replica(257)));
     const states = new Map([

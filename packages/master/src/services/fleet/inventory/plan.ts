@@ -1,17 +1,19 @@
 import type { HeldReplica } from "../../../domain/cluster/chunks/decide-replicas.ts";
 import { addDigests, replicaDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
 
-/** The state of a bucket at its last digest. */
+/** The state of a bucket when its digest was last compared. */
 export interface BucketState {
   readonly nodeDigest: number;
   readonly expectedDigest: number;
-  /** Digest of additional replicas on the node that are left alone: uncommitted writes, unknown and damaged replicas. */
+  /**
+   * The digest of additional replicas on the node that the leader ignores: uncommitted, unknown and damaged replicas.
+   */
   readonly extraDigest: number;
-  /** Number of consecutive digests that differed while one side was changing. */
+  /** The number of consecutive comparisons in which the digests differed. */
   readonly unsettledCount: number;
 }
 
-/** The digest of a bucket as the node reported it, and the expected one. */
+/** A bucket's digest as the node reported it, and the digest that the leader expects. */
 export interface BucketComparison {
   readonly bucket: number;
   readonly nodeDigest: number;
@@ -22,15 +24,16 @@ export interface BucketComparison {
 const unsettledCountMax = 6;
 
 /**
- * Decides which buckets to list, and returns their next states. A differing bucket is listed at the first digest of a
- * stream, when neither side has changed since the last digest, or when it has differed for long. While files are
- * written, buckets differ for a moment all the time, and listing them all would be wasteful.
+ * Decides which buckets the node must list, and returns the new state of each bucket. A bucket with a differing digest
+ * is listed in three cases: at the first comparison of a stream, when neither digest has changed since the previous
+ * comparison, or after `unsettledCountMax` differences in a row. Listing every difference would be wasteful, because
+ * buckets constantly differ for a moment while files are being written.
  */
 export function planBucketChecks(
   states: ReadonlyMap<number, BucketState>,
   comparisons: readonly BucketComparison[],
 ): { readonly toList: readonly number[]; readonly states: ReadonlyMap<number, BucketState> } {
-  // Most buckets are unchanged in most reports, so the map is copied only when needed: there are a thousand nodes.
+  // The map is only copied when a bucket has changed. Most reports change nothing, and there may be a thousand nodes.
   let next: Map<number, BucketState> | undefined;
   const toList: number[] = [];
   for (const { bucket, nodeDigest, expectedDigest } of comparisons) {
@@ -49,8 +52,9 @@ export function planBucketChecks(
 }
 
 /**
- * The state of a bucket after its listing was processed. Listed replicas that still don't count are left alone from now
- * on. An expected replica that was not listed is not compensated, so the bucket will be listed again.
+ * Returns the state of a bucket after its listing has been processed. Listed replicas that still do not count are
+ * ignored from now on. If an expected replica was not listed, the digests still differ, so the bucket will be listed
+ * again.
  */
 export function stateAfterListing(
   listed: readonly HeldReplica[],
@@ -68,9 +72,9 @@ export function stateAfterListing(
 }
 
 /**
- * Compares a listing with the replicas that were expected before the node was asked. Expected replicas that are not listed,
- * or have another length or generation, are missing. Unexpected replicas are returned as they are; the decision checks
- * whether their chunks exist.
+ * Compares a listing with the replicas that were expected when it was requested. An expected replica is missing if it
+ * is not listed, or is listed with a different length or generation. Unexpected replicas are returned unchecked,
+ * because `decideReplicaReport` checks whether their chunks exist.
  */
 export function reconcileBucket(
   expected: ReadonlyMap<number, { readonly generation: number; readonly lengthBytes: number }>,
@@ -88,10 +92,13 @@ export function reconcileBucket(
   return { unexpected, missingChunkIds };
 }
 
-/** Buckets this close to each other are read with one range, because a range costs more than the few chunks between. */
+/**
+ * Buckets that are this close together are read in one range scan, because a second scan costs more than reading the
+ * few chunks between them.
+ */
 const bucketGapMax = 16;
 
-/** Ranges that contain all of these buckets, in ascending order. */
+/** Returns ranges that together contain all of the given buckets, in ascending order. */
 export function bucketRuns(buckets: readonly number[]): readonly { readonly first: number; readonly last: number }[] {
   const runs: { readonly first: number; last: number }[] = [];
   for (const bucket of buckets.toSorted((left, right) => left - right)) {
