@@ -2,7 +2,7 @@
 // @generated from file holdfast/chunk/v1/chunk.proto (package holdfast.chunk.v1, syntax proto3)
 /* eslint-disable */
 
-// The services of a chunkserver, for gateways and other chunkservers.
+// The services that a chunkserver provides to gateways, masters and other chunkservers.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -56,7 +56,7 @@ export const WriteChunkRequestSchema: GenMessage<WriteChunkRequest> = /*@__PURE_
  */
 export type WriteHeader = Message<"holdfast.chunk.v1.WriteHeader"> & {
   /**
-   * The writer's cluster. A node of another cluster refuses.
+   * The id of the writer's cluster. A node of a different cluster refuses the write.
    *
    * @generated from field: string cluster_id = 1;
    */
@@ -80,23 +80,24 @@ export type WriteHeader = Message<"holdfast.chunk.v1.WriteHeader"> & {
   lengthBytes: number;
 
   /**
-   * The nodes that also get a replica, in forwarding order. Each node removes itself.
+   * The other nodes that get a replica, in forwarding order. Each node removes itself from the list before forwarding.
    *
    * @generated from field: repeated holdfast.chunk.v1.ForwardTarget forward = 5;
    */
   forward: ForwardTarget[];
 
   /**
-   * Only for a pack that replaces a larger one on the same nodes: how many replicas are written. Such a write may use
-   * the node's reserve (ADR 35).
+   * The number of replicas being written. Set only for a pack that replaces a larger pack on the same nodes. Such a
+   * write may use the node's reserved disk space (ADR 35).
    *
    * @generated from field: uint32 reserve_replica_count = 260;
    */
   reserveReplicaCount: number;
 
   /**
-   * The trailer's SHA-256 was computed from the very memory that the sender puts into the data frames. A node in the
-   * sender's process does not compute it again. Every other node ignores this, and does not pass it on.
+   * Whether the sender computed the trailer's SHA-256 from the same memory that it puts into the data frames. If so, a
+   * node in the sender's process does not compute the hash again. All other nodes ignore this field and do not forward
+   * it.
    *
    * @generated from field: bool is_hashed_by_sender = 261;
    */
@@ -141,7 +142,8 @@ export const ForwardTargetSchema: GenMessage<ForwardTarget> = /*@__PURE__*/
  */
 export type WriteTrailer = Message<"holdfast.chunk.v1.WriteTrailer"> & {
   /**
-   * SHA-256 of the data. Every node that got the data over a network compares it before it acknowledges.
+   * The SHA-256 of the data. Every node that received the data over a network verifies it before acknowledging the
+   * write.
    *
    * @generated from field: bytes sha256 = 1;
    */
@@ -156,7 +158,7 @@ export const WriteTrailerSchema: GenMessage<WriteTrailer> = /*@__PURE__*/
   messageDesc(file_holdfast_chunk_v1_chunk, 3);
 
 /**
- * The acknowledgement of one node. The first node also forwards those of the nodes after it.
+ * One node's acknowledgement. The first node also forwards the acknowledgements of the nodes after it.
  *
  * @generated from message holdfast.chunk.v1.WriteChunkResponse
  */
@@ -167,14 +169,14 @@ export type WriteChunkResponse = Message<"holdfast.chunk.v1.WriteChunkResponse">
   nodeId: number;
 
   /**
-   * The data is verified and durable: its file is synced, and so is a name under which a restart finds it.
+   * Whether the data is verified and durable: both the file and its directory entry have been synced to disk.
    *
    * @generated from field: bool is_durable = 2;
    */
   isDurable: boolean;
 
   /**
-   * The error when it is not durable: a number of holdfast.errors.v1.ErrorKind.
+   * If the data is not durable, the error as a holdfast.errors.v1.ErrorKind number.
    *
    * @generated from field: uint32 error_kind = 3;
    */
@@ -186,7 +188,7 @@ export type WriteChunkResponse = Message<"holdfast.chunk.v1.WriteChunkResponse">
   errorMessage: string;
 
   /**
-   * CRC-32 of the data, when it is durable.
+   * The CRC-32 of the data. Set only if the data is durable.
    *
    * @generated from field: optional fixed32 crc32 = 5;
    */
@@ -227,21 +229,21 @@ export type ReadChunkRequest = Message<"holdfast.chunk.v1.ReadChunkRequest"> & {
   offsetBytes: number;
 
   /**
-   * 0 = to the end.
+   * The number of bytes to read; 0 reads to the end of the chunk.
    *
    * @generated from field: uint32 length_bytes = 5;
    */
   lengthBytes: number;
 
   /**
-   * The read is for a replica on another node. It may be delayed in favour of other reads and writes.
+   * Whether the data is being copied to another node. Such a read may be delayed in favour of other reads and writes.
    *
    * @generated from field: bool is_background = 6;
    */
   isBackground: boolean;
 
   /**
-   * Read the node's damaged replica, as far as it goes. The node verifies nothing, so the reader must.
+   * Reads as much as possible of the node's damaged replica. The node does not verify the data, so the reader must.
    *
    * @generated from field: bool is_from_quarantine = 7;
    */
@@ -313,7 +315,7 @@ export const LocateChunkRequestSchema: GenMessage<LocateChunkRequest> = /*@__PUR
  */
 export type LocateChunkResponse = Message<"holdfast.chunk.v1.LocateChunkResponse"> & {
   /**
-   * Absolute, as the node sees it.
+   * The absolute path, as the node sees it.
    *
    * @generated from field: string path = 1;
    */
@@ -354,14 +356,14 @@ export type ReadExtentRequest = Message<"holdfast.chunk.v1.ReadExtentRequest"> &
   offsetBytes: number;
 
   /**
-   * 1 byte to 1 MiB.
+   * The number of bytes to read, from 1 byte to 1 MiB.
    *
    * @generated from field: uint32 length_bytes = 5;
    */
   lengthBytes: number;
 
   /**
-   * Ignored. Gateways of version 0.1.0 reported here what they had read from open packs.
+   * Ignored. Gateways of version 0.1.0 used it to report how many bytes they had read directly from open packs.
    *
    * @generated from field: uint32 local_read_bytes = 6;
    */
@@ -380,7 +382,7 @@ export const ReadExtentRequestSchema: GenMessage<ReadExtentRequest> = /*@__PURE_
  */
 export type ReadExtentResponse = Message<"holdfast.chunk.v1.ReadExtentResponse"> & {
   /**
-   * Less than was asked for if the file is damaged.
+   * Shorter than requested if the chunk file is damaged.
    *
    * @generated from field: bytes data = 1;
    */
@@ -428,7 +430,7 @@ export const StatChunkRequestSchema: GenMessage<StatChunkRequest> = /*@__PURE__*
  */
 export type StatChunkResponse = Message<"holdfast.chunk.v1.StatChunkResponse"> & {
   /**
-   * The node has a complete file of this chunk.
+   * Whether the node has a complete replica of the chunk.
    *
    * @generated from field: bool is_present = 1;
    */
@@ -473,7 +475,7 @@ export type GetVerificationRequest = Message<"holdfast.chunk.v1.GetVerificationR
   clusterId: string;
 
   /**
-   * Chunks that the node has confirmed. Empty = all that it has.
+   * The chunks to check, which the node must have confirmed. If empty, all chunks on the node are checked.
    *
    * @generated from field: repeated uint64 chunk_ids = 2;
    */
@@ -492,7 +494,7 @@ export const GetVerificationRequestSchema: GenMessage<GetVerificationRequest> = 
  */
 export type GetVerificationResponse = Message<"holdfast.chunk.v1.GetVerificationResponse"> & {
   /**
-   * Each of the replicas was compared with its checksums at most this long ago. Absent = unknown.
+   * The longest time since any of the replicas was verified against its checksums. Absent if unknown.
    *
    * @generated from field: optional uint64 age_ms = 1;
    */
@@ -557,7 +559,7 @@ export type GetNodeStatusResponse = Message<"holdfast.chunk.v1.GetNodeStatusResp
   usedBytes: bigint;
 
   /**
-   * Space that chunk files may use.
+   * The space that chunk files may use.
    *
    * @generated from field: uint64 capacity_bytes = 6;
    */
@@ -766,14 +768,14 @@ export const ReadPackIndexRequestSchema: GenMessage<ReadPackIndexRequest> = /*@_
  */
 export type ReadPackIndexResponse = Message<"holdfast.chunk.v1.ReadPackIndexResponse"> & {
   /**
-   * Empty if the node has no intact replica, or the chunk has no index.
+   * Empty if the node has no intact replica, or if the chunk has no index.
    *
    * @generated from field: repeated holdfast.chunk.v1.IndexedExtent extents = 1;
    */
   extents: IndexedExtent[];
 
   /**
-   * Of the whole chunk.
+   * The SHA-256 of the whole chunk.
    *
    * @generated from field: bytes sha256 = 2;
    */
@@ -792,7 +794,7 @@ export const ReadPackIndexResponseSchema: GenMessage<ReadPackIndexResponse> = /*
  */
 export type IndexedExtent = Message<"holdfast.chunk.v1.IndexedExtent"> & {
   /**
-   * The oldest version that had these bytes.
+   * The oldest version that contained these bytes.
    *
    * @generated from field: uint64 version_id = 1;
    */
@@ -809,7 +811,8 @@ export type IndexedExtent = Message<"holdfast.chunk.v1.IndexedExtent"> & {
   lengthBytes: number;
 
   /**
-   * Computed by the node from the bytes, because anybody can upload a file that looks like a pack.
+   * The node computes this hash from the bytes instead of trusting the index, because anybody can upload a file that
+   * looks like a pack.
    *
    * @generated from field: bytes sha256 = 4;
    */
@@ -824,15 +827,15 @@ export const IndexedExtentSchema: GenMessage<IndexedExtent> = /*@__PURE__*/
   messageDesc(file_holdfast_chunk_v1_chunk, 26);
 
 /**
- * Transfers the data of chunks.
+ * Reads and writes chunk data.
  *
  * @generated from service holdfast.chunk.v1.ChunkDataService
  */
 export const ChunkDataService: GenService<{
   /**
-   * Writes one chunk: a header, data frames, and a trailer. The receiver forwards the data to the next nodes while it
-   * writes. Idempotent by (chunk id, generation): the same data again is acknowledged, other data is refused. Errors:
-   * invalidArgument, checksumMismatch, wrongCluster, noSpace, diskFailed, tooBusy.
+   * Writes one chunk as a header, data frames and a trailer. The receiver forwards the data to the next nodes while it
+   * writes. The call is idempotent for a chunk id and generation: the node acknowledges the same data again, and
+   * refuses different data. Errors: invalidArgument, checksumMismatch, wrongCluster, noSpace, diskFailed, tooBusy.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkDataService.WriteChunk
    */
@@ -856,13 +859,13 @@ export const ChunkDataService: GenService<{
   serviceDesc(file_holdfast_chunk_v1_chunk, 0);
 
 /**
- * Queries without data transfer.
+ * Queries that transfer no chunk data.
  *
  * @generated from service holdfast.chunk.v1.ChunkControlService
  */
 export const ChunkControlService: GenService<{
   /**
-   * Whether the node has a chunk, and its properties.
+   * Returns whether the node has a chunk, and the chunk's length and checksums.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkControlService.StatChunk
    */
@@ -883,15 +886,15 @@ export const ChunkControlService: GenService<{
   serviceDesc(file_holdfast_chunk_v1_chunk, 1);
 
 /**
- * For a gateway, which compares what it reads with the checksums in the log. The node verifies nothing here. If the
- * bytes differ, the gateway calls ReadChunk, so that the node finds the damage.
+ * Fast reads for gateways. The node does not verify the data, because the gateway compares it with the checksums in the
+ * log. If they do not match, the gateway calls ReadChunk so that the node detects the damage.
  *
  * @generated from service holdfast.chunk.v1.ChunkFileService
  */
 export const ChunkFileService: GenService<{
   /**
-   * Names the file of a replica, for a gateway on the node's machine. The chunk's data is at the start of the file.
-   * Counts as a read of the whole replica. Errors: those of ReadChunk.
+   * Returns the path of a replica's file, for a gateway on the same machine. The chunk's data is at the start of the
+   * file. The call counts as a read of the whole replica. Errors: the same as for ReadChunk.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkFileService.LocateChunk
    */
@@ -901,7 +904,7 @@ export const ChunkFileService: GenService<{
     output: typeof LocateChunkResponseSchema;
   },
   /**
-   * Reads a small file in one piece. Errors: those of ReadChunk.
+   * Reads a small file in a single message. Errors: the same as for ReadChunk.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkFileService.ReadExtent
    */
@@ -914,13 +917,13 @@ export const ChunkFileService: GenService<{
   serviceDesc(file_holdfast_chunk_v1_chunk, 2);
 
 /**
- * For a gateway that tells the owner of a file how safe it is.
+ * Lets a gateway show a file's owner when the file's replicas were last verified.
  *
  * @generated from service holdfast.chunk.v1.ChunkScrubService
  */
 export const ChunkScrubService: GenService<{
   /**
-   * Says how long ago replicas were verified. Answers from memory. Errors: wrongCluster.
+   * Returns how long ago the replicas were verified. The node does not read its disks for this. Errors: wrongCluster.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkScrubService.GetVerification
    */
@@ -933,7 +936,7 @@ export const ChunkScrubService: GenService<{
   serviceDesc(file_holdfast_chunk_v1_chunk, 3);
 
 /**
- * For the leading master, when files lack chunks, and for `holdfast admin fsck` (ADR 34).
+ * Lets the leader search for missing chunks, and supports `holdfast admin fsck` (ADR 34).
  *
  * @generated from service holdfast.chunk.v1.ChunkRecoveryService
  */
@@ -949,7 +952,7 @@ export const ChunkRecoveryService: GenService<{
     output: typeof ListReplicasResponseSchema;
   },
   /**
-   * Lists the replicas that were trimmed and are not deleted yet.
+   * Lists the replicas that have been trimmed but not yet deleted from the disk.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkRecoveryService.ListTrash
    */
@@ -969,8 +972,8 @@ export const ChunkRecoveryService: GenService<{
     output: typeof RestoreReplicaResponseSchema;
   },
   /**
-   * Says which versions a pack was made for by compaction (docs/reference/formats/chunk-file.md). Errors: tooBusy,
-   * diskFailed.
+   * Returns the index of a pack that compaction created, which lists the versions in the pack
+   * (docs/reference/formats/chunk-file.md). Errors: tooBusy, diskFailed.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkRecoveryService.ReadPackIndex
    */

@@ -30,21 +30,21 @@ export const GetDeviceSettingsRequestSchema: GenMessage<GetDeviceSettingsRequest
  */
 export type GetDeviceSettingsResponse = Message<"holdfast.devices.v1.GetDeviceSettingsResponse"> & {
   /**
-   * The Drive's public address, without a slash at the end.
+   * The server's public URL, without a trailing slash.
    *
    * @generated from field: string address = 1;
    */
   address: string;
 
   /**
-   * The caller's user id for the apps of Nextcloud and ownCloud.
+   * The user name that the caller enters in the Nextcloud and ownCloud apps.
    *
    * @generated from field: string login_name = 2;
    */
   loginName: string;
 
   /**
-   * The address of S3, without a slash at the end; empty if this gateway does not serve S3.
+   * The S3 endpoint URL, without a trailing slash. Empty if this gateway does not serve S3.
    *
    * @generated from field: string s3_endpoint = 3;
    */
@@ -63,7 +63,7 @@ export const GetDeviceSettingsResponseSchema: GenMessage<GetDeviceSettingsRespon
  */
 export type ConnectDeviceRequest = Message<"holdfast.devices.v1.ConnectDeviceRequest"> & {
   /**
-   * Such as "Phone". It gets a number if it is taken.
+   * A name for the device, such as "Phone". If the name is already in use, a number is appended.
    *
    * @generated from field: string name = 1;
    */
@@ -89,14 +89,14 @@ export const ConnectDeviceRequestSchema: GenMessage<ConnectDeviceRequest> = /*@_
  */
 export type ConnectDeviceResponse = Message<"holdfast.devices.v1.ConnectDeviceResponse"> & {
   /**
-   * Shown only once.
+   * The new app password. It cannot be retrieved again.
    *
    * @generated from field: string password = 1;
    */
   password: string;
 
   /**
-   * With its number.
+   * The name that was used, including any appended number.
    *
    * @generated from field: string name = 2;
    */
@@ -115,7 +115,7 @@ export const ConnectDeviceResponseSchema: GenMessage<ConnectDeviceResponse> = /*
  */
 export type CreateS3KeyRequest = Message<"holdfast.devices.v1.CreateS3KeyRequest"> & {
   /**
-   * This and the next four: see holdfast.drive.v1.CreateAppPasswordRequest.
+   * For this field and the next four, see holdfast.drive.v1.CreateAppPasswordRequest.
    *
    * @generated from field: string name = 1;
    */
@@ -142,7 +142,7 @@ export type CreateS3KeyRequest = Message<"holdfast.devices.v1.CreateS3KeyRequest
   mayDeletePermanently: boolean;
 
   /**
-   * A name that is taken gets a number instead of being refused.
+   * If the name is already in use, append a number instead of refusing the request.
    *
    * @generated from field: bool may_number_name = 6;
    */
@@ -173,14 +173,14 @@ export type CreateS3KeyResponse = Message<"holdfast.devices.v1.CreateS3KeyRespon
   accessKeyId: string;
 
   /**
-   * Shown only once.
+   * The secret of the new key. It cannot be retrieved again.
    *
    * @generated from field: string secret_access_key = 2;
    */
   secretAccessKey: string;
 
   /**
-   * With its number.
+   * The name that was used, including any appended number.
    *
    * @generated from field: string name = 3;
    */
@@ -206,7 +206,7 @@ export const CreateS3KeyResponseSchema: GenMessage<CreateS3KeyResponse> = /*@__P
  */
 export type EnableObjectLockRequest = Message<"holdfast.devices.v1.EnableObjectLockRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -255,7 +255,7 @@ export const EnableObjectLockResponseSchema: GenMessage<EnableObjectLockResponse
  */
 export type GetDeviceRequestRequest = Message<"holdfast.devices.v1.GetDeviceRequestRequest"> & {
   /**
-   * The last segment of the address that the app has opened.
+   * The last path segment of the URL that the app opened in the browser.
    *
    * @generated from field: string request = 1;
    */
@@ -274,7 +274,7 @@ export const GetDeviceRequestRequestSchema: GenMessage<GetDeviceRequestRequest> 
  */
 export type GetDeviceRequestResponse = Message<"holdfast.devices.v1.GetDeviceRequestResponse"> & {
   /**
-   * From the app's user agent, so it proves nothing.
+   * The app's name. It comes from the user agent, so it cannot be trusted.
    *
    * @generated from field: string name = 1;
    */
@@ -288,14 +288,14 @@ export type GetDeviceRequestResponse = Message<"holdfast.devices.v1.GetDeviceReq
   ip: string;
 
   /**
-   * Both IP addresses are known, and the caller's is another one.
+   * Whether the app's IP address differs from the caller's. False if either address is unknown.
    *
    * @generated from field: bool is_elsewhere = 3;
    */
   isElsewhere: boolean;
 
   /**
-   * When the app asked, in ms since 1970.
+   * When the app made the request, in ms since 1970.
    *
    * @generated from field: uint64 started_at_ms = 4;
    */
@@ -340,7 +340,7 @@ export const ApproveDeviceRequestSchema: GenMessage<ApproveDeviceRequest> = /*@_
  */
 export type ApproveDeviceResponse = Message<"holdfast.devices.v1.ApproveDeviceResponse"> & {
   /**
-   * Of the app password.
+   * The name of the new app password.
    *
    * @generated from field: string name = 1;
    */
@@ -387,13 +387,14 @@ export const DeclineDeviceResponseSchema: GenMessage<DeclineDeviceResponse> = /*
   messageDesc(file_holdfast_devices_v1_devices, 13);
 
 /**
- * Gives phones, sync programs and file managers their app passwords (ADR 61). Not for app passwords.
+ * Creates app passwords for phones, sync apps and file managers (ADR 61). Requires a session; app passwords cannot call
+ * it.
  *
  * @generated from service holdfast.devices.v1.DeviceService
  */
 export const DeviceService: GenService<{
   /**
-   * What a device must be told besides a password.
+   * Returns the settings that a device needs in addition to its password.
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.GetDeviceSettings
    */
@@ -403,7 +404,8 @@ export const DeviceService: GenService<{
     output: typeof GetDeviceSettingsResponseSchema;
   },
   /**
-   * Creates an app password for all files. Errors: passwordNeeded, invalidArgument, precondition (100 exist).
+   * Creates an app password with access to all files. Errors: passwordNeeded, invalidArgument, precondition (the
+   * account already has 100 app passwords).
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.ConnectDevice
    */
@@ -413,8 +415,8 @@ export const DeviceService: GenService<{
     output: typeof ConnectDeviceResponseSchema;
   },
   /**
-   * Creates an S3 key (ADR 65). SecurityService lists and ends it among the app passwords. Errors: those of
-   * SecurityService.CreateAppPassword.
+   * Creates an S3 key (ADR 65). SecurityService lists and revokes S3 keys together with app passwords. Errors: the same
+   * as for SecurityService.CreateAppPassword.
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.CreateS3Key
    */
@@ -424,8 +426,9 @@ export const DeviceService: GenService<{
     output: typeof CreateS3KeyResponseSchema;
   },
   /**
-   * Turns on versioning and Object Lock for a folder permanently, and replaces its default retention. Only for its owner,
-   * who has entered their password within 10 minutes. Errors: notFound, denied, invalidArgument, precondition.
+   * Permanently turns on versioning and Object Lock for a folder, and replaces its default retention. The caller must
+   * own the folder and have entered their password in the last 10 minutes. Errors: notFound, denied, invalidArgument,
+   * precondition.
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.EnableObjectLock
    */
@@ -435,7 +438,8 @@ export const DeviceService: GenService<{
     output: typeof EnableObjectLockResponseSchema;
   },
   /**
-   * Describes an app that waits for approval. Errors: notFound (the request is damaged, has expired or was answered).
+   * Describes an app that is waiting for approval. Errors: notFound (the request is invalid, has expired or has already
+   * been answered).
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.GetDeviceRequest
    */
@@ -445,7 +449,8 @@ export const DeviceService: GenService<{
     output: typeof GetDeviceRequestResponseSchema;
   },
   /**
-   * Creates the app password that this app gets at its next poll. Errors: those of both methods above.
+   * Approves an app and creates the app password that it receives at its next poll. Errors: the same as for
+   * ConnectDevice and GetDeviceRequest.
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.ApproveDevice
    */
@@ -455,7 +460,8 @@ export const DeviceService: GenService<{
     output: typeof ApproveDeviceResponseSchema;
   },
   /**
-   * Ends a request at this gateway, which keeps that only in its memory. Errors: those of GetDeviceRequest.
+   * Declines an app's request. Only this gateway remembers the decision, and only in memory. Errors: the same as for
+   * GetDeviceRequest.
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.DeclineDevice
    */

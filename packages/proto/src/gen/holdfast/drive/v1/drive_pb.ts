@@ -2,8 +2,8 @@
 // @generated from file holdfast/drive/v1/drive.proto (package holdfast.drive.v1, syntax proto3)
 /* eslint-disable */
 
-// The API of the gateway for the web page and the command line, over Connect. File contents use plain HTTP
-// (docs/reference/http-api.md).
+// The gateway's API for the web app and the CLI, served with the Connect protocol. File content is transferred over
+// plain HTTP (docs/reference/http-api.md).
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -46,7 +46,7 @@ export const file_holdfast_drive_v1_drive: GenFile = /*@__PURE__*/
  */
 export type ChangeFleetRequest = Message<"holdfast.drive.v1.ChangeFleetRequest"> & {
   /**
-   * Random, 32 hex digits; the same for every retry.
+   * 32 random hex digits. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -108,14 +108,14 @@ export type CreateJoinTokenRequest = Message<"holdfast.drive.v1.CreateJoinTokenR
   label: string;
 
   /**
-   * The node that the new one replaces; 0 = none.
+   * The node that the new node replaces; 0 = none.
    *
    * @generated from field: uint32 replaces_node_id = 3;
    */
   replacesNodeId: number;
 
   /**
-   * See holdfast.fleet.v1.IssueJoinToken. The command is `holdfast join` then.
+   * See holdfast.fleet.v1.IssueJoinToken. If set, the returned command is `holdfast join`.
    *
    * @generated from field: bool gives_keys = 4;
    */
@@ -311,7 +311,7 @@ export const SendTestMessageRequestSchema: GenMessage<SendTestMessageRequest> = 
  */
 export type SendTestMessageResponse = Message<"holdfast.drive.v1.SendTestMessageResponse"> & {
   /**
-   * The message is in the outbox, because there is no way to send it.
+   * Whether the message was put in the outbox because no mail server or SMS provider is configured.
    *
    * @generated from field: bool is_kept = 1;
    */
@@ -330,7 +330,8 @@ export const SendTestMessageResponseSchema: GenMessage<SendTestMessageResponse> 
  */
 export type ListOutboxRequest = Message<"holdfast.drive.v1.ListOutboxRequest"> & {
   /**
-   * With what the messages say, which lets people sign in. Errors then: passwordNeeded.
+   * Include the subject and text of each message. They can contain sign-in codes and links, so the call may fail with
+   * passwordNeeded.
    *
    * @generated from field: bool with_texts = 1;
    */
@@ -349,7 +350,7 @@ export const ListOutboxRequestSchema: GenMessage<ListOutboxRequest> = /*@__PURE_
  */
 export type ListOutboxResponse = Message<"holdfast.drive.v1.ListOutboxResponse"> & {
   /**
-   * Newest first, without those that have expired, or whose link was used or replaced.
+   * Newest first. Omits expired messages, and messages with a link that has been used or replaced.
    *
    * @generated from field: repeated holdfast.drive.v1.KeptMessage messages = 1;
    */
@@ -364,7 +365,7 @@ export const ListOutboxResponseSchema: GenMessage<ListOutboxResponse> = /*@__PUR
   messageDesc(file_holdfast_drive_v1_drive, 12);
 
 /**
- * A message that could not leave the cluster, because no way is set or the other side refused it.
+ * A message that could not be sent, because no mail server or SMS provider is configured or because it was rejected.
  *
  * @generated from message holdfast.drive.v1.KeptMessage
  */
@@ -387,14 +388,14 @@ export type KeptMessage = Message<"holdfast.drive.v1.KeptMessage"> & {
   to: string;
 
   /**
-   * Empty unless asked for; see ListOutboxRequest.
+   * Empty unless ListOutboxRequest.with_texts is set.
    *
    * @generated from field: string subject = 4;
    */
   subject: string;
 
   /**
-   * See subject.
+   * Empty unless ListOutboxRequest.with_texts is set.
    *
    * @generated from field: string text = 5;
    */
@@ -453,7 +454,7 @@ export const ListLocalNodesResponseSchema: GenMessage<ListLocalNodesResponse> = 
   messageDesc(file_holdfast_drive_v1_drive, 15);
 
 /**
- * A chunkserver on the machine of `npm start`.
+ * A chunkserver on the machine that runs `npm start`.
  *
  * @generated from message holdfast.drive.v1.LocalNode
  */
@@ -473,7 +474,7 @@ export type LocalNode = Message<"holdfast.drive.v1.LocalNode"> & {
   state: string;
 
   /**
-   * Its id in the cluster, where it may have another name; 0 before it joined.
+   * The node's id in the cluster, where it may have a different name; 0 until it has joined.
    *
    * @generated from field: uint32 node_id = 3;
    */
@@ -492,14 +493,14 @@ export const LocalNodeSchema: GenMessage<LocalNode> = /*@__PURE__*/
  */
 export type StartLocalNodeRequest = Message<"holdfast.drive.v1.StartLocalNodeRequest"> & {
   /**
-   * Name of a stopped chunkserver; empty = a new one.
+   * The name of a stopped chunkserver to start. Leave it empty to create a new chunkserver.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * For a new one: the node that it replaces; 0 = none.
+   * For a new chunkserver, the node that it replaces; 0 = none.
    *
    * @generated from field: uint32 replaces_node_id = 2;
    */
@@ -518,7 +519,7 @@ export const StartLocalNodeRequestSchema: GenMessage<StartLocalNodeRequest> = /*
  */
 export type StartLocalNodeResponse = Message<"holdfast.drive.v1.StartLocalNodeResponse"> & {
   /**
-   * Its name on this machine. In the cluster it may get the name of the node that it replaces.
+   * The chunkserver's name on this machine. In the cluster, it may take the name of the node that it replaces.
    *
    * @generated from field: string name = 1;
    */
@@ -596,7 +597,7 @@ export type BeginPasskeySignInResponse = Message<"holdfast.drive.v1.BeginPasskey
   options: string;
 
   /**
-   * To send back.
+   * Opaque state. Send it back unchanged with the browser's response.
    *
    * @generated from field: bytes state = 2;
    */
@@ -627,7 +628,7 @@ export type FinishPasskeySignInRequest = Message<"holdfast.drive.v1.FinishPasske
   response: string;
 
   /**
-   * The session lasts longer.
+   * Requests a long-lived session.
    *
    * @generated from field: bool keep_signed_in = 3;
    */
@@ -749,7 +750,7 @@ export type PreparePasskeyResponse = Message<"holdfast.drive.v1.PreparePasskeyRe
   options: string;
 
   /**
-   * To send back.
+   * Opaque state. Send it back unchanged with the browser's response.
    *
    * @generated from field: bytes state = 2;
    */
@@ -853,14 +854,14 @@ export const GetSignInOptionsRequestSchema: GenMessage<GetSignInOptionsRequest> 
  */
 export type GetSignInOptionsResponse = Message<"holdfast.drive.v1.GetSignInOptionsResponse"> & {
   /**
-   * Name of the provider at which people can sign in (GET /api/v1/sign-in); empty = none.
+   * The name of the single sign-on provider (GET /api/v1/sign-in starts that sign-in). Empty if there is no provider.
    *
    * @generated from field: string provider_name = 1;
    */
   providerName: string;
 
   /**
-   * There is no account yet; the first one is made with the set-up link.
+   * Whether there are no accounts yet. The first account is created with the set-up link.
    *
    * @generated from field: bool needs_set_up = 2;
    */
@@ -900,7 +901,7 @@ export type SignInRequest = Message<"holdfast.drive.v1.SignInRequest"> & {
   channel: string;
 
   /**
-   * The session lasts longer.
+   * Requests a long-lived session.
    *
    * @generated from field: bool keep_signed_in = 4;
    */
@@ -931,7 +932,7 @@ export type SignInResponse = Message<"holdfast.drive.v1.SignInResponse"> & {
   token: string;
 
   /**
-   * Set if the password was right and a code is needed. Nobody is signed in yet then.
+   * Set if the password was correct and two-factor authentication is required. The user is not signed in yet.
    *
    * @generated from field: holdfast.drive.v1.SecondStep second_step = 3;
    */
@@ -946,34 +947,34 @@ export const SignInResponseSchema: GenMessage<SignInResponse> = /*@__PURE__*/
   messageDesc(file_holdfast_drive_v1_drive, 37);
 
 /**
- * What is needed after the password.
+ * Describes the two-factor authentication that is required after the password.
  *
  * @generated from message holdfast.drive.v1.SecondStep
  */
 export type SecondStep = Message<"holdfast.drive.v1.SecondStep"> & {
   /**
-   * A secret for the next calls.
+   * A secret that identifies this sign-in in SendCode and ContinueSignIn.
    *
    * @generated from field: string ticket = 1;
    */
   ticket: string;
 
   /**
-   * The account's ways, the best first.
+   * The account's second factors, with the preferred factor first.
    *
    * @generated from field: repeated holdfast.drive.v1.CodeWay ways = 2;
    */
   ways: CodeWay[];
 
   /**
-   * Where the newest code was sent, see CodeWay; empty = none was sent, because the best factor needs none.
+   * How the latest code was sent (see CodeWay.kind). Empty if the preferred factor does not require sending a code.
    *
    * @generated from field: string sent_by = 3;
    */
   sentBy: string;
 
   /**
-   * Time until another code can be sent by the same factor.
+   * The time until another code can be sent with the same method.
    *
    * @generated from field: uint32 next_code_in_ms = 4;
    */
@@ -992,14 +993,14 @@ export const SecondStepSchema: GenMessage<SecondStep> = /*@__PURE__*/
  */
 export type CodeWay = Message<"holdfast.drive.v1.CodeWay"> & {
   /**
-   * "email", "sms", "authenticator" (the code of an app) or "recovery" (a recovery code).
+   * "email", "sms", "authenticator" (a code from an authenticator app) or "recovery" (a recovery code).
    *
    * @generated from field: string kind = 1;
    */
   kind: string;
 
   /**
-   * For "email" and "sms": the address, shortened so that only its owner recognises it.
+   * For "email" and "sms", the address or phone number. It is masked so that only its owner can recognise it.
    *
    * @generated from field: string sent_to = 2;
    */
@@ -1044,7 +1045,7 @@ export const SendCodeRequestSchema: GenMessage<SendCodeRequest> = /*@__PURE__*/
  */
 export type SendCodeResponse = Message<"holdfast.drive.v1.SendCodeResponse"> & {
   /**
-   * Time until another code can be sent by the same factor.
+   * The time until another code can be sent with the same method.
    *
    * @generated from field: uint32 next_code_in_ms = 1;
    */
@@ -1070,14 +1071,14 @@ export type ContinueSignInRequest = Message<"holdfast.drive.v1.ContinueSignInReq
   ticket: string;
 
   /**
-   * As typed, with or without blanks.
+   * The code as the user typed it. Spaces are ignored.
    *
    * @generated from field: string code = 2;
    */
   code: string;
 
   /**
-   * See CodeWay; empty = a code that was sent.
+   * See CodeWay.kind. Leave it empty for a code that was sent by e-mail or SMS.
    *
    * @generated from field: string way = 3;
    */
@@ -1142,7 +1143,7 @@ export type Account = Message<"holdfast.drive.v1.Account"> & {
   rootEntryId: bigint;
 
   /**
-   * The person's name; empty if there is none, and for an app password.
+   * The user's display name. Empty if they have none, or if the caller uses an app password.
    *
    * @generated from field: string name = 5;
    */
@@ -1238,7 +1239,7 @@ export const SignOutRequestSchema: GenMessage<SignOutRequest> = /*@__PURE__*/
  */
 export type SignOutResponse = Message<"holdfast.drive.v1.SignOutResponse"> & {
   /**
-   * Where the browser can also sign out from the provider that signed the person in; empty = there is none.
+   * The URL at which the browser can also sign out of the single sign-on provider. Empty if there is no such URL.
    *
    * @generated from field: string provider_address = 1;
    */
@@ -1282,7 +1283,7 @@ export type WhoAmIResponse = Message<"holdfast.drive.v1.WhoAmIResponse"> & {
   partSizeBytes: number;
 
   /**
-   * Name and number of this build.
+   * The name and version number of this build.
    *
    * @generated from field: string version = 3;
    */
@@ -1444,14 +1445,15 @@ export type SessionInfo = Message<"holdfast.drive.v1.SessionInfo"> & {
   address: string;
 
   /**
-   * When a use was recorded last; at first the sign-in. Uses from the same address are recorded once an hour.
+   * The time of the last recorded use, which is initially the sign-in. Uses from the same IP address are recorded once
+   * an hour.
    *
    * @generated from field: uint64 last_used_at_ms = 8;
    */
   lastUsedAtMs: bigint;
 
   /**
-   * IP address of that use; empty if unknown.
+   * The IP address at the last recorded use; empty if unknown.
    *
    * @generated from field: string last_address = 9;
    */
@@ -1515,7 +1517,7 @@ export const RevokeOtherSessionsRequestSchema: GenMessage<RevokeOtherSessionsReq
  */
 export type RevokeOtherSessionsResponse = Message<"holdfast.drive.v1.RevokeOtherSessionsResponse"> & {
   /**
-   * Number of sessions that were ended.
+   * The number of sessions that were signed out.
    *
    * @generated from field: uint32 count = 1;
    */
@@ -1546,7 +1548,7 @@ export type CreateAppPasswordRequest = Message<"holdfast.drive.v1.CreateAppPassw
   isReadOnly: boolean;
 
   /**
-   * The only folder that it gives access to; 0 = all files.
+   * The folder to which the app password is limited; 0 = all files.
    *
    * @generated from field: uint64 folder_id = 3;
    */
@@ -1560,14 +1562,16 @@ export type CreateAppPasswordRequest = Message<"holdfast.drive.v1.CreateAppPassw
   lifetimeMs: bigint;
 
   /**
-   * It may delete files permanently, empty the trash, and delete or unpin versions. Not with is_read_only.
+   * Whether the app password may delete files permanently, empty the trash, and delete or unpin versions. Cannot be
+   * combined with is_read_only.
    *
    * @generated from field: bool may_delete_permanently = 5;
    */
   mayDeletePermanently: boolean;
 
   /**
-   * What it deletes is deleted permanently, unless it belongs to somebody else. Needs may_delete_permanently.
+   * Whether items that the app password deletes skip the trash, unless they belong to somebody else. Requires
+   * may_delete_permanently.
    *
    * @generated from field: bool bypasses_trash = 115;
    */
@@ -1586,7 +1590,8 @@ export const CreateAppPasswordRequestSchema: GenMessage<CreateAppPasswordRequest
  */
 export type CreateAppPasswordResponse = Message<"holdfast.drive.v1.CreateAppPasswordResponse"> & {
   /**
-   * Shown only once. Programs send it as "Authorization: Bearer", or with any name as "Authorization: Basic".
+   * The new app password. It cannot be retrieved again. Clients send it as "Authorization: Bearer", or with any user
+   * name as "Authorization: Basic".
    *
    * @generated from field: string password = 1;
    */
@@ -1618,7 +1623,7 @@ export const ListAppPasswordsRequestSchema: GenMessage<ListAppPasswordsRequest> 
  */
 export type ListAppPasswordsResponse = Message<"holdfast.drive.v1.ListAppPasswordsResponse"> & {
   /**
-   * Newest first, with expired ones.
+   * Newest first, including expired app passwords.
    *
    * @generated from field: repeated holdfast.drive.v1.AppPasswordInfo app_passwords = 1;
    */
@@ -1654,14 +1659,14 @@ export type AppPasswordInfo = Message<"holdfast.drive.v1.AppPasswordInfo"> & {
   isReadOnly: boolean;
 
   /**
-   * The only folder that it gives access to; 0 = all files.
+   * The folder to which the app password is limited; 0 = all files.
    *
    * @generated from field: uint64 folder_id = 4;
    */
   folderId: bigint;
 
   /**
-   * Path of that folder; empty if it was deleted.
+   * The path of the folder with folder_id. Empty if the folder has been deleted.
    *
    * @generated from field: string folder_path = 5;
    */
@@ -1682,42 +1687,42 @@ export type AppPasswordInfo = Message<"holdfast.drive.v1.AppPasswordInfo"> & {
   expiresAtMs: bigint;
 
   /**
-   * Leader time, exact to the hour; 0 = never used.
+   * Leader time, accurate to within an hour; 0 = never used.
    *
    * @generated from field: uint64 last_used_at_ms = 8;
    */
   lastUsedAtMs: bigint;
 
   /**
-   * IP address of the program then; empty if unknown.
+   * The client's IP address at the last use; empty if unknown.
    *
    * @generated from field: string last_address = 9;
    */
   lastAddress: string;
 
   /**
-   * It may delete files permanently, empty the trash, and delete or unpin versions.
+   * Whether the app password may delete files permanently, empty the trash, and delete or unpin versions.
    *
    * @generated from field: bool may_delete_permanently = 10;
    */
   mayDeletePermanently: boolean;
 
   /**
-   * Empty unless it is an S3 key.
+   * Set only for an S3 key.
    *
    * @generated from field: string access_key_id = 11;
    */
   accessKeyId: string;
 
   /**
-   * Its deletions bypass the trash.
+   * Whether items that the app password deletes skip the trash.
    *
    * @generated from field: bool bypasses_trash = 115;
    */
   bypassesTrash: boolean;
 
   /**
-   * An S3 key with the Object Lock permission.
+   * Whether this is an S3 key with the Object Lock permission.
    *
    * @generated from field: bool may_lock_objects = 120;
    */
@@ -1805,7 +1810,7 @@ export type ConfirmSuspendedRequest = Message<"holdfast.drive.v1.ConfirmSuspende
   credentialIds: string[];
 
   /**
-   * Confirms everything that ListSuspended returns instead, except other people's shares.
+   * Ignore credential_ids and confirm everything that ListSuspended returns, except other people's shares.
    *
    * @generated from field: bool all = 2;
    */
@@ -1864,7 +1869,7 @@ export type GetAuthenticatorResponse = Message<"holdfast.drive.v1.GetAuthenticat
   recoveryCodesLeft: number;
 
   /**
-   * Addresses and numbers to which codes can be sent instead.
+   * The e-mail addresses and phone numbers to which a code can be sent instead.
    *
    * @generated from field: repeated string codes_sent_to = 3;
    */
@@ -1896,14 +1901,14 @@ export const PrepareAuthenticatorRequestSchema: GenMessage<PrepareAuthenticatorR
  */
 export type PrepareAuthenticatorResponse = Message<"holdfast.drive.v1.PrepareAuthenticatorResponse"> & {
   /**
-   * In base32, for typing it into the app.
+   * The secret in base32, for typing into the authenticator app.
    *
    * @generated from field: string secret = 1;
    */
   secret: string;
 
   /**
-   * The same as an address "otpauth://...", for a QR code.
+   * The secret as an "otpauth://..." URI, for a QR code.
    *
    * @generated from field: string uri = 2;
    */
@@ -1929,7 +1934,7 @@ export type SetAuthenticatorRequest = Message<"holdfast.drive.v1.SetAuthenticato
   secret: string;
 
   /**
-   * A code of the app, which proves that it has the secret.
+   * A current code from the authenticator app, which proves that the app has the secret.
    *
    * @generated from field: string code = 2;
    */
@@ -1948,7 +1953,7 @@ export const SetAuthenticatorRequestSchema: GenMessage<SetAuthenticatorRequest> 
  */
 export type SetAuthenticatorResponse = Message<"holdfast.drive.v1.SetAuthenticatorResponse"> & {
   /**
-   * Each works once instead of the app. Shown only now.
+   * Each recovery code can be used once instead of the authenticator app. The codes cannot be retrieved again.
    *
    * @generated from field: repeated string recovery_codes = 1;
    */
@@ -2271,7 +2276,7 @@ export type OpenAccountLinkResponse = Message<"holdfast.drive.v1.OpenAccountLink
   email: string;
 
   /**
-   * Of the person; can be empty.
+   * The user's display name; can be empty.
    *
    * @generated from field: string name = 2;
    */
@@ -2311,7 +2316,7 @@ export type SetPasswordByLinkRequest = Message<"holdfast.drive.v1.SetPasswordByL
   password: string;
 
   /**
-   * The person's name; absent = it stays.
+   * The user's display name. If absent, it is unchanged.
    *
    * @generated from field: optional string name = 3;
    */
@@ -2330,7 +2335,7 @@ export const SetPasswordByLinkRequestSchema: GenMessage<SetPasswordByLinkRequest
  */
 export type SetPasswordByLinkResponse = Message<"holdfast.drive.v1.SetPasswordByLinkResponse"> & {
   /**
-   * For signing in.
+   * The account's e-mail address, with which the user can now sign in.
    *
    * @generated from field: string email = 1;
    */
@@ -2349,7 +2354,7 @@ export const SetPasswordByLinkResponseSchema: GenMessage<SetPasswordByLinkRespon
  */
 export type GetEntryRequest = Message<"holdfast.drive.v1.GetEntryRequest"> & {
   /**
-   * 0 = use path.
+   * The entry's id, or 0 to look it up by path.
    *
    * @generated from field: uint64 entry_id = 1;
    */
@@ -2380,14 +2385,14 @@ export type GetEntryResponse = Message<"holdfast.drive.v1.GetEntryResponse"> & {
   entry?: Entry | undefined;
 
   /**
-   * The folders above it, root first.
+   * The entry's ancestors, starting with the root folder.
    *
    * @generated from field: repeated holdfast.model.v1.Entry ancestors = 2;
    */
   ancestors: Entry[];
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -2460,14 +2465,14 @@ export type ListFolderResponse = Message<"holdfast.drive.v1.ListFolderResponse">
   totalCount: number;
 
   /**
-   * For the next page.
+   * The cursor for the next page.
    *
    * @generated from field: bytes cursor = 3;
    */
   cursor: Uint8Array;
 
   /**
-   * Log index of the answer. Watch from this index misses no change.
+   * The log index of the response. If you call Watch with this index, you will not miss any change.
    *
    * @generated from field: uint64 index = 4;
    */
@@ -2479,7 +2484,7 @@ export type ListFolderResponse = Message<"holdfast.drive.v1.ListFolderResponse">
   folder?: Entry | undefined;
 
   /**
-   * The folders above it, root first.
+   * The entry's ancestors, starting with the root folder.
    *
    * @generated from field: repeated holdfast.model.v1.Entry ancestors = 6;
    */
@@ -2498,7 +2503,7 @@ export const ListFolderResponseSchema: GenMessage<ListFolderResponse> = /*@__PUR
  */
 export type CreateFolderRequest = Message<"holdfast.drive.v1.CreateFolderRequest"> & {
   /**
-   * Random; the same for every retry.
+   * A random id. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -2524,7 +2529,7 @@ export type CreateFolderRequest = Message<"holdfast.drive.v1.CreateFolderRequest
   keepExisting: boolean;
 
   /**
-   * Original modification time, in ms since 1970, at most the end of 9999; 0 = none.
+   * The original modification time, in ms since 1970 and no later than the year 9999; 0 = none.
    *
    * @generated from field: uint64 modified_at_ms = 5;
    */
@@ -2560,7 +2565,7 @@ export const CreateFolderResponseSchema: GenMessage<CreateFolderResponse> = /*@_
  */
 export type MoveEntryRequest = Message<"holdfast.drive.v1.MoveEntryRequest"> & {
   /**
-   * Random; the same for every retry.
+   * A random id. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -2586,7 +2591,7 @@ export type MoveEntryRequest = Message<"holdfast.drive.v1.MoveEntryRequest"> & {
   targetName: string;
 
   /**
-   * Refuse if the entry has another revision; 0 = any.
+   * Refuse the request unless the entry has this revision; 0 matches any revision.
    *
    * @generated from field: uint64 if_revision = 5;
    */
@@ -2629,7 +2634,7 @@ export const MoveEntryResponseSchema: GenMessage<MoveEntryResponse> = /*@__PURE_
  */
 export type TrashEntryRequest = Message<"holdfast.drive.v1.TrashEntryRequest"> & {
   /**
-   * Random; the same for every retry.
+   * A random id. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -2641,14 +2646,14 @@ export type TrashEntryRequest = Message<"holdfast.drive.v1.TrashEntryRequest"> &
   entryId: bigint;
 
   /**
-   * Refuse a folder with children.
+   * Refuse the request if the entry is a folder that is not empty.
    *
    * @generated from field: bool only_if_empty = 3;
    */
   onlyIfEmpty: boolean;
 
   /**
-   * If set, the entry must still have this tag. Otherwise versionConflict.
+   * If set, the request fails with versionConflict unless the entry has this ETag.
    *
    * @generated from field: optional string if_tag = 4;
    */
@@ -2680,7 +2685,7 @@ export const TrashEntryResponseSchema: GenMessage<TrashEntryResponse> = /*@__PUR
  */
 export type RestoreEntryRequest = Message<"holdfast.drive.v1.RestoreEntryRequest"> & {
   /**
-   * Random; the same for every retry.
+   * A random id. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -2721,7 +2726,7 @@ export const RestoreEntryResponseSchema: GenMessage<RestoreEntryResponse> = /*@_
  */
 export type PurgeEntryRequest = Message<"holdfast.drive.v1.PurgeEntryRequest"> & {
   /**
-   * Random; the same for every retry.
+   * A random id. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -2789,7 +2794,7 @@ export const GetFileHashesRequestSchema: GenMessage<GetFileHashesRequest> = /*@_
  */
 export type GetFileHashesResponse = Message<"holdfast.drive.v1.GetFileHashesResponse"> & {
   /**
-   * They follow each other from the first byte of the file to the last.
+   * Consecutive ranges that cover the file from the first byte to the last.
    *
    * @generated from field: repeated holdfast.drive.v1.HashedRange ranges = 1;
    */
@@ -2847,7 +2852,7 @@ export const GetFileReplicasRequestSchema: GenMessage<GetFileReplicasRequest> = 
  */
 export type GetFileReplicasResponse = Message<"holdfast.drive.v1.GetFileReplicasResponse"> & {
   /**
-   * Of the current version.
+   * The replicas of the current version.
    *
    * @generated from field: holdfast.model.v1.FileReplicas replicas = 1;
    */
@@ -2866,7 +2871,7 @@ export const GetFileReplicasResponseSchema: GenMessage<GetFileReplicasResponse> 
  */
 export type PurgeOlderVersionsRequest = Message<"holdfast.drive.v1.PurgeOlderVersionsRequest"> & {
   /**
-   * Random; the same for every retry.
+   * A random id. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -2892,7 +2897,7 @@ export const PurgeOlderVersionsRequestSchema: GenMessage<PurgeOlderVersionsReque
  */
 export type PurgeOlderVersionsResponse = Message<"holdfast.drive.v1.PurgeOlderVersionsResponse"> & {
   /**
-   * 0 = none is left.
+   * The number of versions that were deleted; 0 means that none are left.
    *
    * @generated from field: uint32 purged_count = 1;
    */
@@ -2924,21 +2929,21 @@ export const GetUsageBreakdownRequestSchema: GenMessage<GetUsageBreakdownRequest
  */
 export type GetUsageBreakdownResponse = Message<"holdfast.drive.v1.GetUsageBreakdownResponse"> & {
   /**
-   * The 200 that take the most, largest first. Without the trash and files below 64 KiB.
+   * The 200 file extensions that use the most space, largest first. The trash and files below 64 KiB are not counted.
    *
    * @generated from field: repeated holdfast.master.v1.ExtensionUsage extensions = 1;
    */
   extensions: ExtensionUsage[];
 
   /**
-   * With more than 2,000 such files, the extensions are computed from a sample.
+   * Whether `extensions` was estimated from a sample, which happens if there are more than 2,000 files to count.
    *
    * @generated from field: bool is_estimate = 2;
    */
   isEstimate: boolean;
 
   /**
-   * For ages of 30, 7 and 0 days.
+   * Totals for the versions that were replaced more than 30, 7 and 0 days ago.
    *
    * @generated from field: repeated holdfast.master.v1.OlderVersions older_versions = 3;
    */
@@ -2984,7 +2989,7 @@ export type GetUsageResponse = Message<"holdfast.drive.v1.GetUsageResponse"> & {
   freeBytes: bigint;
 
   /**
-   * Limit of this account; 0 = none.
+   * The account's storage quota; 0 = no limit.
    *
    * @generated from field: uint64 quota_bytes = 3;
    */
@@ -3012,7 +3017,7 @@ export type GetUsageResponse = Message<"holdfast.drive.v1.GetUsageResponse"> & {
   trash?: Usage | undefined;
 
   /**
-   * Not for an app password that is limited to a folder.
+   * Absent for an app password that is limited to a folder.
    *
    * @generated from field: holdfast.master.v1.AccountLimits limits = 230;
    */
@@ -3031,9 +3036,9 @@ export const GetUsageResponseSchema: GenMessage<GetUsageResponse> = /*@__PURE__*
  */
 export type SearchRequest = Message<"holdfast.drive.v1.SearchRequest"> & {
   /**
-   * Up to 255 characters. A name matches if it contains every word, whatever its case and accents. Words can
-   * have the wildcards * and ?, and words in quotes must follow each other. A file's text matches if it has every word
-   * as a whole word, or for `word*` as the beginning of one. Words with other wildcards are only looked for in the name.
+   * Up to 255 characters. A name matches if it contains every word, ignoring case and accents. Words can contain the
+   * wildcards * and ?, and words in quotes must be adjacent. A file's text matches if it contains every word as a whole
+   * word; `word*` matches the beginning of a word. Words with other wildcards only match names.
    *
    * @generated from field: string text = 1;
    */
@@ -3047,43 +3052,44 @@ export type SearchRequest = Message<"holdfast.drive.v1.SearchRequest"> & {
   limit: number;
 
   /**
-   * From the page before; 0 = the first page.
+   * The cursor from the previous page; 0 = the first page.
    *
    * @generated from field: uint64 cursor = 3;
    */
   cursor: bigint;
 
   /**
-   * Absent = matching names, what was created last first; then matching texts, the best first. That is the quickest.
+   * If absent, name matches come first (most recently created first), followed by text matches (most relevant first).
+   * This is the fastest order.
    *
    * @generated from field: holdfast.master.v1.ListOrder order = 4;
    */
   order?: ListOrder | undefined;
 
   /**
-   * With an order, instead of `cursor`.
+   * Replaces `cursor` if `order` is set.
    *
    * @generated from field: bytes order_cursor = 5;
    */
   orderCursor: Uint8Array;
 
   /**
-   * With a filter the text may be empty.
+   * If a filter is set, `text` may be empty.
    *
    * @generated from field: holdfast.master.v1.SearchFilter filter = 6;
    */
   filter?: SearchFilter | undefined;
 
   /**
-   * Each word of 4 to 32 characters may have one typo. It is slower, so use it after a search has found nothing.
-   * Only names are searched then.
+   * Allows one typo in each word of 4 to 32 characters, and searches only names. This is slower, so use it only after a
+   * search has found nothing.
    *
    * @generated from field: bool allows_typos = 7;
    */
   allowsTypos: boolean;
 
   /**
-   * The text of files is not searched.
+   * Search only names, and not the text inside files.
    *
    * @generated from field: bool is_names_only = 740;
    */
@@ -3107,28 +3113,28 @@ export type SearchResponse = Message<"holdfast.drive.v1.SearchResponse"> & {
   entries: FoundEntry[];
 
   /**
-   * 0 on the last page.
+   * The cursor for the next page; 0 on the last page.
    *
    * @generated from field: uint64 cursor = 2;
    */
   cursor: bigint;
 
   /**
-   * The master has just started and is still reading names, so matches may be missing. Ask again in a moment.
+   * Matches may be missing, because the master has just started and is still indexing names. Try again in a moment.
    *
    * @generated from field: bool is_incomplete = 3;
    */
   isIncomplete: boolean;
 
   /**
-   * With an order, instead of `cursor`; empty on the last page.
+   * Replaces `cursor` if the request has an order. Empty on the last page.
    *
    * @generated from field: bytes order_cursor = 4;
    */
   orderCursor: Uint8Array;
 
   /**
-   * With an order: the number of matches on all pages.
+   * The number of matches on all pages. Set only if the request has an order.
    *
    * @generated from field: optional uint32 total_count = 5;
    */
@@ -3174,7 +3180,7 @@ export const ListLargestRequestSchema: GenMessage<ListLargestRequest> = /*@__PUR
   messageDesc(file_holdfast_drive_v1_drive, 128);
 
 /**
- * Largest first. Without entries in the trash and files below 64 KiB.
+ * Sorted largest first. Omits entries in the trash and files below 64 KiB.
  *
  * @generated from message holdfast.drive.v1.ListLargestResponse
  */
@@ -3219,7 +3225,7 @@ export const ListMetadataRequestSchema: GenMessage<ListMetadataRequest> = /*@__P
   messageDesc(file_holdfast_drive_v1_drive, 130);
 
 /**
- * Largest first. Without entries in the trash.
+ * Sorted largest first. Omits entries in the trash.
  *
  * @generated from message holdfast.drive.v1.ListMetadataResponse
  */
@@ -3242,7 +3248,7 @@ export const ListMetadataResponseSchema: GenMessage<ListMetadataResponse> = /*@_
  */
 export type RemovePropertiesRequest = Message<"holdfast.drive.v1.RemovePropertiesRequest"> & {
   /**
-   * Random; new for every call.
+   * A random id. Use a new id for every call.
    *
    * @generated from field: string request_id = 1;
    */
@@ -3304,14 +3310,14 @@ export type ArchiveManifest = Message<"holdfast.drive.v1.ArchiveManifest"> & {
   name: string;
 
   /**
-   * The folder to which whoever made it was limited; 0 = none.
+   * The folder to which the creator of the download was limited; 0 = none.
    *
    * @generated from field: uint64 folder_id = 3;
    */
   folderId: bigint;
 
   /**
-   * The selected entries that are somebody else's. The zip is sent only while all of them may be read.
+   * The selected entries that belong to somebody else. The zip file is only sent while the caller may read all of them.
    *
    * @generated from field: repeated uint64 guest_entry_ids = 4;
    */
@@ -3332,7 +3338,7 @@ export const ArchiveManifestSchema: GenMessage<ArchiveManifest> = /*@__PURE__*/
  */
 export type ArchiveEntry = Message<"holdfast.drive.v1.ArchiveEntry"> & {
   /**
-   * With "/" between folders, and at the end for a folder.
+   * The path inside the zip file, separated by "/". The path of a folder ends with "/".
    *
    * @generated from field: string path = 1;
    */
@@ -3382,14 +3388,14 @@ export const ArchiveEntrySchema: GenMessage<ArchiveEntry> = /*@__PURE__*/
  */
 export type EmptyTrashRequest = Message<"holdfast.drive.v1.EmptyTrashRequest"> & {
   /**
-   * Random; the same for every retry.
+   * A random id. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
   requestId: string;
 
   /**
-   * The trash of this team folder, for its managers; absent = the caller's.
+   * Empties the trash of this team folder, which the caller must manage. If absent, the caller's own trash is emptied.
    *
    * @generated from field: optional uint64 team_folder_id = 2;
    */
@@ -3435,21 +3441,23 @@ export type ListTrashRequest = Message<"holdfast.drive.v1.ListTrashRequest"> & {
   cursor: Uint8Array;
 
   /**
-   * Absent = the newest first; in a folder, by name.
+   * If absent, the trash is sorted newest first, and a folder in the trash is sorted by name.
    *
    * @generated from field: holdfast.master.v1.ListOrder order = 3;
    */
   order?: ListOrder | undefined;
 
   /**
-   * A folder in the trash, at any depth; 0 = the trash itself. Its entries get the `trashed_at_ms` of the trashed folder.
+   * A folder in the trash, at any depth; 0 = the trash itself. The folder's entries have the `trashed_at_ms` of the
+   * folder that was moved to the trash.
    *
    * @generated from field: uint64 folder_id = 4;
    */
   folderId: bigint;
 
   /**
-   * The trash of this team folder, for its managers; 0 = the caller's, with what they deleted from shared folders.
+   * Lists the trash of this team folder, which the caller must manage. 0 lists the caller's own trash, including the
+   * items that they deleted from shared folders.
    *
    * @generated from field: uint64 team_folder_id = 5;
    */
@@ -3473,7 +3481,7 @@ export type ListTrashResponse = Message<"holdfast.drive.v1.ListTrashResponse"> &
   entries: Entry[];
 
   /**
-   * For the next page.
+   * The cursor for the next page.
    *
    * @generated from field: bytes cursor = 2;
    */
@@ -3501,14 +3509,14 @@ export type ListTrashResponse = Message<"holdfast.drive.v1.ListTrashResponse"> &
   expiresAtMs: bigint[];
 
   /**
-   * How long the trash keeps what is deleted; 0 or absent = until it is emptied.
+   * How many days items stay in the trash. 0 or absent means until the trash is emptied.
    *
    * @generated from field: optional uint32 retention_days = 6;
    */
   retentionDays?: number | undefined;
 
   /**
-   * With `folder_id`: the folders from the trashed one down to that.
+   * If the request has `folder_id`, the folders from the trashed folder down to the requested folder.
    *
    * @generated from field: repeated holdfast.model.v1.Entry folders = 7;
    */
@@ -3542,7 +3550,7 @@ export const WatchRequestSchema: GenMessage<WatchRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_drive_v1_drive, 140);
 
 /**
- * Changes at one log index. An empty message is sent every few seconds as a sign of life.
+ * The changes at one log index. An empty message is sent every few seconds as a keep-alive.
  *
  * @generated from message holdfast.drive.v1.WatchResponse
  */
@@ -3603,14 +3611,14 @@ export type StartUploadRequest = Message<"holdfast.drive.v1.StartUploadRequest">
   sizeBytes: bigint;
 
   /**
-   * What to do if the name is taken.
+   * What to do if the name is already in use.
    *
    * @generated from field: holdfast.events.v1.ConflictPolicy conflict = 5;
    */
   conflict: ConflictPolicy;
 
   /**
-   * Original modification time, in ms since 1970, at most the end of 9999; 0 = none.
+   * The original modification time, in ms since 1970 and no later than the year 9999; 0 = none.
    *
    * @generated from field: uint64 modified_at_ms = 6;
    */
@@ -3624,8 +3632,8 @@ export type StartUploadRequest = Message<"holdfast.drive.v1.StartUploadRequest">
   bodyBytesMax: number;
 
   /**
-   * If set, the file of this name is replaced only if this is its version, whatever `conflict` says; 0 = any version.
-   * Otherwise versionConflict.
+   * If set, the existing file is only replaced if this is its current version, regardless of `conflict`; 0 matches any
+   * version. If the version does not match, the request fails with versionConflict.
    *
    * @generated from field: optional uint64 if_version_id = 35;
    */
@@ -3644,14 +3652,14 @@ export const StartUploadRequestSchema: GenMessage<StartUploadRequest> = /*@__PUR
  */
 export type PutFilesRequest = Message<"holdfast.drive.v1.PutFilesRequest"> & {
   /**
-   * At most 256 with the folders, in a message of at most 1 MiB.
+   * At most 256 files and folders in total, in a message of at most 1 MiB.
    *
    * @generated from field: repeated holdfast.drive.v1.SmallFile files = 1;
    */
   files: SmallFile[];
 
   /**
-   * Folders to create meanwhile. Their parents must exist.
+   * Folders to create in the same request. Their parent folders must already exist.
    *
    * @generated from field: repeated holdfast.drive.v1.CreateFolderRequest folders = 2;
    */
@@ -3670,7 +3678,8 @@ export const PutFilesRequestSchema: GenMessage<PutFilesRequest> = /*@__PURE__*/
  */
 export type SmallFile = Message<"holdfast.drive.v1.SmallFile"> & {
   /**
-   * Random, 32 hex digits; the same for every retry, also as the Idempotency-Key of a PUT. Empty = no retries.
+   * 32 random hex digits. Use the same id for every retry, including as the Idempotency-Key of a PUT. Leave it empty if
+   * you do not retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -3706,7 +3715,7 @@ export type SmallFile = Message<"holdfast.drive.v1.SmallFile"> & {
   content: Uint8Array;
 
   /**
-   * If given, it is verified.
+   * The SHA-256 of the content. If given, the server verifies it.
    *
    * @generated from field: bytes sha256 = 7;
    */
@@ -3732,7 +3741,7 @@ export type PutFilesResponse = Message<"holdfast.drive.v1.PutFilesResponse"> & {
   results: PutFileResult[];
 
   /**
-   * In the order of the folders. Empty if the gateway is of a release that ignores them.
+   * One result for each folder, in the same order. Empty if the gateway is an older version that ignores `folders`.
    *
    * @generated from field: repeated holdfast.drive.v1.PutFolderResult folder_results = 2;
    */
@@ -3775,7 +3784,7 @@ export const PutFolderResultSchema: GenMessage<PutFolderResult> = /*@__PURE__*/
  */
 export type PutFileResult = Message<"holdfast.drive.v1.PutFileResult"> & {
   /**
-   * If set, the other fields are not.
+   * Set if the file was refused. The other fields are then unset.
    *
    * @generated from field: holdfast.errors.v1.ErrorDetail error = 1;
    */
@@ -3895,7 +3904,7 @@ export type ListUploadsResponse = Message<"holdfast.drive.v1.ListUploadsResponse
   uploads: UnfinishedUpload[];
 
   /**
-   * Empty on the last page. A page before it can be short or empty.
+   * The cursor for the next page; empty on the last page. Earlier pages can have few or no items.
    *
    * @generated from field: bytes cursor = 2;
    */
@@ -3928,15 +3937,15 @@ export type CommitUploadRequest = Message<"holdfast.drive.v1.CommitUploadRequest
   sizeBytes: bigint;
 
   /**
-   * SHA-256 of the whole content, or empty. Up to 1 GiB it is verified, and the file has it afterwards. Of larger files
-   * it is neither verified nor kept: give part_sha256s.
+   * The SHA-256 of the whole content, or empty. For files of up to 1 GiB, the server verifies and stores it. For larger
+   * files it is ignored, so send part_sha256s instead.
    *
    * @generated from field: bytes sha256 = 3;
    */
   sha256: Uint8Array;
 
   /**
-   * If given, the SHA-256 of every part in order. The commit is refused if other parts are stored.
+   * Optionally, the SHA-256 of every part, in order. The commit is refused if the stored parts do not match.
    *
    * @generated from field: repeated bytes part_sha256s = 4;
    */
@@ -4083,21 +4092,23 @@ export type ListEventsRequest = Message<"holdfast.drive.v1.ListEventsRequest"> &
   limit: number;
 
   /**
-   * Only nodes, commands, settings and accounts: on a busy cluster nearly all others are about files and their replicas.
+   * Return only events about nodes, commands, settings and accounts. On a busy cluster, nearly all other events are
+   * about files and their replicas.
    *
    * @generated from field: bool is_cluster_only = 3;
    */
   isClusterOnly: boolean;
 
   /**
-   * Only what came after this index; needs is_cluster_only. 0 = all that is kept.
+   * Return only events after this log index; 0 = all stored events. Requires is_cluster_only.
    *
    * @generated from field: uint64 after_index = 4;
    */
   afterIndex: bigint;
 
   /**
-   * Each of the following implies is_cluster_only. Only events of these kinds; see LoggedEvent.kind.
+   * Return only events of these kinds; see LoggedEvent.kind. This filter and the following filters imply
+   * is_cluster_only.
    *
    * @generated from field: repeated string kinds = 310;
    */
@@ -4118,7 +4129,7 @@ export type ListEventsRequest = Message<"holdfast.drive.v1.ListEventsRequest"> &
   node: string;
 
   /**
-   * Only events that contain all these words, whatever their case.
+   * Only events that contain all of these words, ignoring case.
    *
    * @generated from field: string text = 313;
    */
@@ -4194,7 +4205,7 @@ export type CreateUserRequest = Message<"holdfast.drive.v1.CreateUserRequest"> &
   channels: string[];
 
   /**
-   * If the account exists, replace its password and flags. A common password is accepted too.
+   * If the account already exists, replace its password and flags. This also allows a common password.
    *
    * @generated from field: bool is_forced = 6;
    */
@@ -4250,7 +4261,7 @@ export type ListUsersResponse = Message<"holdfast.drive.v1.ListUsersResponse"> &
   users: User[];
 
   /**
-   * How the accounts are used, in the same order.
+   * Usage information for each account, in the same order.
    *
    * @generated from field: repeated holdfast.master.v1.UserActivity activities = 2;
    */
@@ -4274,7 +4285,7 @@ export type InviteUserRequest = Message<"holdfast.drive.v1.InviteUserRequest"> &
   email: string;
 
   /**
-   * Of the person; can be empty.
+   * The user's display name; can be empty.
    *
    * @generated from field: string name = 2;
    */
@@ -4286,14 +4297,14 @@ export type InviteUserRequest = Message<"holdfast.drive.v1.InviteUserRequest"> &
   isAdmin: boolean;
 
   /**
-   * Maximum for files, older versions and the trash together; 0 = none.
+   * The storage quota, which covers files, older versions and the trash; 0 = no limit.
    *
    * @generated from field: uint64 quota_bytes = 4;
    */
   quotaBytes: bigint;
 
   /**
-   * Address of the page for the link, such as "https://drive.example.org".
+   * The URL of the web app, from which the link is built, such as "https://drive.example.org".
    *
    * @generated from field: string page_url = 5;
    */
@@ -4331,7 +4342,7 @@ export type InviteUserResponse = Message<"holdfast.drive.v1.InviteUserResponse">
   expiresAtMs: bigint;
 
   /**
-   * The link was sent by e-mail as well. Otherwise the message waits in the outbox.
+   * Whether the link was also sent by e-mail. If not, the message is in the outbox.
    *
    * @generated from field: bool is_sent = 4;
    */
@@ -4369,7 +4380,7 @@ export type SetCodeWaysRequest = Message<"holdfast.drive.v1.SetCodeWaysRequest">
   channels: string[];
 
   /**
-   * For somebody who lost the phone with the authenticator app.
+   * Removes the authenticator app, for a user who has lost their phone.
    *
    * @generated from field: bool is_authenticator_removed = 4;
    */
@@ -4406,42 +4417,43 @@ export type ChangeUserRequest = Message<"holdfast.drive.v1.ChangeUserRequest"> &
   userId: bigint;
 
   /**
-   * Of the person; can be empty. Absent fields stay as they are.
+   * The user's display name; can be empty. In this message, an absent field keeps its current value.
    *
    * @generated from field: optional string name = 2;
    */
   name?: string | undefined;
 
   /**
-   * A change ends the account's sessions.
+   * Changing this signs out all of the account's sessions.
    *
    * @generated from field: optional bool is_admin = 3;
    */
   isAdmin?: boolean | undefined;
 
   /**
-   * A disabled account can't sign in; its sessions end.
+   * A disabled account cannot sign in, and its sessions are signed out.
    *
    * @generated from field: optional bool is_disabled = 4;
    */
   isDisabled?: boolean | undefined;
 
   /**
-   * Maximum for files, older versions and the trash together; 0 = none.
+   * The storage quota, which covers files, older versions and the trash; 0 = no limit.
    *
    * @generated from field: optional uint64 quota_bytes = 5;
    */
   quotaBytes?: bigint | undefined;
 
   /**
-   * Most files and folders, with those in the trash; 0 = the default, which follows the quota.
+   * The maximum number of files and folders, including those in the trash. 0 selects the default, which depends on the
+   * quota.
    *
    * @generated from field: optional uint64 entries_max = 230;
    */
   entriesMax?: bigint | undefined;
 
   /**
-   * Most unfinished uploads; 0 = the default.
+   * The maximum number of unfinished uploads; 0 = the default.
    *
    * @generated from field: optional uint64 uploads_max = 231;
    */
@@ -4478,14 +4490,14 @@ export type RemoveUserRequest = Message<"holdfast.drive.v1.RemoveUserRequest"> &
   userId: bigint;
 
   /**
-   * Who gets the files; 0 = nobody, because there are none.
+   * The account that becomes the new owner of the files. Use 0 if there are no files.
    *
    * @generated from field: uint64 heir_id = 2;
    */
   heirId: bigint;
 
   /**
-   * Ends the shares and links of its files first. Otherwise they go on working at the heir's.
+   * First revoke the shares and public links of the account's files. Otherwise they keep working under the new owner.
    *
    * @generated from field: bool ends_shares = 435;
    */
@@ -4504,7 +4516,7 @@ export const RemoveUserRequestSchema: GenMessage<RemoveUserRequest> = /*@__PURE_
  */
 export type RemoveUserResponse = Message<"holdfast.drive.v1.RemoveUserResponse"> & {
   /**
-   * Name of the folder with the files in the new owner's root folder; empty without a new owner.
+   * The name of the folder in the new owner's root folder that now contains the files. Empty if there is no new owner.
    *
    * @generated from field: string folder_name = 1;
    */
@@ -4558,7 +4570,7 @@ export type CreatePasswordLinkRequest = Message<"holdfast.drive.v1.CreatePasswor
   userId: bigint;
 
   /**
-   * Address of the page for the link, such as "https://drive.example.org".
+   * The URL of the web app, from which the link is built, such as "https://drive.example.org".
    *
    * @generated from field: string page_url = 2;
    */
@@ -4605,7 +4617,7 @@ export const CreatePasswordLinkResponseSchema: GenMessage<CreatePasswordLinkResp
  */
 export type CopyEntryRequest = Message<"holdfast.drive.v1.CopyEntryRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -4631,7 +4643,7 @@ export type CopyEntryRequest = Message<"holdfast.drive.v1.CopyEntryRequest"> & {
   targetName: string;
 
   /**
-   * REPLACE counts as FAIL for folders.
+   * What to do if the name is already in use. For folders, REPLACE is treated as FAIL.
    *
    * @generated from field: holdfast.events.v1.ConflictPolicy conflict = 5;
    */
@@ -4657,7 +4669,7 @@ export type CopyEntryResponse = Message<"holdfast.drive.v1.CopyEntryResponse"> &
   entry?: Entry | undefined;
 
   /**
-   * The folder is still being filled; GetCopy tells when it is complete.
+   * Whether the folder's contents are still being copied. Use GetCopy to find out when the copy is complete.
    *
    * @generated from field: bool is_copying = 2;
    */
@@ -4678,7 +4690,7 @@ export const CopyEntryResponseSchema: GenMessage<CopyEntryResponse> = /*@__PURE_
  */
 export type RestoreVersionRequest = Message<"holdfast.drive.v1.RestoreVersionRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -4728,7 +4740,7 @@ export const RestoreVersionResponseSchema: GenMessage<RestoreVersionResponse> = 
  */
 export type KeepVersionRequest = Message<"holdfast.drive.v1.KeepVersionRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -4750,7 +4762,7 @@ export type KeepVersionRequest = Message<"holdfast.drive.v1.KeepVersionRequest">
   isKept: boolean;
 
   /**
-   * At most 100 characters. Absent = unchanged. Only kept versions have names.
+   * A name for the version, at most 100 characters. If absent, it is unchanged. Only pinned versions have names.
    *
    * @generated from field: optional string name = 5;
    */
@@ -4786,7 +4798,7 @@ export const KeepVersionResponseSchema: GenMessage<KeepVersionResponse> = /*@__P
  */
 export type PurgeVersionRequest = Message<"holdfast.drive.v1.PurgeVersionRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -4917,7 +4929,7 @@ export const GetCopyResponseSchema: GenMessage<GetCopyResponse> = /*@__PURE__*/
  */
 export type SetStarRequest = Message<"holdfast.drive.v1.SetStarRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -4980,7 +4992,7 @@ export const ListStarredRequestSchema: GenMessage<ListStarredRequest> = /*@__PUR
  */
 export type ListStarredResponse = Message<"holdfast.drive.v1.ListStarredResponse"> & {
   /**
-   * What was starred last comes first. Without those in the trash.
+   * Most recently starred first. Omits entries in the trash.
    *
    * @generated from field: repeated holdfast.master.v1.FoundEntry entries = 1;
    */
@@ -5057,7 +5069,7 @@ export const ListRecentRequestSchema: GenMessage<ListRecentRequest> = /*@__PURE_
  */
 export type ListRecentResponse = Message<"holdfast.drive.v1.ListRecentResponse"> & {
   /**
-   * Newest first, at most 100. Without those in the trash.
+   * Newest first, at most 100. Omits files in the trash.
    *
    * @generated from field: repeated holdfast.master.v1.RecentFile files = 1;
    */
@@ -5072,7 +5084,7 @@ export const ListRecentResponseSchema: GenMessage<ListRecentResponse> = /*@__PUR
   messageDesc(file_holdfast_drive_v1_drive, 198);
 
 /**
- * How far a gateway's search index covers the files that the caller may read and that pass the filter.
+ * How completely a gateway's search index covers the files that the caller may read and that match the filter.
  *
  * @generated from enum holdfast.drive.v1.IndexState
  */
@@ -5090,14 +5102,14 @@ export const IndexState = {
   COMPLETE: 1,
 
   /**
-   * Some files have yet to be read.
+   * Some files have not been indexed yet.
    *
    * @generated from enum value: INDEX_STATE_FILLING = 2;
    */
   FILLING: 2,
 
   /**
-   * It has no room for more files.
+   * The index has no space for more files.
    *
    * @generated from enum value: INDEX_STATE_FULL = 3;
    */
@@ -5111,7 +5123,7 @@ export const IndexState = {
   OFF: 4,
 
   /**
-   * Only pictures and scanned pages have yet to be read, which can take days.
+   * Only images and scanned pages remain to be indexed, which can take days.
    *
    * @generated from enum value: INDEX_STATE_SCANNING = 5;
    */
@@ -5119,7 +5131,7 @@ export const IndexState = {
 } as const;
 
 /**
- * How far a gateway's search index covers the files that the caller may read and that pass the filter.
+ * How completely a gateway's search index covers the files that the caller may read and that match the filter.
  *
  * @generated from enum holdfast.drive.v1.IndexState
  */
@@ -5139,8 +5151,8 @@ export const IndexStateSchema: GenEnum<IndexState> = /*@__PURE__*/
  */
 export const SessionService: GenService<{
   /**
-   * Returns what a browser needs to sign somebody in with a passkey (WebAuthn). Errors: precondition (no passkeys at this
-   * address).
+   * Returns the options that a browser needs to sign in with a passkey (WebAuthn). Errors: precondition (passkeys
+   * cannot be used with this server URL).
    *
    * @generated from rpc holdfast.drive.v1.SessionService.BeginPasskeySignIn
    */
@@ -5150,7 +5162,7 @@ export const SessionService: GenService<{
     output: typeof BeginPasskeySignInResponseSchema;
   },
   /**
-   * Signs in with the browser's answer. Errors: unauthenticated, tooBusy.
+   * Completes a passkey sign-in with the browser's response. Errors: unauthenticated, tooBusy.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.FinishPasskeySignIn
    */
@@ -5160,7 +5172,7 @@ export const SessionService: GenService<{
     output: typeof FinishPasskeySignInResponseSchema;
   },
   /**
-   * Returns what the sign-in page offers besides a password.
+   * Returns the sign-in methods that are available in addition to a password.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.GetSignInOptions
    */
@@ -5170,7 +5182,8 @@ export const SessionService: GenService<{
     output: typeof GetSignInOptionsResponseSchema;
   },
   /**
-   * Errors: unauthenticated (same message and duration for an unknown account), tooBusy.
+   * Signs in with an e-mail address and a password. Errors: unauthenticated (the message and the response time do not
+   * reveal whether the account exists), tooBusy.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.SignIn
    */
@@ -5180,8 +5193,9 @@ export const SessionService: GenService<{
     output: typeof SignInResponseSchema;
   },
   /**
-   * Sends a code for a sign-in that needs one. It replaces the one before. Errors: notFound (begin again with the
-   * password), precondition (too early), tooBusy (too many codes), invalidArgument.
+   * Sends a one-time code for two-factor authentication. The new code replaces the previous code. Errors: notFound
+   * (sign in with the password again), precondition (too soon after the last code), tooBusy (too many codes),
+   * invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.SendCode
    */
@@ -5191,8 +5205,8 @@ export const SessionService: GenService<{
     output: typeof SendCodeResponseSchema;
   },
   /**
-   * Goes on with a sign-in that needs a code. Errors: unauthenticated (wrong), precondition (another code is needed),
-   * notFound (begin again with the password), invalidArgument, tooBusy.
+   * Completes a sign-in with a two-factor code. Errors: unauthenticated (wrong code), precondition (a new code is
+   * required), notFound (sign in with the password again), invalidArgument, tooBusy.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.ContinueSignIn
    */
@@ -5240,7 +5254,7 @@ export const SessionService: GenService<{
     output: typeof ListSessionsResponseSchema;
   },
   /**
-   * Ends one of the caller's sessions. Errors: notFound.
+   * Signs out one of the caller's sessions. Errors: notFound.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.RevokeSession
    */
@@ -5250,7 +5264,7 @@ export const SessionService: GenService<{
     output: typeof RevokeSessionResponseSchema;
   },
   /**
-   * Gives the caller's account another name. Errors: invalidArgument.
+   * Changes the caller's display name. Errors: invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.ChangeName
    */
@@ -5280,7 +5294,7 @@ export const SessionService: GenService<{
     output: typeof SetLanguageResponseSchema;
   },
   /**
-   * Errors: denied (the old password is wrong), invalidArgument.
+   * Changes the caller's password. Errors: denied (the old password is wrong), invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.ChangePassword
    */
@@ -5290,8 +5304,8 @@ export const SessionService: GenService<{
     output: typeof ChangePasswordResponseSchema;
   },
   /**
-   * Sends a link for a new password, if there is such an account; the answer and its duration do not tell. Needs no
-   * session. Errors: invalidArgument, tooBusy.
+   * Sends a password reset link if the account exists. Neither the response nor the response time reveals whether it
+   * exists. Does not require a session. Errors: invalidArgument, tooBusy.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.RequestPasswordLink
    */
@@ -5301,8 +5315,8 @@ export const SessionService: GenService<{
     output: typeof RequestPasswordLinkResponseSchema;
   },
   /**
-   * Returns whose password can be set with a link. Needs no session. Errors: denied (the link is wrong, was used or has
-   * expired).
+   * Returns the account that an invitation or password reset link belongs to. Does not require a session. Errors:
+   * denied (the link is invalid, has been used or has expired).
    *
    * @generated from rpc holdfast.drive.v1.SessionService.OpenAccountLink
    */
@@ -5312,8 +5326,8 @@ export const SessionService: GenService<{
     output: typeof OpenAccountLinkResponseSchema;
   },
   /**
-   * Sets the password with a link, which can't be used again, and ends all sessions of the account. Needs no session.
-   * Errors: denied, invalidArgument.
+   * Sets the password through an invitation or password reset link, and signs out all of the account's sessions. The
+   * link cannot be used again. Does not require a session. Errors: denied, invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.SetPasswordByLink
    */
@@ -5326,14 +5340,14 @@ export const SessionService: GenService<{
   serviceDesc(file_holdfast_drive_v1_drive, 0);
 
 /**
- * The security of the caller's account. Not for app passwords.
+ * Manages the security settings of the caller's account. Requires a session; app passwords cannot call it.
  *
  * @generated from service holdfast.drive.v1.SecurityService
  */
 export const SecurityService: GenService<{
   /**
-   * The user gives the password again, which allows dangerous changes for 10 minutes. Without it they answer
-   * passwordNeeded. Errors: denied (wrong password), tooBusy.
+   * Confirms the user's password, which allows sensitive changes for the next 10 minutes. Without a recent
+   * confirmation, those changes fail with passwordNeeded. Errors: denied (wrong password), tooBusy.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.ConfirmPassword
    */
@@ -5343,7 +5357,7 @@ export const SecurityService: GenService<{
     output: typeof ConfirmPasswordResponseSchema;
   },
   /**
-   * Ends all sessions of the account except the caller's.
+   * Signs out all of the account's sessions except the caller's.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.RevokeOtherSessions
    */
@@ -5353,8 +5367,8 @@ export const SecurityService: GenService<{
     output: typeof RevokeOtherSessionsResponseSchema;
   },
   /**
-   * Creates a password for a program. Errors: passwordNeeded, nameTaken, notFound (folder), invalidArgument,
-   * precondition (100 exist).
+   * Creates an app password. Errors: passwordNeeded, nameTaken, notFound (folder), invalidArgument, precondition (the
+   * account already has 100 app passwords).
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.CreateAppPassword
    */
@@ -5372,7 +5386,7 @@ export const SecurityService: GenService<{
     output: typeof ListAppPasswordsResponseSchema;
   },
   /**
-   * Within a second, no gateway accepts it any more. Errors: notFound.
+   * Revokes an app password or S3 key. All gateways stop accepting it within a second. Errors: notFound.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.EndAppPassword
    */
@@ -5382,7 +5396,7 @@ export const SecurityService: GenService<{
     output: typeof EndAppPasswordResponseSchema;
   },
   /**
-   * Lists what a restore has suspended and the caller can confirm.
+   * Lists the credentials and shares that were suspended after a restore and that the caller can confirm.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.ListSuspended
    */
@@ -5392,7 +5406,7 @@ export const SecurityService: GenService<{
     output: typeof ListSuspendedResponseSchema;
   },
   /**
-   * Lets them work again. Errors: passwordNeeded, notFound.
+   * Reactivates suspended credentials and shares. Errors: passwordNeeded, notFound.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.ConfirmSuspended
    */
@@ -5410,7 +5424,7 @@ export const SecurityService: GenService<{
     output: typeof GetAuthenticatorResponseSchema;
   },
   /**
-   * Makes the secret for an authenticator app. Nothing is stored yet. Errors: passwordNeeded.
+   * Generates a secret for an authenticator app. Nothing is stored until SetAuthenticator. Errors: passwordNeeded.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.PrepareAuthenticator
    */
@@ -5420,8 +5434,8 @@ export const SecurityService: GenService<{
     output: typeof PrepareAuthenticatorResponseSchema;
   },
   /**
-   * From now on a code of the app is needed after the password. Replaces an earlier app and its recovery codes. Errors:
-   * passwordNeeded, invalidArgument (the code does not belong to the secret).
+   * Turns on two-factor authentication with an authenticator app. Replaces any previous app and its recovery codes.
+   * Errors: passwordNeeded, invalidArgument (the code does not match the secret).
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.SetAuthenticator
    */
@@ -5431,7 +5445,7 @@ export const SecurityService: GenService<{
     output: typeof SetAuthenticatorResponseSchema;
   },
   /**
-   * Errors: passwordNeeded.
+   * Removes the account's authenticator app. Errors: passwordNeeded.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.RemoveAuthenticator
    */
@@ -5449,7 +5463,8 @@ export const SecurityService: GenService<{
     output: typeof ListPasskeysResponseSchema;
   },
   /**
-   * Returns what a browser needs to make a passkey. Errors: passwordNeeded, precondition (none at this address).
+   * Returns the options that a browser needs to create a passkey. Errors: passwordNeeded, precondition (passkeys cannot
+   * be used with this server URL).
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.PreparePasskey
    */
@@ -5459,7 +5474,7 @@ export const SecurityService: GenService<{
     output: typeof PreparePasskeyResponseSchema;
   },
   /**
-   * Adds the passkey that the browser made. Errors: passwordNeeded, precondition, invalidArgument.
+   * Adds the passkey that the browser created. Errors: passwordNeeded, precondition, invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.AddPasskey
    */
@@ -5469,7 +5484,7 @@ export const SecurityService: GenService<{
     output: typeof AddPasskeyResponseSchema;
   },
   /**
-   * Errors: passwordNeeded, notFound.
+   * Removes a passkey. Errors: passwordNeeded, notFound.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.RemovePasskey
    */
@@ -5479,7 +5494,7 @@ export const SecurityService: GenService<{
     output: typeof RemovePasskeyResponseSchema;
   },
   /**
-   * Returns whether the account is connected with the sign-in provider.
+   * Returns whether the account is connected to the single sign-on provider.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.GetProviderConnection
    */
@@ -5489,8 +5504,8 @@ export const SecurityService: GenService<{
     output: typeof GetProviderConnectionResponseSchema;
   },
   /**
-   * Begins to connect it: the browser has to open the returned address, and comes back to the security page. Errors:
-   * passwordNeeded, precondition (there is no provider), unavailable.
+   * Starts connecting the account to the single sign-on provider. The browser must open the returned URL, and is then
+   * redirected to the Security page. Errors: passwordNeeded, precondition (no provider is configured), unavailable.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.ConnectProvider
    */
@@ -5500,7 +5515,7 @@ export const SecurityService: GenService<{
     output: typeof ConnectProviderResponseSchema;
   },
   /**
-   * Ends the connection. Errors: passwordNeeded.
+   * Disconnects the account from the single sign-on provider. Errors: passwordNeeded.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.DisconnectProvider
    */
@@ -5510,7 +5525,7 @@ export const SecurityService: GenService<{
     output: typeof DisconnectProviderResponseSchema;
   },
   /**
-   * Returns what happened to the account lately.
+   * Returns the account's recent security events, such as sign-ins.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.ListHistory
    */
@@ -5549,7 +5564,7 @@ export const DriveService: GenService<{
     output: typeof ListFolderResponseSchema;
   },
   /**
-   * Errors: nameTaken, notFound, invalidArgument.
+   * Creates a folder. Errors: nameTaken, notFound, invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.CreateFolder
    */
@@ -5559,9 +5574,10 @@ export const DriveService: GenService<{
     output: typeof CreateFolderResponseSchema;
   },
   /**
-   * Renames an entry, moves it, or both. In another owner's folder it gets that owner. If the caller may not give it
-   * away, it is copied and put into the trash; the answer is then the copy, whose progress GetCopy tells.
-   * Errors: notFound, nameTaken, wouldCycle, versionConflict, quotaExceeded.
+   * Renames an entry, moves it, or both. An entry that is moved into another owner's folder is transferred to that
+   * owner. If the caller may not transfer the entry, it is copied and the original is moved to the trash. The response
+   * then describes the copy, and GetCopy reports its progress. Errors: notFound, nameTaken, wouldCycle,
+   * versionConflict, quotaExceeded.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.MoveEntry
    */
@@ -5571,7 +5587,8 @@ export const DriveService: GenService<{
     output: typeof MoveEntryResponseSchema;
   },
   /**
-   * Moves an entry to its owner's trash. One of "Shared with me" is only hidden. Errors: notFound, notEmpty.
+   * Moves an entry to its owner's trash. An entry at the top of "Shared with me" is hidden instead. Errors: notFound,
+   * notEmpty.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.TrashEntry
    */
@@ -5581,9 +5598,10 @@ export const DriveService: GenService<{
     output: typeof TrashEntryResponseSchema;
   },
   /**
-   * Restores an entry from the trash, or from a folder in it, to its former path. Folders on that path that are in the
-   * trash are made again; if one was deleted permanently, the rest of the path begins at the root folder. A taken name
-   * gets a number, unless a folder can be merged with one that was made again for it. Errors: notFound, nameTaken.
+   * Restores an entry from the trash, or from a folder in the trash, to its former path. Folders on that path that are
+   * in the trash are created again. If one of them was deleted permanently, the rest of the path starts at the root
+   * folder. If the name is in use, a number is appended, except that a folder is merged with a folder that an earlier
+   * restore created in its place. Errors: notFound, nameTaken.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.RestoreEntry
    */
@@ -5613,7 +5631,8 @@ export const DriveService: GenService<{
     output: typeof EmptyTrashResponseSchema;
   },
   /**
-   * Copies a file's current version, or a folder with all below it. Errors: notFound, nameTaken, wouldCycle, quotaExceeded, precondition.
+   * Copies a file's current version, or a folder with all its contents. Errors: notFound, nameTaken, wouldCycle,
+   * quotaExceeded, precondition.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.CopyEntry
    */
@@ -5623,8 +5642,8 @@ export const DriveService: GenService<{
     output: typeof CopyEntryResponseSchema;
   },
   /**
-   * Stores the content of an older version as a new version, which takes nothing of the quota. Errors: notFound,
-   * precondition (its content is lost).
+   * Stores the content of an older version as a new version. The new version does not count against the storage quota.
+   * Errors: notFound, precondition (the version's content is lost).
    *
    * @generated from rpc holdfast.drive.v1.DriveService.RestoreVersion
    */
@@ -5634,7 +5653,8 @@ export const DriveService: GenService<{
     output: typeof RestoreVersionResponseSchema;
   },
   /**
-   * Exempts a version from automatic deletion, or ends that. Errors: notFound, invalidArgument, precondition.
+   * Pins or unpins a version. A pinned version is never deleted automatically. Errors: notFound, invalidArgument,
+   * precondition.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.KeepVersion
    */
@@ -5644,7 +5664,7 @@ export const DriveService: GenService<{
     output: typeof KeepVersionResponseSchema;
   },
   /**
-   * Deletes a version permanently. Errors: notFound, precondition (the current one).
+   * Deletes a version permanently. Errors: notFound, precondition (it is the current version).
    *
    * @generated from rpc holdfast.drive.v1.DriveService.PurgeVersion
    */
@@ -5654,8 +5674,8 @@ export const DriveService: GenService<{
     output: typeof PurgeVersionResponseSchema;
   },
   /**
-   * Permanently deletes some of the caller's older versions that are not pinned, also of files in the trash. Repeat it with
-   * new request ids until it deletes none. Errors: tooBusy.
+   * Permanently deletes a batch of the caller's unpinned older versions, including versions of files in the trash.
+   * Repeat the call with new request ids until it deletes nothing. Errors: tooBusy.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.PurgeOlderVersions
    */
@@ -5665,8 +5685,8 @@ export const DriveService: GenService<{
     output: typeof PurgeOlderVersionsResponseSchema;
   },
   /**
-   * Says how many replicas a file has, on which nodes, and when they were verified. Errors: notFound, invalidArgument (a
-   * folder).
+   * Returns how many replicas a file has, which nodes store them, and when they were verified. Errors: notFound,
+   * invalidArgument (the entry is a folder).
    *
    * @generated from rpc holdfast.drive.v1.DriveService.GetFileReplicas
    */
@@ -5686,8 +5706,8 @@ export const DriveService: GenService<{
     output: typeof ListVersionsResponseSchema;
   },
   /**
-   * Returns the SHA-256 of each range of a file, to compare it with a local one without downloading it. Every file has
-   * them, and the server has computed them. Errors: notFound.
+   * Returns the SHA-256 of each range of a file, so that you can compare the file with a local copy without downloading
+   * it. The server computes these hashes for every file. Errors: notFound.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.GetFileHashes
    */
@@ -5697,7 +5717,8 @@ export const DriveService: GenService<{
     output: typeof GetFileHashesResponseSchema;
   },
   /**
-   * Tells how far the copy of a folder is, by the id of the new folder. Errors: notFound, precondition (it ended incomplete).
+   * Returns the progress of copying a folder, given the id of the new folder. Errors: notFound, precondition (copying
+   * stopped before it was complete).
    *
    * @generated from rpc holdfast.drive.v1.DriveService.GetCopy
    */
@@ -5717,7 +5738,7 @@ export const DriveService: GenService<{
     output: typeof GetUsageResponseSchema;
   },
   /**
-   * Returns what kinds of files and which older versions use the caller's space.
+   * Returns how much of the caller's storage is used by each file type and by older versions.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.GetUsageBreakdown
    */
@@ -5747,8 +5768,8 @@ export const DriveService: GenService<{
     output: typeof ListMetadataResponseSchema;
   },
   /**
-   * Removes the WebDAV dead properties of up to 200 files and folders. Repeat it until none is removed. Errors: notFound,
-   * denied, locked.
+   * Removes the WebDAV dead properties of up to 200 files and folders. Repeat the call until it removes nothing.
+   * Errors: notFound, denied, locked.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.RemoveProperties
    */
@@ -5758,7 +5779,8 @@ export const DriveService: GenService<{
     output: typeof RemovePropertiesResponseSchema;
   },
   /**
-   * Finds files and folders by name, and files by the words in them, without those in the trash. Errors: invalidArgument.
+   * Searches the names of files and folders, and the text inside files. The trash is not searched. Errors:
+   * invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.Search
    */
@@ -5768,8 +5790,8 @@ export const DriveService: GenService<{
     output: typeof SearchResponseSchema;
   },
   /**
-   * Stars a file or folder for the caller, or removes the star. Succeeds if it is so already. Errors: notFound,
-   * invalidArgument (the top folder), precondition (the account has 1000 stars).
+   * Adds or removes the caller's star on a file or folder. The call is idempotent. Errors: notFound, invalidArgument
+   * (the root folder), precondition (the account already has 1000 stars).
    *
    * @generated from rpc holdfast.drive.v1.DriveService.SetStar
    */
@@ -5789,8 +5811,8 @@ export const DriveService: GenService<{
     output: typeof ListStarredResponseSchema;
   },
   /**
-   * Puts a file that a person has opened into their recent files. Reading content does not. Errors: notFound,
-   * invalidArgument (a folder).
+   * Adds a file to the caller's recent files because they have opened it. Downloading the content alone does not add
+   * it. Errors: notFound, invalidArgument (the entry is a folder).
    *
    * @generated from rpc holdfast.drive.v1.DriveService.RecordOpening
    */
@@ -5800,7 +5822,7 @@ export const DriveService: GenService<{
     output: typeof RecordOpeningResponseSchema;
   },
   /**
-   * Returns the files that the caller has uploaded, changed or opened last.
+   * Returns the files that the caller most recently uploaded, changed or opened.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.ListRecent
    */
@@ -5840,8 +5862,8 @@ export const DriveService: GenService<{
     output: typeof StartUploadResponseSchema;
   },
   /**
-   * Stores many small files and folders. Each is stored or refused by itself, as by PUT /api/v1/files and CreateFolder.
-   * Errors: invalidArgument.
+   * Stores many small files and folders in one request. Each item succeeds or fails independently, as if it were sent
+   * with PUT /api/v1/files or CreateFolder. Errors: invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.PutFiles
    */
@@ -5861,7 +5883,7 @@ export const DriveService: GenService<{
     output: typeof GetUploadResponseSchema;
   },
   /**
-   * Returns a page of the caller's unfinished uploads, oldest first. AbortUpload cancels one.
+   * Returns a page of the caller's unfinished uploads, oldest first. Use AbortUpload to cancel an upload.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.ListUploads
    */
@@ -5881,7 +5903,7 @@ export const DriveService: GenService<{
     output: typeof CommitUploadResponseSchema;
   },
   /**
-   * Deletes an upload.
+   * Cancels an upload and deletes its parts.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.AbortUpload
    */
@@ -5894,7 +5916,7 @@ export const DriveService: GenService<{
   serviceDesc(file_holdfast_drive_v1_drive, 2);
 
 /**
- * For administrators. Other callers get denied.
+ * Administers the cluster and its accounts. Callers who are not administrators receive the error denied.
  *
  * @generated from service holdfast.drive.v1.AdminService
  */
@@ -5930,7 +5952,7 @@ export const AdminService: GenService<{
     output: typeof ListEventsResponseSchema;
   },
   /**
-   * Errors: nameTaken, invalidArgument.
+   * Creates an account with a password. Errors: nameTaken, invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.AdminService.CreateUser
    */
@@ -5948,7 +5970,7 @@ export const AdminService: GenService<{
     output: typeof ListUsersResponseSchema;
   },
   /**
-   * Returns the messages that could not leave the cluster.
+   * Returns the e-mails and text messages that could not be sent.
    *
    * @generated from rpc holdfast.drive.v1.AdminService.ListOutbox
    */
@@ -5958,7 +5980,8 @@ export const AdminService: GenService<{
     output: typeof ListOutboxResponseSchema;
   },
   /**
-   * Sends a message and waits until it was taken. Errors: invalidArgument, precondition and unavailable with the reason.
+   * Sends a test message and waits until the mail server or SMS provider has accepted it. Errors: invalidArgument, and
+   * precondition or unavailable with the reason for the failure.
    *
    * @generated from rpc holdfast.drive.v1.AdminService.SendTestMessage
    */
@@ -5988,8 +6011,8 @@ export const AdminService: GenService<{
     output: typeof SetMailSettingsResponseSchema;
   },
   /**
-   * Creates an account whose owner chooses the password by a link. Somebody who has not done so yet can be invited again.
-   * Errors: nameTaken, invalidArgument.
+   * Creates an account and an invitation link with which the user chooses a password. You can invite a user again until
+   * they have chosen a password. Errors: nameTaken, invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.AdminService.InviteUser
    */
@@ -5999,7 +6022,7 @@ export const AdminService: GenService<{
     output: typeof InviteUserResponseSchema;
   },
   /**
-   * Changes an account. Errors: notFound, invalidArgument, precondition (nobody else is an administrator).
+   * Changes an account. Errors: notFound, invalidArgument, precondition (the account is the only administrator).
    *
    * @generated from rpc holdfast.drive.v1.AdminService.ChangeUser
    */
@@ -6029,8 +6052,8 @@ export const AdminService: GenService<{
     output: typeof EndUserSessionsResponseSchema;
   },
   /**
-   * Removes an account permanently. Its files become a folder of another account. Errors: notFound, invalidArgument,
-   * precondition (nobody else is an administrator, or there are files and no new owner).
+   * Deletes an account permanently. Its files are moved to a folder in another account. Errors: notFound,
+   * invalidArgument, precondition (the account is the only administrator, or it has files and no new owner was given).
    *
    * @generated from rpc holdfast.drive.v1.AdminService.RemoveUser
    */
@@ -6040,8 +6063,7 @@ export const AdminService: GenService<{
     output: typeof RemoveUserResponseSchema;
   },
   /**
-   * Issues a link with which the owner of an account can choose a new password. Errors: notFound, denied (the account is
-   * disabled).
+   * Creates a password reset link for an account. Errors: notFound, denied (the account is disabled).
    *
    * @generated from rpc holdfast.drive.v1.AdminService.CreatePasswordLink
    */
@@ -6083,9 +6105,9 @@ export const AdminService: GenService<{
     output: typeof ListLocalNodesResponseSchema;
   },
   /**
-   * Starts another chunkserver on that machine. Errors: precondition (the cluster was not started by npm start),
-   * tooBusy (64 are running), invalidArgument (both a name and a node to replace); for the node to replace see
-   * CreateJoinToken.
+   * Starts another chunkserver on the machine that runs `npm start`. Errors: precondition (the cluster was not started
+   * with `npm start`), tooBusy (64 chunkservers are already running), invalidArgument (both a name and a node to
+   * replace were given). When replacing a node, the errors of CreateJoinToken also apply.
    *
    * @generated from rpc holdfast.drive.v1.AdminService.StartLocalNode
    */
@@ -6095,7 +6117,8 @@ export const AdminService: GenService<{
     output: typeof StartLocalNodeResponseSchema;
   },
   /**
-   * Stops a chunkserver on that machine. It stays stopped after restarts. Errors: precondition, notFound.
+   * Stops a chunkserver on the machine that runs `npm start`. It stays stopped after a restart. Errors: precondition,
+   * notFound.
    *
    * @generated from rpc holdfast.drive.v1.AdminService.StopLocalNode
    */

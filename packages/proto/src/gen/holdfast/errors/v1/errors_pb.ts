@@ -47,7 +47,7 @@ export type ErrorDetail = Message<"holdfast.errors.v1.ErrorDetail"> & {
   leaderAddress: string;
 
   /**
-   * Tells errors of one kind apart where a protocol has to, such as "NoSuchBucket". Mostly empty.
+   * Distinguishes errors of the same kind where a protocol requires it, such as "NoSuchBucket". Usually empty.
    *
    * @generated from field: string reason = 610;
    */
@@ -89,7 +89,7 @@ export const ErrorKind = {
   INVALID_ARGUMENT: 1,
 
   /**
-   * It does not exist, or the caller must not know that it does.
+   * The resource does not exist, or the caller is not allowed to know that it exists.
    *
    * @generated from enum value: ERROR_KIND_NOT_FOUND = 2;
    */
@@ -110,7 +110,7 @@ export const ErrorKind = {
   WOULD_CYCLE: 4,
 
   /**
-   * It was changed since the caller read it.
+   * The resource has changed since the caller read it.
    *
    * @generated from enum value: ERROR_KIND_VERSION_CONFLICT = 5;
    */
@@ -208,7 +208,7 @@ export const ErrorKind = {
   WRONG_CLUSTER: 18,
 
   /**
-   * Not possible in the current state; the message says why.
+   * The request is not possible in the current state. The error message explains why.
    *
    * @generated from enum value: ERROR_KIND_PRECONDITION = 19;
    */
@@ -236,14 +236,14 @@ export const ErrorKind = {
   INTERNAL: 22,
 
   /**
-   * The user must give the password again first, because the last time was too long ago for such a change.
+   * The user must confirm their password before making this change, because they have not entered it recently.
    *
    * @generated from enum value: ERROR_KIND_PASSWORD_NEEDED = 23;
    */
   PASSWORD_NEEDED: 23,
 
   /**
-   * A lock protects it, and the request does not present the token. The message says who holds the lock.
+   * The entry is locked, and the request does not include the lock token. The error message names the lock's holder.
    *
    * @generated from enum value: ERROR_KIND_LOCKED = 24;
    */

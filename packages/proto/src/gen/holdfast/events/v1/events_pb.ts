@@ -48,29 +48,29 @@ export type EventBatch = Message<"holdfast.events.v1.EventBatch"> & {
   events: Event[];
 
   /**
-   * An encoded holdfast.master.v1.CommandOutcome for retries; empty if there will be none.
+   * An encoded holdfast.master.v1.CommandOutcome, which is returned to retries. Empty if the command cannot be retried.
    *
    * @generated from field: bytes outcome = 5;
    */
   outcome: Uint8Array;
 
   /**
-   * Number of the batch among those that one leader proposed in one term, from 1. If an earlier one is missing in the
-   * log, the batch was decided on a wrong state and is ignored by all masters.
+   * The position of this batch among the batches that the leader proposed in its term, starting at 1. If an earlier
+   * batch is missing from the log, this batch was decided on the wrong state, and all masters ignore it.
    *
    * @generated from field: uint64 sequence = 6;
    */
   sequence: bigint;
 
   /**
-   * The date to show to people, if at_ms is ahead of it because most masters' clocks were wrong; 0 = at_ms.
+   * The time to show to users if at_ms is in the future because most masters' clocks were wrong; 0 = use at_ms.
    *
    * @generated from field: uint64 dated_at_ms = 7;
    */
   datedAtMs: bigint;
 
   /**
-   * Set if several commands of one actor share the batch: all but the first.
+   * If several commands of one actor share this batch, the outcomes of all commands except the first.
    *
    * @generated from field: repeated holdfast.events.v1.KeptOutcome further_outcomes = 8;
    */
@@ -1128,7 +1128,7 @@ export const EventSchema: GenMessage<Event> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 2);
 
 /**
- * A node is drained: its replicas move to other nodes, and it gets no new ones.
+ * A node started draining: its replicas are moved to other nodes, and it receives no new replicas.
  *
  * @generated from message holdfast.events.v1.NodeDraining
  */
@@ -1139,14 +1139,14 @@ export type NodeDraining = Message<"holdfast.events.v1.NodeDraining"> & {
   nodeId: number;
 
   /**
-   * In the administrator's words.
+   * The reason that the administrator gave.
    *
    * @generated from field: string reason = 2;
    */
   reason: string;
 
   /**
-   * Number of its confirmed replicas at that time.
+   * The number of confirmed replicas on the node when draining started.
    *
    * @generated from field: uint64 copies_total = 3;
    */
@@ -1161,7 +1161,7 @@ export const NodeDrainingSchema: GenMessage<NodeDraining> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 3);
 
 /**
- * A lock was taken, or the one with this token was refreshed. See holdfast.model.v1.Lock.
+ * A lock was acquired, or the existing lock with this token was refreshed. See holdfast.model.v1.Lock.
  *
  * @generated from message holdfast.events.v1.LockSet
  */
@@ -1227,7 +1227,7 @@ export const LockSetSchema: GenMessage<LockSet> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 4);
 
 /**
- * Locks have expired, and are kept for their tokens.
+ * Locks expired. They no longer block anybody, but are kept so that their tokens remain valid.
  *
  * @generated from message holdfast.events.v1.LocksLapsed
  */
@@ -1251,7 +1251,7 @@ export const LocksLapsedSchema: GenMessage<LocksLapsed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 5);
 
 /**
- * Locks are gone.
+ * Locks were removed.
  *
  * @generated from message holdfast.events.v1.LocksEnded
  */
@@ -1267,7 +1267,7 @@ export type LocksEnded = Message<"holdfast.events.v1.LocksEnded"> & {
   tokens: string[];
 
   /**
-   * Set if they were broken: the holder of the first.
+   * If the locks were broken, the holder of the first lock.
    *
    * @generated from field: optional uint64 broken_holder_id = 3;
    */
@@ -1282,13 +1282,13 @@ export const LocksEndedSchema: GenMessage<LocksEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 6);
 
 /**
- * How far the leader is with ending the locks whose holders have lost their access.
+ * Records the leader's progress in removing the locks of users who have lost access.
  *
  * @generated from message holdfast.events.v1.LockReviewAdvanced
  */
 export type LockReviewAdvanced = Message<"holdfast.events.v1.LockReviewAdvanced"> & {
   /**
-   * It goes on at this entry; 0 = it is done.
+   * The entry at which the review continues; 0 = the review is complete.
    *
    * @generated from field: uint64 next_entry_id = 1;
    */
@@ -1303,7 +1303,7 @@ export const LockReviewAdvancedSchema: GenMessage<LockReviewAdvanced> = /*@__PUR
   messageDesc(file_holdfast_events_v1_events, 7);
 
 /**
- * A draining node has no needed replicas any more.
+ * A draining node no longer stores any replicas that are needed.
  *
  * @generated from message holdfast.events.v1.NodeDrained
  */
@@ -1322,7 +1322,7 @@ export const NodeDrainedSchema: GenMessage<NodeDrained> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 8);
 
 /**
- * A node is active again: a drain was cancelled, maintenance has ended, or a declared failure was withdrawn.
+ * A node is active again: its drain was cancelled, its maintenance ended, or it is no longer marked as failed.
  *
  * @generated from message holdfast.events.v1.NodeActivated
  */
@@ -1348,7 +1348,7 @@ export const NodeActivatedSchema: GenMessage<NodeActivated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 9);
 
 /**
- * A node may be down until a given time. Its replicas are not replaced meanwhile.
+ * A node may be offline until a given time. Its replicas are not re-created elsewhere until then.
  *
  * @generated from message holdfast.events.v1.MaintenanceStarted
  */
@@ -1366,7 +1366,7 @@ export type MaintenanceStarted = Message<"holdfast.events.v1.MaintenanceStarted"
   endsAtMs: bigint;
 
   /**
-   * In the administrator's words.
+   * The reason that the administrator gave.
    *
    * @generated from field: string reason = 3;
    */
@@ -1381,7 +1381,7 @@ export const MaintenanceStartedSchema: GenMessage<MaintenanceStarted> = /*@__PUR
   messageDesc(file_holdfast_events_v1_events, 10);
 
 /**
- * An administrator declared a node failed. Its replicas don't count.
+ * An administrator marked a node as failed. Its replicas no longer count.
  *
  * @generated from message holdfast.events.v1.NodeFailed
  */
@@ -1392,7 +1392,7 @@ export type NodeFailed = Message<"holdfast.events.v1.NodeFailed"> & {
   nodeId: number;
 
   /**
-   * In the administrator's words.
+   * The reason that the administrator gave.
    *
    * @generated from field: string reason = 2;
    */
@@ -1418,7 +1418,7 @@ export type NodeRemoved = Message<"holdfast.events.v1.NodeRemoved"> & {
   nodeId: number;
 
   /**
-   * Needed replicas that were still on it; 0 after a drain.
+   * The number of needed replicas that were still on the node; 0 after a drain.
    *
    * @generated from field: uint64 copies_left = 2;
    */
@@ -1433,8 +1433,8 @@ export const NodeRemovedSchema: GenMessage<NodeRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 12);
 
 /**
- * A node was replaced by another one, which gets its name, its labels and gradually its replicas. The new node's
- * NodeJoined is in the same batch. The old node is drained (unless it was declared failed) and finally removed.
+ * A node was replaced by a new node, which takes over its name and labels, and gradually its replicas. The new node's
+ * NodeJoined is in the same batch. The old node is drained (unless it is marked as failed) and then removed.
  *
  * @generated from message holdfast.events.v1.NodeReplaced
  */
@@ -1452,14 +1452,14 @@ export type NodeReplaced = Message<"holdfast.events.v1.NodeReplaced"> & {
   byNodeId: number;
 
   /**
-   * The old node's new name, because the new node has the former one.
+   * The new name of the old node, whose former name now belongs to the new node.
    *
    * @generated from field: string retired_name = 3;
    */
   retiredName: string;
 
   /**
-   * Number of its needed replicas at that time.
+   * The number of needed replicas on the old node when it was replaced.
    *
    * @generated from field: uint64 copies_total = 4;
    */
@@ -1542,7 +1542,7 @@ export type HousekeepingChanged = Message<"holdfast.events.v1.HousekeepingChange
   isRepairPaused: boolean;
 
   /**
-   * Repair may continue although many nodes vanished together.
+   * Whether repair may continue even though many nodes went offline at the same time.
    *
    * @generated from field: bool is_mass_loss_accepted = 3;
    */
@@ -1557,7 +1557,7 @@ export const HousekeepingChangedSchema: GenMessage<HousekeepingChanged> = /*@__P
   messageDesc(file_holdfast_events_v1_events, 16);
 
 /**
- * An administrator set times and rates; see holdfast.fleet.v1.Tuning. From feature level 6.
+ * An administrator changed the repair delay or the copy rates; see holdfast.fleet.v1.Tuning. From feature level 6.
  *
  * @generated from message holdfast.events.v1.TuningChanged
  */
@@ -1597,7 +1597,7 @@ export type JoinTokenIssued = Message<"holdfast.events.v1.JoinTokenIssued"> & {
   joinTokenId: number;
 
   /**
-   * Hash of the token, which itself is never stored.
+   * The hash of the token. The token itself is never stored.
    *
    * @generated from field: bytes token_sha256 = 2;
    */
@@ -1618,7 +1618,7 @@ export type JoinTokenIssued = Message<"holdfast.events.v1.JoinTokenIssued"> & {
   label: string;
 
   /**
-   * The node that the new one replaces; 0 = none.
+   * The node that the new node replaces; 0 = none.
    *
    * @generated from field: uint32 replaces_node_id = 5;
    */
@@ -1769,8 +1769,9 @@ export type ClusterInitialised = Message<"holdfast.events.v1.ClusterInitialised"
   replication: number;
 
   /**
-   * Added to every ETag, so that a new cluster at an old address repeats none. Absent in clusters that were created before
-   * feature level 10, because their sync clients would download every file again.
+   * A suffix for every ETag, so that a new cluster at the same URL never repeats an old cluster's ETags. Absent in
+   * clusters that were created before feature level 10, because adding it would make their sync clients download every
+   * file again.
    *
    * @generated from field: optional string etag_suffix = 130;
    */
@@ -1842,7 +1843,7 @@ export const UserCreatedSchema: GenMessage<UserCreated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 23);
 
 /**
- * The password was changed. The account's other sessions end with SessionEnded.
+ * An account's password was changed. SessionEnded events follow for its other sessions.
  *
  * @generated from message holdfast.events.v1.UserPasswordChanged
  */
@@ -1887,7 +1888,8 @@ export const UserDisabledSchema: GenMessage<UserDisabled> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 25);
 
 /**
- * An existing account got a new password and new flags. It is enabled again, and its sessions end with SessionEnded.
+ * An existing account was given a new password and new flags, and is enabled again. SessionEnded events follow for its
+ * sessions.
  *
  * @generated from message holdfast.events.v1.UserReplaced
  */
@@ -1932,8 +1934,8 @@ export const UserReplacedSchema: GenMessage<UserReplaced> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 26);
 
 /**
- * An administrator changed an account, or it was created by an invitation. Contains all settings. After a change of the
- * role the account's sessions end with SessionEnded.
+ * An administrator changed an account, or created it with an invitation. The event contains all settings. If the role
+ * has changed, SessionEnded events follow for the account's sessions.
  *
  * @generated from message holdfast.events.v1.UserChanged
  */
@@ -1944,7 +1946,7 @@ export type UserChanged = Message<"holdfast.events.v1.UserChanged"> & {
   userId: bigint;
 
   /**
-   * Of the person; can be empty.
+   * The user's display name; can be empty.
    *
    * @generated from field: string name = 2;
    */
@@ -1963,7 +1965,7 @@ export type UserChanged = Message<"holdfast.events.v1.UserChanged"> & {
   isDisabled: boolean;
 
   /**
-   * Maximum for files, older versions and the trash together; 0 = none.
+   * The storage quota, which covers files, older versions and the trash; 0 = no limit.
    *
    * @generated from field: uint64 quota_bytes = 5;
    */
@@ -1989,14 +1991,14 @@ export type UserLimitsChanged = Message<"holdfast.events.v1.UserLimitsChanged"> 
   userId: bigint;
 
   /**
-   * Files and folders, with those in the trash.
+   * The maximum number of files and folders, including those in the trash.
    *
    * @generated from field: uint64 entries_max = 2;
    */
   entriesMax: bigint;
 
   /**
-   * Unfinished uploads.
+   * The maximum number of unfinished uploads.
    *
    * @generated from field: uint64 uploads_max = 3;
    */
@@ -2011,7 +2013,8 @@ export const UserLimitsChangedSchema: GenMessage<UserLimitsChanged> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 28);
 
 /**
- * An account was removed permanently. Its root folder, if it had files, is now a folder in that of another account.
+ * An account was deleted permanently. If it had files, its root folder became a folder in another account's root
+ * folder.
  *
  * @generated from message holdfast.events.v1.UserRemoved
  */
@@ -2022,21 +2025,21 @@ export type UserRemoved = Message<"holdfast.events.v1.UserRemoved"> & {
   userId: bigint;
 
   /**
-   * The account that has the files now; 0 = there were none.
+   * The account that now owns the files; 0 if there were no files.
    *
    * @generated from field: uint64 heir_id = 2;
    */
   heirId: bigint;
 
   /**
-   * The removed account's root folder.
+   * The deleted account's root folder.
    *
    * @generated from field: uint64 root_entry_id = 3;
    */
   rootEntryId: bigint;
 
   /**
-   * Its new name, in NFC; empty without a new owner.
+   * The new name of that folder, in NFC. Empty if there is no new owner.
    *
    * @generated from field: string folder_name = 4;
    */
@@ -2051,7 +2054,7 @@ export const UserRemovedSchema: GenMessage<UserRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 29);
 
 /**
- * An entry in the trash of a removed account was moved to the trash of the account that has its files.
+ * An entry in a deleted account's trash was moved to the trash of the account that now owns its files.
  *
  * @generated from message holdfast.events.v1.EntryAdopted
  */
@@ -2077,7 +2080,7 @@ export const EntryAdoptedSchema: GenMessage<EntryAdopted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 30);
 
 /**
- * A group without members was made. Its id is of the same kind as those of accounts.
+ * An empty group was created. Groups and accounts share one range of ids.
  *
  * @generated from message holdfast.events.v1.GroupCreated
  */
@@ -2093,7 +2096,7 @@ export type GroupCreated = Message<"holdfast.events.v1.GroupCreated"> & {
   name: string;
 
   /**
-   * The sign-in provider says who is in it.
+   * Whether the single sign-on provider manages the group's members.
    *
    * @generated from field: bool is_from_provider = 3;
    */
@@ -2159,7 +2162,7 @@ export const GroupMembersChangedSchema: GenMessage<GroupMembersChanged> = /*@__P
   messageDesc(file_holdfast_events_v1_events, 33);
 
 /**
- * A group without members was removed. Its shares follow as ShareRemoved.
+ * An empty group was deleted. ShareRemoved events follow for its shares.
  *
  * @generated from message holdfast.events.v1.GroupRemoved
  */
@@ -2183,13 +2186,13 @@ export const GroupRemovedSchema: GenMessage<GroupRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 34);
 
 /**
- * A team folder without members was made.
+ * A team folder was created, without members.
  *
  * @generated from message holdfast.events.v1.TeamFolderCreated
  */
 export type TeamFolderCreated = Message<"holdfast.events.v1.TeamFolderCreated"> & {
   /**
-   * Of the same kind as the ids of accounts.
+   * Team folders and accounts share one range of ids.
    *
    * @generated from field: uint64 team_id = 1;
    */
@@ -2221,7 +2224,7 @@ export const TeamFolderCreatedSchema: GenMessage<TeamFolderCreated> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 35);
 
 /**
- * A team folder has another name or other limits.
+ * A team folder's name or limits were changed.
  *
  * @generated from message holdfast.events.v1.TeamFolderChanged
  */
@@ -2259,7 +2262,7 @@ export const TeamFolderChangedSchema: GenMessage<TeamFolderChanged> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 36);
 
 /**
- * An administrator gave a team folder a manager, because none was left. A ShareSet gives the role.
+ * An administrator assigned a manager to a team folder that had none. A ShareSet event grants the role.
  *
  * @generated from message holdfast.events.v1.ManagerAppointed
  */
@@ -2292,7 +2295,8 @@ export const ManagerAppointedSchema: GenMessage<ManagerAppointed> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 37);
 
 /**
- * A team folder became a folder of one of its managers, or was removed because it was empty. Fields as in UserRemoved.
+ * A team folder was converted into a folder of one of its managers, or was deleted because it was empty. The fields
+ * have the same meaning as in UserRemoved.
  *
  * @generated from message holdfast.events.v1.TeamFolderRemoved
  */
@@ -2318,7 +2322,7 @@ export type TeamFolderRemoved = Message<"holdfast.events.v1.TeamFolderRemoved"> 
   folderName: string;
 
   /**
-   * Of the team folder.
+   * The name of the team folder.
    *
    * @generated from field: string name = 5;
    */
@@ -2344,14 +2348,14 @@ export type TransferOffered = Message<"holdfast.events.v1.TransferOffered"> & {
   entryId: bigint;
 
   /**
-   * Who offers it.
+   * The user who made the offer.
    *
    * @generated from field: uint64 user_id = 2;
    */
   userId: bigint;
 
   /**
-   * Whose it is: that person, or a team folder that they manage.
+   * The current owner: that user, or a team folder that they manage.
    *
    * @generated from field: uint64 owner_id = 3;
    */
@@ -2365,7 +2369,7 @@ export type TransferOffered = Message<"holdfast.events.v1.TransferOffered"> & {
   receiverId: bigint;
 
   /**
-   * The number of the holdfast.model.v1.Role that user_id keeps; 0 = none.
+   * The holdfast.model.v1.Role that user_id keeps after the transfer; 0 = none.
    *
    * @generated from field: uint32 kept_role = 5;
    */
@@ -2398,7 +2402,7 @@ export type TransferOfferEnded = Message<"holdfast.events.v1.TransferOfferEnded"
   entryId: bigint;
 
   /**
-   * Who had offered it, and to whom.
+   * The user who made the offer. The next field is its receiver.
    *
    * @generated from field: uint64 user_id = 2;
    */
@@ -2418,7 +2422,8 @@ export const TransferOfferEndedSchema: GenMessage<TransferOfferEnded> = /*@__PUR
   messageDesc(file_holdfast_events_v1_events, 40);
 
 /**
- * An entry, with all below it, went to a folder of another owner. Ids, versions, shares and links stay.
+ * An entry and all its contents were transferred to a folder of another owner. Ids, versions, shares and links are
+ * kept.
  *
  * @generated from message holdfast.events.v1.EntryTransferred
  */
@@ -2449,22 +2454,22 @@ export type EntryTransferred = Message<"holdfast.events.v1.EntryTransferred"> & 
   targetParentId: bigint;
 
   /**
-   * In NFC.
+   * In Unicode normal form NFC.
    *
    * @generated from field: string target_name = 6;
    */
   targetName: string;
 
   /**
-   * Its owner moved it into a folder that they may edit. Otherwise an offer was accepted, and the target is a root folder.
-   * From feature level 10.
+   * True if the owner moved the entry into a folder that they may edit. False if an offer was accepted, in which case
+   * the target is a root folder. From feature level 10.
    *
    * @generated from field: optional bool is_move = 7;
    */
   isMove?: boolean | undefined;
 
   /**
-   * Of a move: CarriedAccessSet follows for shares or links in it.
+   * For a move, whether CarriedAccessSet events follow for the shares or links inside the entry.
    *
    * @generated from field: optional bool carries_access = 8;
    */
@@ -2491,7 +2496,7 @@ export type CarriedAccessSet = Message<"holdfast.events.v1.CarriedAccessSet"> & 
   entryId: bigint;
 
   /**
-   * The editor; 0 = the entry carries nothing any more.
+   * The editor; 0 if the entry no longer has shares or links that depend on an editor.
    *
    * @generated from field: uint64 sponsor_id = 2;
    */
@@ -2511,20 +2516,21 @@ export const CarriedAccessSetSchema: GenMessage<CarriedAccessSet> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 42);
 
 /**
- * The leader has checked the sponsors of more entries after a change of access. From feature level 10.
+ * Records the leader's progress in checking, after a change of access, whether editors can still edit the entries whose
+ * shares and links depend on them (see CarriedAccessSet). From feature level 10.
  *
  * @generated from message holdfast.events.v1.CarriedReviewAdvanced
  */
 export type CarriedReviewAdvanced = Message<"holdfast.events.v1.CarriedReviewAdvanced"> & {
   /**
-   * The last entry that it has checked.
+   * The last entry that the leader has checked.
    *
    * @generated from field: uint64 reviewed_id = 1;
    */
   reviewedId: bigint;
 
   /**
-   * How many it still has to check.
+   * The number of entries that remain to be checked.
    *
    * @generated from field: uint32 unchecked_count = 2;
    */
@@ -2539,7 +2545,7 @@ export const CarriedReviewAdvancedSchema: GenMessage<CarriedReviewAdvanced> = /*
   messageDesc(file_holdfast_events_v1_events, 43);
 
 /**
- * The next children of a folder that was transferred, or of a folder below it, are indexed under their new owner.
+ * The next batch of children of a transferred folder, or of one of its subfolders, was indexed under the new owner.
  *
  * @generated from message holdfast.events.v1.TransferAdvanced
  */
@@ -2563,7 +2569,7 @@ export const TransferAdvancedSchema: GenMessage<TransferAdvanced> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 44);
 
 /**
- * A link was issued with which somebody can set the account's password once. An earlier one of the same kind is invalid.
+ * A single-use link for setting an account's password was issued. It invalidates any earlier link of the same kind.
  *
  * @generated from message holdfast.events.v1.AccountLinkIssued
  */
@@ -2574,15 +2580,15 @@ export type AccountLinkIssued = Message<"holdfast.events.v1.AccountLinkIssued"> 
   userId: bigint;
 
   /**
-   * "invitation"; "reset": sent to whoever forgot the password; "handed": given to them by an administrator;
-   * "recovery": printed at the start, and also switches two-factor authentication off.
+   * "invitation"; "reset" (sent to a user who forgot their password); "handed" (created by an administrator to pass
+   * on); or "recovery" (printed at startup, and also turns off two-factor authentication).
    *
    * @generated from field: string link_kind = 2;
    */
   linkKind: string;
 
   /**
-   * SHA-256 of the token in the link, which itself is never stored.
+   * The SHA-256 of the token in the link. The token itself is never stored.
    *
    * @generated from field: bytes token_sha256 = 3;
    */
@@ -2604,7 +2610,7 @@ export const AccountLinkIssuedSchema: GenMessage<AccountLinkIssued> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 45);
 
 /**
- * A link was used, or the account got a password in another way.
+ * An account's link became invalid, because it was used or the password was set in another way.
  *
  * @generated from message holdfast.events.v1.AccountLinkEnded
  */
@@ -2629,7 +2635,7 @@ export const AccountLinkEndedSchema: GenMessage<AccountLinkEnded> = /*@__PURE__*
  */
 export type SetupTokenIssued = Message<"holdfast.events.v1.SetupTokenIssued"> & {
   /**
-   * SHA-256 of the token, which itself is never stored.
+   * The SHA-256 of the token. The token itself is never stored.
    *
    * @generated from field: bytes token_sha256 = 1;
    */
@@ -2697,7 +2703,7 @@ export type SessionStarted = Message<"holdfast.events.v1.SessionStarted"> & {
   address: string;
 
   /**
-   * Wrong passwords in a row before this sign-in.
+   * The number of consecutive wrong passwords before this sign-in.
    *
    * @generated from field: uint32 failed_attempts = 7;
    */
@@ -2726,13 +2732,13 @@ export const SessionStartedSchema: GenMessage<SessionStarted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 48);
 
 /**
- * Somebody gave the right password. A second proof is needed for a session.
+ * A user entered the correct password, and must now complete two-factor authentication.
  *
  * @generated from message holdfast.events.v1.SignInBegun
  */
 export type SignInBegun = Message<"holdfast.events.v1.SignInBegun"> & {
   /**
-   * SHA-256 of the ticket, which the client shows at each further step.
+   * The SHA-256 of the ticket that the client sends with each subsequent step.
    *
    * @generated from field: bytes ticket_sha256 = 1;
    */
@@ -2744,7 +2750,7 @@ export type SignInBegun = Message<"holdfast.events.v1.SignInBegun"> & {
   userId: bigint;
 
   /**
-   * Of the session that follows; see SessionStarted.
+   * This field and the next two describe the session that will be started; see SessionStarted.
    *
    * @generated from field: string channel = 3;
    */
@@ -2768,7 +2774,7 @@ export type SignInBegun = Message<"holdfast.events.v1.SignInBegun"> & {
   expiresAtMs: bigint;
 
   /**
-   * Wrong proofs that are still allowed.
+   * The number of wrong codes that are still allowed.
    *
    * @generated from field: uint32 tries_left = 7;
    */
@@ -2783,7 +2789,7 @@ export const SignInBegunSchema: GenMessage<SignInBegun> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 49);
 
 /**
- * A one-time code is about to be sent. It replaces the one before.
+ * A one-time code is about to be sent. It replaces the previous code.
  *
  * @generated from message holdfast.events.v1.CodeIssued
  */
@@ -2808,7 +2814,7 @@ export type CodeIssued = Message<"holdfast.events.v1.CodeIssued"> & {
   codeMac: Uint8Array;
 
   /**
-   * Codes that were issued for this sign-in.
+   * The number of codes that have been issued for this sign-in.
    *
    * @generated from field: uint32 code_count = 4;
    */
@@ -2822,7 +2828,7 @@ export type CodeIssued = Message<"holdfast.events.v1.CodeIssued"> & {
   expiresAtMs: bigint;
 
   /**
-   * Leader time before which the same way can't be used again.
+   * The leader time before which no new code can be sent with the same method.
    *
    * @generated from field: uint64 next_code_at_ms = 6;
    */
@@ -2842,7 +2848,7 @@ export const CodeIssuedSchema: GenMessage<CodeIssued> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 50);
 
 /**
- * A second proof was wrong.
+ * A user entered a wrong two-factor code.
  *
  * @generated from message holdfast.events.v1.ProofRefused
  */
@@ -2866,7 +2872,7 @@ export const ProofRefusedSchema: GenMessage<ProofRefused> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 51);
 
 /**
- * A half-finished sign-in led to a session, or has expired.
+ * A pending sign-in was completed or has expired.
  *
  * @generated from message holdfast.events.v1.SignInEnded
  */
@@ -2885,7 +2891,7 @@ export const SignInEndedSchema: GenMessage<SignInEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 52);
 
 /**
- * The seed of an authenticator app is the same, but encrypted with a newer key.
+ * The seed of an authenticator app was re-encrypted with a newer key.
  *
  * @generated from message holdfast.events.v1.AuthenticatorResealed
  */
@@ -2909,7 +2915,7 @@ export const AuthenticatorResealedSchema: GenMessage<AuthenticatorResealed> = /*
   messageDesc(file_holdfast_events_v1_events, 53);
 
 /**
- * An account got an authenticator app, or another one.
+ * An authenticator app was set up for an account, replacing any previous app.
  *
  * @generated from message holdfast.events.v1.AuthenticatorSet
  */
@@ -2927,14 +2933,14 @@ export type AuthenticatorSet = Message<"holdfast.events.v1.AuthenticatorSet"> & 
   sealedSeed: Uint8Array;
 
   /**
-   * Step of the newest code that was used.
+   * The time step of the most recently used code.
    *
    * @generated from field: uint64 last_step = 3;
    */
   lastStep: bigint;
 
   /**
-   * SHA-256 of each.
+   * The SHA-256 of each recovery code.
    *
    * @generated from field: repeated bytes recovery_codes = 4;
    */
@@ -2949,7 +2955,7 @@ export const AuthenticatorSetSchema: GenMessage<AuthenticatorSet> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 54);
 
 /**
- * An authenticator app or a recovery code opened a session.
+ * A user signed in with an authenticator app or a recovery code.
  *
  * @generated from message holdfast.events.v1.AuthenticatorUsed
  */
@@ -2960,14 +2966,14 @@ export type AuthenticatorUsed = Message<"holdfast.events.v1.AuthenticatorUsed"> 
   userId: bigint;
 
   /**
-   * Step of the newest code that was used.
+   * The time step of the most recently used code.
    *
    * @generated from field: uint64 last_step = 2;
    */
   lastStep: bigint;
 
   /**
-   * SHA-256 of those that are left.
+   * The SHA-256 of each remaining recovery code.
    *
    * @generated from field: repeated bytes recovery_codes = 3;
    */
@@ -3032,7 +3038,7 @@ export const CodeWaysSetSchema: GenMessage<CodeWaysSet> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 57);
 
 /**
- * A message that could not leave the cluster was kept for administrators.
+ * A message that could not be sent was put in the administrators' outbox.
  *
  * @generated from message holdfast.events.v1.MessageKept
  */
@@ -3057,7 +3063,7 @@ export type MessageKept = Message<"holdfast.events.v1.MessageKept"> & {
   expiresAtMs: bigint;
 
   /**
-   * Earlier messages that expired or are too many.
+   * Earlier messages that were deleted because they expired or the outbox was full.
    *
    * @generated from field: repeated uint64 dropped_ids = 4;
    */
@@ -3091,7 +3097,7 @@ export const SessionEndedSchema: GenMessage<SessionEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 59);
 
 /**
- * The user gave the password again in a session, which allows dangerous changes for some minutes.
+ * A user confirmed their password in a session, which allows sensitive changes for a few minutes.
  *
  * @generated from message holdfast.events.v1.SessionConfirmed
  */
@@ -3110,13 +3116,13 @@ export const SessionConfirmedSchema: GenMessage<SessionConfirmed> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 60);
 
 /**
- * A user made a password for a program.
+ * A user created an app password.
  *
  * @generated from message holdfast.events.v1.AppPasswordCreated
  */
 export type AppPasswordCreated = Message<"holdfast.events.v1.AppPasswordCreated"> & {
   /**
-   * SHA-256 of the password, which itself is never stored.
+   * The SHA-256 of the password. The password itself is never stored.
    *
    * @generated from field: bytes token_sha256 = 1;
    */
@@ -3140,7 +3146,7 @@ export type AppPasswordCreated = Message<"holdfast.events.v1.AppPasswordCreated"
   isReadOnly: boolean;
 
   /**
-   * The only folder that it gives access to; 0 = all files.
+   * The folder to which the app password is limited; 0 = all files.
    *
    * @generated from field: uint64 folder_id = 5;
    */
@@ -3154,14 +3160,15 @@ export type AppPasswordCreated = Message<"holdfast.events.v1.AppPasswordCreated"
   expiresAtMs: bigint;
 
   /**
-   * It may delete files permanently, empty the trash, and delete or unpin versions. From feature level 3 on.
+   * Whether the app password may delete files permanently, empty the trash, and delete or unpin versions. From feature
+   * level 3.
    *
    * @generated from field: optional bool may_delete_permanently = 7;
    */
   mayDeletePermanently?: boolean | undefined;
 
   /**
-   * Its deletions bypass the trash. From feature level 10 on.
+   * Whether items that the app password deletes skip the trash. From feature level 10.
    *
    * @generated from field: optional bool bypasses_trash = 115;
    */
@@ -3176,7 +3183,7 @@ export const AppPasswordCreatedSchema: GenMessage<AppPasswordCreated> = /*@__PUR
   messageDesc(file_holdfast_events_v1_events, 61);
 
 /**
- * A session was used. Recorded once an hour, and when its address changes.
+ * A session was used. A use is recorded once an hour, and whenever the client's IP address changes.
  *
  * @generated from message holdfast.events.v1.SessionUsed
  */
@@ -3202,7 +3209,7 @@ export const SessionUsedSchema: GenMessage<SessionUsed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 62);
 
 /**
- * A user made an app password that signs S3 requests. Its uses are AppPasswordUsed.
+ * A user created an S3 key, which is an app password that signs S3 requests. AppPasswordUsed records its use.
  *
  * @generated from message holdfast.events.v1.S3KeyCreated
  */
@@ -3215,7 +3222,7 @@ export type S3KeyCreated = Message<"holdfast.events.v1.S3KeyCreated"> & {
   tokenSha256: Uint8Array;
 
   /**
-   * This and the next five: see AppPasswordCreated.
+   * For this field and the next five, see AppPasswordCreated.
    *
    * @generated from field: uint64 user_id = 2;
    */
@@ -3274,7 +3281,7 @@ export const S3KeyCreatedSchema: GenMessage<S3KeyCreated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 63);
 
 /**
- * The same secret, encrypted with a newer key.
+ * The secret of an S3 key was re-encrypted with a newer key.
  *
  * @generated from message holdfast.events.v1.S3KeyResealed
  */
@@ -3298,7 +3305,7 @@ export const S3KeyResealedSchema: GenMessage<S3KeyResealed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 64);
 
 /**
- * An S3 key gives no access any more.
+ * An S3 key was revoked.
  *
  * @generated from message holdfast.events.v1.S3KeyEnded
  */
@@ -3327,7 +3334,7 @@ export const S3KeyEndedSchema: GenMessage<S3KeyEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 65);
 
 /**
- * A program used its app password. Recorded once an hour, and when its address changes.
+ * A client used its app password. A use is recorded once an hour, and whenever the client's IP address changes.
  *
  * @generated from message holdfast.events.v1.AppPasswordUsed
  */
@@ -3338,7 +3345,7 @@ export type AppPasswordUsed = Message<"holdfast.events.v1.AppPasswordUsed"> & {
   tokenSha256: Uint8Array;
 
   /**
-   * The program's IP address; empty if unknown.
+   * The client's IP address; empty if unknown.
    *
    * @generated from field: string address = 2;
    */
@@ -3353,7 +3360,7 @@ export const AppPasswordUsedSchema: GenMessage<AppPasswordUsed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 66);
 
 /**
- * An app password was ended by its user, and gives no access any more.
+ * A user revoked an app password.
  *
  * @generated from message holdfast.events.v1.AppPasswordEnded
  */
@@ -3396,7 +3403,7 @@ export type FolderCreated = Message<"holdfast.events.v1.FolderCreated"> & {
   parentId: bigint;
 
   /**
-   * In NFC.
+   * In Unicode normal form NFC.
    *
    * @generated from field: string name = 3;
    */
@@ -3408,7 +3415,7 @@ export type FolderCreated = Message<"holdfast.events.v1.FolderCreated"> & {
   ownerId: bigint;
 
   /**
-   * Original modification time, in ms since 1970, at most the end of 9999; 0 = none.
+   * The original modification time, in ms since 1970 and no later than the year 9999; 0 = none.
    *
    * @generated from field: uint64 modified_at_ms = 5;
    */
@@ -3422,14 +3429,14 @@ export type FolderCreated = Message<"holdfast.events.v1.FolderCreated"> & {
   isTransient?: boolean | undefined;
 
   /**
-   * The name as an S3 key spells it, if that is not NFC. From feature level 9.
+   * The name as it is spelled in the S3 key, if that spelling is not in NFC. From feature level 9.
    *
    * @generated from field: optional string spelling = 610;
    */
   spelling?: string | undefined;
 
   /**
-   * It is made through S3. From feature level 9.
+   * Whether the folder was created through S3. From feature level 9.
    *
    * @generated from field: optional bool is_from_s3 = 611;
    */
@@ -3443,9 +3450,9 @@ export type FolderCreated = Message<"holdfast.events.v1.FolderCreated"> & {
   isImplied?: boolean | undefined;
 
   /**
-   * How many new folders this event adds to the totals and heights above it: this folder and those directly above it.
-   * Absent = 1. When one command creates many nested folders, all but the innermost have 0, so that the folders above
-   * are updated only once. From feature level 10.
+   * The number of new folders that this event adds to the totals and heights of the ancestors: this folder and the new
+   * folders directly above it. Absent = 1. When one command creates many nested folders, the value is 0 for all but the
+   * innermost, so that the ancestors are updated only once. From feature level 10.
    *
    * @generated from field: optional uint32 counted_folders = 100;
    */
@@ -3460,7 +3467,8 @@ export const FolderCreatedSchema: GenMessage<FolderCreated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 68);
 
 /**
- * The heights of folders that were created before feature level 10 were measured. From feature level 10.
+ * The height (the depth of the subtree) was computed for folders that were created before feature level 10. From
+ * feature level 10.
  *
  * @generated from message holdfast.events.v1.FoldersMeasured
  */
@@ -3471,7 +3479,7 @@ export type FoldersMeasured = Message<"holdfast.events.v1.FoldersMeasured"> & {
   folderIds: bigint[];
 
   /**
-   * All folders with ids up to this one are measured now.
+   * All folders up to and including this id have now been measured.
    *
    * @generated from field: uint64 through_id = 2;
    */
@@ -3502,7 +3510,7 @@ export type FileCreated = Message<"holdfast.events.v1.FileCreated"> & {
   parentId: bigint;
 
   /**
-   * In NFC.
+   * In Unicode normal form NFC.
    *
    * @generated from field: string name = 3;
    */
@@ -3514,14 +3522,15 @@ export type FileCreated = Message<"holdfast.events.v1.FileCreated"> & {
   ownerId: bigint;
 
   /**
-   * A program made it for itself, so it gets no activity, older versions or place in the trash. From feature level 8.
+   * Whether this is an app's temporary file, which has no activity or version history and skips the trash. From feature
+   * level 8.
    *
    * @generated from field: optional bool is_transient = 500;
    */
   isTransient?: boolean | undefined;
 
   /**
-   * The name as an S3 key spells it, if that is not NFC. From feature level 9.
+   * The name as it is spelled in the S3 key, if that spelling is not in NFC. From feature level 9.
    *
    * @generated from field: optional string spelling = 610;
    */
@@ -3571,7 +3580,7 @@ export type ChunkPlaced = Message<"holdfast.events.v1.ChunkPlaced"> & {
   nodeIds: number[];
 
   /**
-   * The nodes that acknowledged a durable replica to the writer.
+   * The nodes that confirmed to the writer that their replica is durable.
    *
    * @generated from field: repeated uint32 confirmed_node_ids = 6;
    */
@@ -3628,35 +3637,35 @@ export type VersionCommitted = Message<"holdfast.events.v1.VersionCommitted"> & 
   chunkIds: bigint[];
 
   /**
-   * The content of a small file; chunk_ids is empty then.
+   * The content of a small file. If it is set, chunk_ids is empty.
    *
    * @generated from field: bytes inline_content = 6;
    */
   inlineContent: Uint8Array;
 
   /**
-   * Original modification time, in ms since 1970, at most the end of 9999; 0 = none.
+   * The original modification time, in ms since 1970 and no later than the year 9999; 0 = none.
    *
    * @generated from field: uint64 modified_at_ms = 7;
    */
   modifiedAtMs: bigint;
 
   /**
-   * CRC-32 of the whole content; absent when that of a chunk was unknown.
+   * The CRC-32 of the whole content. Absent if the CRC-32 of any chunk was unknown.
    *
    * @generated from field: optional fixed32 crc32 = 8;
    */
   crc32?: number | undefined;
 
   /**
-   * Set if the version is in a pack, a chunk with several small files: where its bytes begin in its only chunk.
+   * If the version is in a pack (a chunk that holds several small files), the offset of its bytes in that chunk.
    *
    * @generated from field: optional uint32 offset_bytes = 30;
    */
   offsetBytes?: number | undefined;
 
   /**
-   * The account that stored it. From feature level 1 on.
+   * The account that stored the version. From feature level 1.
    *
    * @generated from field: optional uint64 author_id = 40;
    */
@@ -3670,14 +3679,15 @@ export type VersionCommitted = Message<"holdfast.events.v1.VersionCommitted"> & 
   clientChecksums?: string | undefined;
 
   /**
-   * Set if a restricted app password stored it; see holdfast.master.v1.ExecuteRequest. From feature level 3 on.
+   * Set if a restricted app password stored the version; see holdfast.master.v1.AccountPrincipal. From feature level 3.
    *
    * @generated from field: optional uint64 app_password_id = 240;
    */
   appPasswordId?: bigint | undefined;
 
   /**
-   * The version of the same file whose content it restores. The quota counts them once. From feature level 3 on.
+   * The older version of the same file that this version restores. Their content counts only once against the quota.
+   * From feature level 3.
    *
    * @generated from field: optional uint64 restored_version_id = 241;
    */
@@ -3703,14 +3713,14 @@ export type VersionCommitted = Message<"holdfast.events.v1.VersionCommitted"> & 
   objectMetadata?: Uint8Array | undefined;
 
   /**
-   * It is stored through S3. From feature level 9.
+   * Whether the version was stored through S3. From feature level 9.
    *
    * @generated from field: optional bool is_from_s3 = 612;
    */
   isFromS3?: boolean | undefined;
 
   /**
-   * See holdfast.model.v1.ObjectLock. Without a retention the bucket's default holds. From feature level 9.
+   * See holdfast.model.v1.ObjectLock. If no retention is given, the bucket's default applies. From feature level 9.
    *
    * @generated from field: optional string retention_mode = 660;
    */
@@ -3727,15 +3737,16 @@ export type VersionCommitted = Message<"holdfast.events.v1.VersionCommitted"> & 
   hasLegalHold?: boolean | undefined;
 
   /**
-   * Only in a restore: the version's row as the recovery records have it. It replaces what would follow from the bucket.
+   * Set only during a restore: the version's row from the recovery records. It overrides the values that would be
+   * derived from the bucket's settings.
    *
    * @generated from field: optional bytes recorded_row = 125;
    */
   recordedRow?: Uint8Array | undefined;
 
   /**
-   * Set if the file is the copy that a move to another owner has made. It keeps the original's ETag, which names this
-   * version. From feature level 10.
+   * Set if the file is a copy that was created by a move to another owner. The copy keeps the original's ETag, which is
+   * derived from this version id. From feature level 10.
    *
    * @generated from field: optional uint64 etag_version_id = 1120;
    */
@@ -3866,7 +3877,7 @@ export const ArchiveEndedSchema: GenMessage<ArchiveEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 76);
 
 /**
- * The content of a file's current version was stored again. The version stays, and gets a new modification time.
+ * A file was saved again with the content of its current version. The version is kept and gets a new modification time.
  *
  * @generated from message holdfast.events.v1.VersionResaved
  */
@@ -3891,7 +3902,7 @@ export type VersionResaved = Message<"holdfast.events.v1.VersionResaved"> & {
   clientChecksums?: string | undefined;
 
   /**
-   * A restricted app password had stored the version. From now on it counts as the owner's.
+   * Whether the version, which a restricted app password had stored, now counts as stored by the owner.
    *
    * @generated from field: optional bool is_taken_over = 4;
    */
@@ -3910,7 +3921,7 @@ export type VersionResaved = Message<"holdfast.events.v1.VersionResaved"> & {
   objectMetadata?: Uint8Array | undefined;
 
   /**
-   * It is stored through S3. From feature level 9.
+   * Whether the content was stored through S3. From feature level 9.
    *
    * @generated from field: optional bool is_from_s3 = 612;
    */
@@ -3925,7 +3936,8 @@ export const VersionResavedSchema: GenMessage<VersionResaved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 77);
 
 /**
- * The older versions of a file from before feature level 3 can give way at a full quota from now on.
+ * The older versions of a file from before feature level 3 were indexed, so they can now be deleted to free up space
+ * when the quota is full.
  *
  * @generated from message holdfast.events.v1.VersionsIndexed
  */
@@ -3944,8 +3956,8 @@ export const VersionsIndexedSchema: GenMessage<VersionsIndexed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 78);
 
 /**
- * An upload was accepted for which more versions must give way than one batch can delete. VersionPurged follows for
- * them, until the account is within its quota.
+ * An upload was accepted that requires deleting more older versions than fit into one batch. VersionPurged events
+ * follow until the account is within its quota.
  *
  * @generated from message holdfast.events.v1.EvictionStarted
  */
@@ -3956,14 +3968,14 @@ export type EvictionStarted = Message<"holdfast.events.v1.EvictionStarted"> & {
   ownerId: bigint;
 
   /**
-   * The only folder of whoever uploaded; 0 = all files.
+   * The folder to which the uploader's access is limited; 0 = all files.
    *
    * @generated from field: uint64 folder_id = 2;
    */
   folderId: bigint;
 
   /**
-   * Set if a restricted app password uploaded.
+   * Set if the upload was made with a restricted app password.
    *
    * @generated from field: optional uint64 app_password_id = 3;
    */
@@ -3978,7 +3990,8 @@ export const EvictionStartedSchema: GenMessage<EvictionStarted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 79);
 
 /**
- * The account is within its quota, or no further version may give way. The fields are those of EvictionStarted.
+ * Deleting older versions has ended, because the account is within its quota or no more versions may be deleted. The
+ * fields have the same meaning as in EvictionStarted.
  *
  * @generated from message holdfast.events.v1.EvictionEnded
  */
@@ -4007,7 +4020,8 @@ export const EvictionEndedSchema: GenMessage<EvictionEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 80);
 
 /**
- * An older version of a file was deleted: by its owner, a save, a full quota or its age. Its chunks become garbage.
+ * An older version of a file was deleted, either by its owner or automatically (after a save, to free up space, or
+ * because of its age). Its chunks become garbage.
  *
  * @generated from message holdfast.events.v1.VersionPurged
  */
@@ -4018,14 +4032,14 @@ export type VersionPurged = Message<"holdfast.events.v1.VersionPurged"> & {
   entryId: bigint;
 
   /**
-   * Never the current version. Below feature level 1 always the oldest.
+   * Never the current version. Below feature level 1, it is always the oldest version.
    *
    * @generated from field: uint64 version_id = 2;
    */
   versionId: bigint;
 
   /**
-   * The version has many chunks, which become garbage in steps with ChunksFreed.
+   * Whether the version has so many chunks that they are freed in steps, by ChunksFreed events.
    *
    * @generated from field: bool is_freed_later = 3;
    */
@@ -4040,7 +4054,7 @@ export const VersionPurgedSchema: GenMessage<VersionPurged> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 81);
 
 /**
- * Some chunks of a deleted version became garbage. With the last of them the version is removed completely.
+ * Some chunks of a deleted version became garbage. When the last chunk is freed, the version's row is deleted.
  *
  * @generated from message holdfast.events.v1.ChunksFreed
  */
@@ -4097,8 +4111,8 @@ export type EntryMoved = Message<"holdfast.events.v1.EntryMoved"> & {
   targetName: string;
 
   /**
-   * It is a step of a program's save, and no activity. Any other move makes a transient entry an ordinary one. From
-   * feature level 8.
+   * Whether the move is a step in an app's save sequence, and so is not shown as activity. Any other move turns a
+   * transient entry into an ordinary entry. From feature level 8.
    *
    * @generated from field: optional bool is_quiet = 500;
    */
@@ -4129,7 +4143,7 @@ export type EntryTrashed = Message<"holdfast.events.v1.EntryTrashed"> & {
   sourceParentId: bigint;
 
   /**
-   * Who did it, if that was not its owner. From feature level 7.
+   * The user who moved the entry to the trash, if that was not its owner. From feature level 7.
    *
    * @generated from field: optional uint64 guest_id = 400;
    */
@@ -4173,7 +4187,7 @@ export const EntryRestoredSchema: GenMessage<EntryRestored> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 85);
 
 /**
- * Attributes of a file or folder were set; absent ones stay. No version is made.
+ * Attributes of a file or folder were set. Absent attributes are unchanged, and no new version is created.
  *
  * @generated from message holdfast.events.v1.AttributesSet
  */
@@ -4184,7 +4198,7 @@ export type AttributesSet = Message<"holdfast.events.v1.AttributesSet"> & {
   entryId: bigint;
 
   /**
-   * Of a folder, or of a file and its current version.
+   * The modification time of a folder, or of a file and its current version.
    *
    * @generated from field: optional uint64 modified_at_ms = 2;
    */
@@ -4198,21 +4212,21 @@ export type AttributesSet = Message<"holdfast.events.v1.AttributesSet"> & {
   birthAtMs?: bigint | undefined;
 
   /**
-   * Of a file and its current version.
+   * The checksums of a file and its current version.
    *
    * @generated from field: optional string client_checksums = 4;
    */
   clientChecksums?: string | undefined;
 
   /**
-   * Its dead properties are replaced by those of this entry; 0 = by none.
+   * If set, the dead properties are replaced with the properties of this entry; 0 removes all of them.
    *
    * @generated from field: optional uint64 properties_source_id = 5;
    */
   propertiesSourceId?: bigint | undefined;
 
   /**
-   * Applied after that, in order.
+   * These changes are applied in order, after properties_source_id.
    *
    * @generated from field: repeated holdfast.events.v1.PropertyChange property_changes = 6;
    */
@@ -4227,7 +4241,7 @@ export const AttributesSetSchema: GenMessage<AttributesSet> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 86);
 
 /**
- * Sets or removes a dead property: one that WebDAV clients store, and that means nothing to the server.
+ * Sets or removes a dead property, which is a value that a WebDAV client stores and the server does not interpret.
  *
  * @generated from message holdfast.events.v1.PropertyChange
  */
@@ -4245,7 +4259,7 @@ export type PropertyChange = Message<"holdfast.events.v1.PropertyChange"> & {
   name: string;
 
   /**
-   * Absent = remove it.
+   * If absent, the property is removed.
    *
    * @generated from field: optional string value = 3;
    */
@@ -4260,8 +4274,8 @@ export const PropertyChangeSchema: GenMessage<PropertyChange> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 87);
 
 /**
- * A client has just trashed a file, or given it a backup's name. A file that it stores in that place within moments
- * continues this one.
+ * A client has just moved a file to the trash or renamed it to a backup name. If the client stores a file under the old
+ * name shortly afterwards, that file continues the history of the original file.
  *
  * @generated from message holdfast.events.v1.NameVacated
  */
@@ -4284,7 +4298,7 @@ export type NameVacated = Message<"holdfast.events.v1.NameVacated"> & {
   entryId: bigint;
 
   /**
-   * Where it was.
+   * The folder that contained the file.
    *
    * @generated from field: uint64 parent_id = 4;
    */
@@ -4315,14 +4329,14 @@ export type EntryPurged = Message<"holdfast.events.v1.EntryPurged"> & {
   entryId: bigint;
 
   /**
-   * The user who sees it disappear; 0 = nobody, because it was below a deleted folder or in an emptied trash.
+   * The user who is notified of the deletion; 0 if the entry was inside a deleted folder or an emptied trash.
    *
    * @generated from field: uint64 owner_id = 2;
    */
   ownerId: bigint;
 
   /**
-   * The file has many chunks, which become garbage in steps with ChunksFreed.
+   * Whether the file has so many chunks that they are freed in steps, by ChunksFreed events.
    *
    * @generated from field: bool is_freed_later = 3;
    */
@@ -4343,14 +4357,14 @@ export const EntryPurgedSchema: GenMessage<EntryPurged> = /*@__PURE__*/
  */
 export type TrashRetentionChanged = Message<"holdfast.events.v1.TrashRetentionChanged"> & {
   /**
-   * 0 = until their owner deletes them.
+   * The number of days; 0 keeps items until their owner deletes them.
    *
    * @generated from field: uint32 days = 1;
    */
   days: number;
 
   /**
-   * Leader time. What was trashed earlier counts as trashed then.
+   * Leader time. Items that were moved to the trash earlier are treated as if they had been moved at this time.
    *
    * @generated from field: uint64 since_ms = 2;
    */
@@ -4384,7 +4398,8 @@ export const RetentionLimitChangedSchema: GenMessage<RetentionLimitChanged> = /*
   messageDesc(file_holdfast_events_v1_events, 91);
 
 /**
- * The cluster is running at this batch's time. After a long gap between two of these, the days in the trash begin anew.
+ * Records that the cluster was running at the time of this batch. After a long gap between two of these events, the
+ * retention period of the items in the trash starts again.
  *
  * @generated from message holdfast.events.v1.TrashTimeNoted
  */
@@ -4429,7 +4444,7 @@ export const TrashEmptiedSchema: GenMessage<TrashEmptied> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 93);
 
 /**
- * Chunk ids were issued to a gateway, with the nodes to write to. Unused ones become garbage after some time.
+ * Chunk ids were issued to a gateway, together with the nodes to write to. Unused ids expire after some time.
  *
  * @generated from message holdfast.events.v1.ChunksGranted
  */
@@ -4549,35 +4564,38 @@ export type UploadStarted = Message<"holdfast.events.v1.UploadStarted"> & {
   expiresAtMs: bigint;
 
   /**
-   * Original modification time, in ms since 1970, at most the end of 9999; 0 = none.
+   * The original modification time, in ms since 1970 and no later than the year 9999; 0 = none.
    *
    * @generated from field: uint64 modified_at_ms = 9;
    */
   modifiedAtMs: bigint;
 
   /**
-   * The condition of StartUpload, which the commit checks again.
+   * The condition from StartUpload, which is checked again at the commit.
    *
    * @generated from field: optional uint64 if_version_id = 35;
    */
   ifVersionId?: bigint | undefined;
 
   /**
-   * The app password that began it, if that may not delete permanently; 0 = somebody else. Absent before feature level 5.
+   * The restricted app password that started the upload; 0 if it was started in any other way. Absent below feature
+   * level 5.
    *
    * @generated from field: optional uint64 app_password_id = 36;
    */
   appPasswordId?: bigint | undefined;
 
   /**
-   * Set for a named upload (ADR 60). Its folder and name are only a forecast; the name is empty if there is none.
+   * Set for a named upload (ADR 60). The folder and name are then only the expected destination, and the name is empty
+   * if the destination is unknown.
    *
    * @generated from field: optional string client_name = 540;
    */
   clientName?: string | undefined;
 
   /**
-   * Set for a multipart upload (ADR 67): an encoded holdfast.model.v1.ObjectWrite. Folder and name are bucket and key.
+   * Set for a multipart upload (ADR 67): an encoded holdfast.model.v1.ObjectWrite. The folder is then the bucket, and
+   * the name is the key.
    *
    * @generated from field: optional bytes object_write = 700;
    */
@@ -4592,13 +4610,14 @@ export const UploadStartedSchema: GenMessage<UploadStarted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 96);
 
 /**
- * A link for people without an account was made (ADR 47).
+ * A public link was created (ADR 47).
  *
  * @generated from message holdfast.events.v1.LinkCreated
  */
 export type LinkCreated = Message<"holdfast.events.v1.LinkCreated"> & {
   /**
-   * Of the same range as the ids of accounts. It stands for an account in its visitors' uploads, zips and versions.
+   * Links and accounts share one range of ids. The link's id is used in place of an account id in the uploads, zip
+   * downloads and versions of its visitors.
    *
    * @generated from field: uint64 link_id = 1;
    */
@@ -4610,7 +4629,7 @@ export type LinkCreated = Message<"holdfast.events.v1.LinkCreated"> & {
   entryId: bigint;
 
   /**
-   * Who made it.
+   * The user who created the link.
    *
    * @generated from field: uint64 user_id = 3;
    */
@@ -4634,7 +4653,7 @@ export type LinkCreated = Message<"holdfast.events.v1.LinkCreated"> & {
   sealedToken: Uint8Array;
 
   /**
-   * PHC string; empty = none.
+   * The password hash, as a PHC string; empty if there is no password.
    *
    * @generated from field: string password_hash = 7;
    */
@@ -4655,7 +4674,7 @@ export type LinkCreated = Message<"holdfast.events.v1.LinkCreated"> & {
   visitorsMax: number;
 
   /**
-   * 0 unless it is upload-only.
+   * The total size that an upload-only link accepts; 0 for other links.
    *
    * @generated from field: uint64 upload_bytes_max = 10;
    */
@@ -4677,7 +4696,7 @@ export const LinkCreatedSchema: GenMessage<LinkCreated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 97);
 
 /**
- * The settings of LinkCreated that are present were changed.
+ * A link's settings were changed. Only the changed fields are present; see LinkCreated for their meaning.
  *
  * @generated from message holdfast.events.v1.LinkUpdated
  */
@@ -4726,7 +4745,7 @@ export const LinkUpdatedSchema: GenMessage<LinkUpdated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 98);
 
 /**
- * A link was ended permanently.
+ * A link was revoked permanently.
  *
  * @generated from message holdfast.events.v1.LinkRemoved
  */
@@ -4742,7 +4761,7 @@ export type LinkRemoved = Message<"holdfast.events.v1.LinkRemoved"> & {
   entryId: bigint;
 
   /**
-   * Who ended it; 0 = its entry was deleted permanently.
+   * The user who revoked the link; 0 if its entry was deleted permanently.
    *
    * @generated from field: uint64 user_id = 3;
    */
@@ -4757,7 +4776,7 @@ export const LinkRemovedSchema: GenMessage<LinkRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 99);
 
 /**
- * A link has lost the access that it was created with. It stays stopped until somebody takes it over.
+ * A link stopped working, because its creator lost access. It stays stopped until an owner or manager takes it over.
  *
  * @generated from message holdfast.events.v1.LinkStopped
  */
@@ -4773,7 +4792,8 @@ export type LinkStopped = Message<"holdfast.events.v1.LinkStopped"> & {
   entryId: bigint;
 
   /**
-   * The app password that created it is gone. Otherwise its creator may no longer share the entry.
+   * True if the app password that created the link no longer exists. False if the creator may no longer share the
+   * entry.
    *
    * @generated from field: bool is_app_password_revoked = 3;
    */
@@ -4788,7 +4808,7 @@ export const LinkStoppedSchema: GenMessage<LinkStopped> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 100);
 
 /**
- * A link depends on another person's access from now on, and is no longer stopped.
+ * Another user took over a link. The link now depends on that user's access, and works again if it was stopped.
  *
  * @generated from message holdfast.events.v1.LinkTakenOver
  */
@@ -4915,7 +4935,7 @@ export type LinkVisited = Message<"holdfast.events.v1.LinkVisited"> & {
   hasDownloaded: boolean;
 
   /**
-   * Leader time until which the visitor has the place that they took; 0 = they took none.
+   * The leader time until which the visitor holds a slot of the link's visitor limit; 0 if they did not take a slot.
    *
    * @generated from field: uint64 place_until_ms = 7;
    */
@@ -4935,7 +4955,7 @@ export const LinkVisitedSchema: GenMessage<LinkVisited> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 104);
 
 /**
- * The file or folder that was just made in this batch came through an upload-only link.
+ * The file or folder that was just created in this batch was uploaded through an upload-only link.
  *
  * @generated from message holdfast.events.v1.LinkUploaded
  */
@@ -4951,7 +4971,7 @@ export type LinkUploaded = Message<"holdfast.events.v1.LinkUploaded"> & {
   visitorId: bigint;
 
   /**
-   * What the visitor calls themselves; can be empty.
+   * The name that the visitor entered; can be empty.
    *
    * @generated from field: string sender_name = 3;
    */
@@ -4973,7 +4993,7 @@ export type LinkUploaded = Message<"holdfast.events.v1.LinkUploaded"> & {
   sizeBytes: bigint;
 
   /**
-   * The name that the visitor gave it. It has another if that was taken.
+   * The name that the visitor gave the item. The stored name differs if this name was already in use.
    *
    * @generated from field: string sent_name = 7;
    */
@@ -5023,7 +5043,7 @@ export type UploadPartStored = Message<"holdfast.events.v1.UploadPartStored"> & 
   uploadId: string;
 
   /**
-   * Counted from 0.
+   * Numbered from 0.
    *
    * @generated from field: uint32 part = 2;
    */
@@ -5047,7 +5067,7 @@ export type UploadPartStored = Message<"holdfast.events.v1.UploadPartStored"> & 
   sha256: Uint8Array;
 
   /**
-   * CRC-32 of the part; absent when that of a chunk was unknown.
+   * The CRC-32 of the part. Absent if the CRC-32 of any chunk was unknown.
    *
    * @generated from field: optional fixed32 crc32 = 6;
    */
@@ -5076,7 +5096,8 @@ export type UploadPartStored = Message<"holdfast.events.v1.UploadPartStored"> & 
   pieceName?: string | undefined;
 
   /**
-   * These are of multipart uploads, whose pieces are named by their ETags. See holdfast.master.v1.StoreMultipartSegment.
+   * The following fields are for multipart uploads, whose pieces are named by their ETags. See
+   * holdfast.master.v1.StoreMultipartSegment.
    *
    * @generated from field: optional string checksum_algorithm = 700;
    */
@@ -5095,14 +5116,14 @@ export type UploadPartStored = Message<"holdfast.events.v1.UploadPartStored"> & 
   storedAtMs?: bigint | undefined;
 
   /**
-   * Instead of chunks; it has a `sha256`.
+   * The content of a very small part, instead of chunks. Such a part has a `sha256`.
    *
    * @generated from field: optional bytes inline_content = 703;
    */
   inlineContent?: Uint8Array | undefined;
 
   /**
-   * The chunks are those of a version.
+   * Whether the chunks are shared with an existing version.
    *
    * @generated from field: optional bool is_shared = 704;
    */
@@ -5117,8 +5138,8 @@ export const UploadPartStoredSchema: GenMessage<UploadPartStored> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 107);
 
 /**
- * An upload with many chunks was aborted and can't be continued. Its parts are deleted in steps with UploadPartDropped,
- * and finally UploadEnded follows.
+ * An upload with many chunks was cancelled and cannot be resumed. UploadPartDropped events delete its parts in steps,
+ * followed by UploadEnded.
  *
  * @generated from message holdfast.events.v1.UploadGivenUp
  */
@@ -5137,7 +5158,7 @@ export const UploadGivenUpSchema: GenMessage<UploadGivenUp> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 108);
 
 /**
- * The chunks of a part became garbage: of an aborted upload, or of a piece that was replaced or deleted.
+ * The chunks of a part became garbage, because the upload was cancelled or the piece was replaced or deleted.
  *
  * @generated from message holdfast.events.v1.UploadPartDropped
  */
@@ -5148,7 +5169,7 @@ export type UploadPartDropped = Message<"holdfast.events.v1.UploadPartDropped"> 
   uploadId: string;
 
   /**
-   * Of an aborted upload: always the last remaining part.
+   * For a cancelled upload, this is always the last remaining part.
    *
    * @generated from field: uint32 part = 2;
    */
@@ -5318,7 +5339,7 @@ export const NodeReportedSchema: GenMessage<NodeReported> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 112);
 
 /**
- * A node sent no heartbeat for too long. Its replicas don't count.
+ * A node went offline: it sent no heartbeat for too long. Its replicas no longer count.
  *
  * @generated from message holdfast.events.v1.NodeDown
  */
@@ -5329,14 +5350,14 @@ export type NodeDown = Message<"holdfast.events.v1.NodeDown"> & {
   nodeId: number;
 
   /**
-   * A description for people.
+   * A human-readable description.
    *
    * @generated from field: string reason = 2;
    */
   reason: string;
 
   /**
-   * The drill that caused it; 0 = none.
+   * The drill that caused this event; 0 = none.
    *
    * @generated from field: uint64 drill_id = 3;
    */
@@ -5351,7 +5372,7 @@ export const NodeDownSchema: GenMessage<NodeDown> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 113);
 
 /**
- * A node's heartbeats arrive again, and its replicas count again.
+ * A node is back online, and its replicas count again.
  *
  * @generated from message holdfast.events.v1.NodeUp
  */
@@ -5370,7 +5391,7 @@ export const NodeUpSchema: GenMessage<NodeUp> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 114);
 
 /**
- * Each of these chunks should get a replica on this node. It counts when the node confirms it.
+ * Each of these chunks should get a replica on this node. A replica counts once the node has confirmed it.
  *
  * @generated from message holdfast.events.v1.ReplicaPlaced
  */
@@ -5448,7 +5469,7 @@ export type ReplicaLost = Message<"holdfast.events.v1.ReplicaLost"> & {
   reason: string;
 
   /**
-   * The drill that caused it; 0 = none.
+   * The drill that caused this event; 0 = none.
    *
    * @generated from field: uint64 drill_id = 4;
    */
@@ -5538,8 +5559,8 @@ export const ReplicaTrimmedSchema: GenMessage<ReplicaTrimmed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 119);
 
 /**
- * How often something that can be guessed, for example a password, was tried. Counted before the check, so that guesses
- * at several gateways at once are all counted.
+ * Records attempts to enter a secret that could be guessed, such as a password. An attempt is counted before it is
+ * checked, so that simultaneous guesses at several gateways are all counted.
  *
  * @generated from message holdfast.events.v1.AttemptsCounted
  */
@@ -5558,7 +5579,8 @@ export const AttemptsCountedSchema: GenMessage<AttemptsCounted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 120);
 
 /**
- * The attempts under one key. The leader has computed the times, so that its limits can change with a new version.
+ * The attempts for one key. The event contains times that the leader computed, so that a new version can change the
+ * limits without changing the meaning of old events.
  *
  * @generated from message holdfast.events.v1.AttemptCount
  */
@@ -5571,7 +5593,7 @@ export type AttemptCount = Message<"holdfast.events.v1.AttemptCount"> & {
   key: Uint8Array;
 
   /**
-   * Attempts in a row without success; 0 = nothing to remember.
+   * The number of consecutive failed attempts; 0 clears the record.
    *
    * @generated from field: uint32 count = 2;
    */
@@ -5585,7 +5607,7 @@ export type AttemptCount = Message<"holdfast.events.v1.AttemptCount"> & {
   untilMs: bigint;
 
   /**
-   * Leader time. Forgotten then.
+   * The leader time at which the record is deleted.
    *
    * @generated from field: uint64 expires_at_ms = 4;
    */
@@ -5606,14 +5628,14 @@ export const AttemptCountSchema: GenMessage<AttemptCount> = /*@__PURE__*/
  */
 export type ProviderSession = Message<"holdfast.events.v1.ProviderSession"> & {
   /**
-   * Address of the provider.
+   * The provider's issuer URL.
    *
    * @generated from field: string issuer = 1;
    */
   issuer: string;
 
   /**
-   * Empty if the provider did not tell it.
+   * Empty if the provider did not send a session id.
    *
    * @generated from field: string session_id = 2;
    */
@@ -5628,7 +5650,7 @@ export const ProviderSessionSchema: GenMessage<ProviderSession> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 122);
 
 /**
- * An account can be used with an identity at an OpenID Connect provider.
+ * An account was connected to an identity at an OpenID Connect provider.
  *
  * @generated from message holdfast.events.v1.IdentityConnected
  */
@@ -5639,14 +5661,14 @@ export type IdentityConnected = Message<"holdfast.events.v1.IdentityConnected"> 
   userId: bigint;
 
   /**
-   * Address of the provider.
+   * The provider's issuer URL.
    *
    * @generated from field: string issuer = 2;
    */
   issuer: string;
 
   /**
-   * The person's constant id there.
+   * The user's permanent id at the provider.
    *
    * @generated from field: string subject = 3;
    */
@@ -5688,7 +5710,7 @@ export const IdentityDisconnectedSchema: GenMessage<IdentityDisconnected> = /*@_
   messageDesc(file_holdfast_events_v1_events, 124);
 
 /**
- * An account can be used with a passkey (WebAuthn).
+ * A passkey (WebAuthn) was added to an account.
  *
  * @generated from message holdfast.events.v1.PasskeyAdded
  */
@@ -5711,14 +5733,14 @@ export type PasskeyAdded = Message<"holdfast.events.v1.PasskeyAdded"> & {
   publicKey: Uint8Array;
 
   /**
-   * Signatures that the authenticator has counted; 0 = it does not count.
+   * The authenticator's signature counter; 0 if it does not have one.
    *
    * @generated from field: uint64 counter = 4;
    */
   counter: bigint;
 
   /**
-   * Domain for which it was made.
+   * The domain for which the passkey was created.
    *
    * @generated from field: string rp_id = 5;
    */
@@ -5732,7 +5754,7 @@ export type PasskeyAdded = Message<"holdfast.events.v1.PasskeyAdded"> & {
   name: string;
 
   /**
-   * "internal", "hybrid", "usb" and others, as the browser told.
+   * The transports that the browser reported, such as "internal", "hybrid" and "usb".
    *
    * @generated from field: repeated string transports = 7;
    */
@@ -5747,7 +5769,7 @@ export const PasskeyAddedSchema: GenMessage<PasskeyAdded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 125);
 
 /**
- * Somebody signed in with it.
+ * A user signed in with a passkey.
  *
  * @generated from message holdfast.events.v1.PasskeyUsed
  */
@@ -5763,7 +5785,7 @@ export type PasskeyUsed = Message<"holdfast.events.v1.PasskeyUsed"> & {
   counter: bigint;
 
   /**
-   * When the signed challenge was made. Challenges that are not newer are refused.
+   * When the signed challenge was created. From now on, only newer challenges are accepted.
    *
    * @generated from field: uint64 challenge_at_ms = 3;
    */
@@ -5792,7 +5814,7 @@ export type PasskeyRemoved = Message<"holdfast.events.v1.PasskeyRemoved"> & {
   credentialId: Uint8Array;
 
   /**
-   * For the account's history.
+   * The passkey's name, for the account's history.
    *
    * @generated from field: string name = 3;
    */
@@ -5807,27 +5829,30 @@ export const PasskeyRemovedSchema: GenMessage<PasskeyRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 127);
 
 /**
- * The cluster goes on from one master or from a backup. The lost masters may have issued ids that this log does not know.
+ * The cluster was recovered from one surviving master or from a backup. The lost masters may have issued ids that are
+ * not in this log.
  *
  * @generated from message holdfast.events.v1.ClusterRecovered
  */
 export type ClusterRecovered = Message<"holdfast.events.v1.ClusterRecovered"> & {
   /**
-   * New entries, versions, accounts and chunks get higher ids. Unknown replicas of chunks up to here are removed only by fsck.
+   * New entries, versions, accounts and chunks get ids above this value. Only fsck deletes unknown replicas of chunks
+   * with ids up to this value.
    *
    * @generated from field: uint64 id_floor = 1;
    */
   idFloor: bigint;
 
   /**
-   * Grants that end without a removal of their replicas, because the lost masters may have committed them.
+   * Granted chunks whose grants end without deleting their replicas, because the lost masters may have committed them.
    *
    * @generated from field: repeated uint64 granted_chunk_ids = 2;
    */
   grantedChunkIds: bigint[];
 
   /**
-   * The newest version that the recovered state knows of, by its tables or by labels. From feature level 3.
+   * The newest version that the recovered state knows of, from its tables or from recovery records. From feature level
+   * 3.
    *
    * @generated from field: optional uint64 known_version_id = 270;
    */
@@ -5861,14 +5886,14 @@ export const RollbackNotedSchema: GenMessage<RollbackNoted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 129);
 
 /**
- * After the last recovery, every node was searched for chunks that files lack. What they still lack is lost. From feature
- * level 3.
+ * After the last recovery, all nodes have been searched for missing chunks. Chunks that are still missing are lost.
+ * From feature level 3.
  *
  * @generated from message holdfast.events.v1.ReplicaSearchEnded
  */
 export type ReplicaSearchEnded = Message<"holdfast.events.v1.ReplicaSearchEnded"> & {
   /**
-   * That of the recovery.
+   * The ClusterRecovered.id_floor of that recovery.
    *
    * @generated from field: uint64 id_floor = 1;
    */
@@ -5883,7 +5908,7 @@ export const ReplicaSearchEndedSchema: GenMessage<ReplicaSearchEnded> = /*@__PUR
   messageDesc(file_holdfast_events_v1_events, 130);
 
 /**
- * A machine joined or changed. The event has all that the log knows of it.
+ * A machine joined or changed. The event contains the machine's complete state.
  *
  * @generated from message holdfast.events.v1.MachineChanged
  */
@@ -5906,28 +5931,28 @@ export type MachineChanged = Message<"holdfast.events.v1.MachineChanged"> & {
   secretSha256: Uint8Array;
 
   /**
-   * 0 = it joined with the join secret.
+   * The join token that the machine used; 0 if it joined with the join secret.
    *
    * @generated from field: uint32 join_token_id = 4;
    */
   joinTokenId: number;
 
   /**
-   * The address at which others reach it.
+   * The address at which other machines can reach this machine.
    *
    * @generated from field: string host = 5;
    */
   host: string;
 
   /**
-   * The leader sees to it that a master runs there.
+   * Whether the machine has the master role. If so, the leader ensures that a master runs on it.
    *
    * @generated from field: bool wants_master = 6;
    */
   wantsMaster: boolean;
 
   /**
-   * The masters that run there. Which of them are members says Raft.
+   * The masters that run on the machine. Raft's configuration determines which of them are members.
    *
    * @generated from field: repeated holdfast.events.v1.MachineMaster masters = 7;
    */
@@ -5956,7 +5981,7 @@ export type MachineChanged = Message<"holdfast.events.v1.MachineChanged"> & {
   isRemoved: boolean;
 
   /**
-   * What happened, to follow the machine's name: "joined at 10.0.0.2".
+   * A description of the change that can follow the machine's name, such as "joined at 10.0.0.2".
    *
    * @generated from field: string change = 12;
    */
@@ -5994,7 +6019,7 @@ export type MachineMaster = Message<"holdfast.events.v1.MachineMaster"> & {
   address: string;
 
   /**
-   * It runs until Raft has removed it.
+   * Whether the master is leaving. It keeps running until Raft has removed it.
    *
    * @generated from field: bool is_leaving = 3;
    */
@@ -6009,13 +6034,13 @@ export const MachineMasterSchema: GenMessage<MachineMaster> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 132);
 
 /**
- * Scheduled backups are encrypted for another key from now on.
+ * The key with which scheduled backups are encrypted was changed.
  *
  * @generated from message holdfast.events.v1.BackupKeyChanged
  */
 export type BackupKeyChanged = Message<"holdfast.events.v1.BackupKeyChanged"> & {
   /**
-   * A public key of age.
+   * An age public key.
    *
    * @generated from field: string recipient = 1;
    */
@@ -6030,7 +6055,7 @@ export const BackupKeyChangedSchema: GenMessage<BackupKeyChanged> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 133);
 
 /**
- * Compaction has copied versions into a new pack. They hold it from now on, and let go of their former ones.
+ * Compaction copied versions into a new pack. These versions now hold the new pack and release their former packs.
  *
  * @generated from message holdfast.events.v1.ExtentsMoved
  */
@@ -6046,15 +6071,16 @@ export type ExtentsMoved = Message<"holdfast.events.v1.ExtentsMoved"> & {
   extents: MovedExtent[];
 
   /**
-   * Drawn from the version ids, so that file labels can follow. From feature level 8, 0 if all versions were staged:
-   * backups and recovery records that know them without a pack have their bytes.
+   * An id from the same counter as version ids, so that recovery records can follow compactions in order. From feature
+   * level 8, it is 0 if all the versions were staged, because older backups and recovery records contain the bytes of
+   * staged files.
    *
    * @generated from field: uint64 compaction_id = 3;
    */
   compactionId: bigint;
 
   /**
-   * Size of the index at the pack's end, which counts as held. From feature level 3.
+   * The size of the index at the end of the pack, which counts as bytes in use. From feature level 3.
    *
    * @generated from field: optional uint32 index_bytes = 270;
    */
@@ -6078,7 +6104,7 @@ export type MovedExtent = Message<"holdfast.events.v1.MovedExtent"> & {
   versionId: bigint;
 
   /**
-   * In the new pack.
+   * The offset in the new pack.
    *
    * @generated from field: uint32 offset_bytes = 2;
    */
@@ -6093,7 +6119,7 @@ export const MovedExtentSchema: GenMessage<MovedExtent> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 135);
 
 /**
- * Every member of the cluster knows the events of this level, so they may be written from now on.
+ * Every member of the cluster supports this feature level, so its events may now be written.
  *
  * @generated from message holdfast.events.v1.FeatureLevelRaised
  */
@@ -6112,7 +6138,7 @@ export const FeatureLevelRaisedSchema: GenMessage<FeatureLevelRaised> = /*@__PUR
   messageDesc(file_holdfast_events_v1_events, 136);
 
 /**
- * A version is exempt from automatic deletion, or no longer.
+ * A version was pinned or unpinned. A pinned version is never deleted automatically.
  *
  * @generated from message holdfast.events.v1.VersionKept
  */
@@ -6148,7 +6174,7 @@ export const VersionKeptSchema: GenMessage<VersionKept> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 137);
 
 /**
- * The copy of a folder is not complete yet. The events before this one made a part of it.
+ * Records the progress of copying a folder. The preceding events copied part of its contents.
  *
  * @generated from message holdfast.events.v1.CopyAdvanced
  */
@@ -6161,21 +6187,22 @@ export type CopyAdvanced = Message<"holdfast.events.v1.CopyAdvanced"> & {
   entryId: bigint;
 
   /**
-   * The account that copies.
+   * The account that is copying the folder.
    *
    * @generated from field: uint64 user_id = 2;
    */
   userId: bigint;
 
   /**
-   * From the copied folder down to the one whose turn it is.
+   * One cursor for each folder, from the top of the copy down to the folder that is currently being copied.
    *
    * @generated from field: repeated holdfast.events.v1.CopyCursor cursors = 3;
    */
   cursors: CopyCursor[];
 
   /**
-   * It is a move to another owner, so the original goes to the trash at the end. From feature level 7.
+   * Whether the copy is part of a move to another owner, so that the original is moved to the trash at the end. From
+   * feature level 7.
    *
    * @generated from field: optional bool trashes_source = 400;
    */
@@ -6206,7 +6233,7 @@ export type CopyCursor = Message<"holdfast.events.v1.CopyCursor"> & {
   targetId: bigint;
 
   /**
-   * Sort key of the last child that is done; empty = none.
+   * The sort key of the last child that has been copied; empty if none has been copied.
    *
    * @generated from field: bytes after_key = 3;
    */
@@ -6221,7 +6248,7 @@ export const CopyCursorSchema: GenMessage<CopyCursor> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 139);
 
 /**
- * Nothing more is copied into a folder.
+ * Copying a folder has ended.
  *
  * @generated from message holdfast.events.v1.CopyEnded
  */
@@ -6232,7 +6259,7 @@ export type CopyEnded = Message<"holdfast.events.v1.CopyEnded"> & {
   entryId: bigint;
 
   /**
-   * Why it is incomplete, for its owner; empty = it is complete.
+   * If the copy is incomplete, the reason to show to its owner. Otherwise empty.
    *
    * @generated from field: string failure = 2;
    */
@@ -6247,7 +6274,7 @@ export const CopyEndedSchema: GenMessage<CopyEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 140);
 
 /**
- * An account has starred an entry, or no longer. From feature level 4.
+ * An account added or removed a star on an entry. From feature level 4.
  *
  * @generated from message holdfast.events.v1.StarChanged
  */
@@ -6300,7 +6327,7 @@ export const FileOpenedSchema: GenMessage<FileOpened> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 142);
 
 /**
- * A master has begun to lead.
+ * A master became the leader.
  *
  * @generated from message holdfast.events.v1.LeaderElected
  */
@@ -6316,7 +6343,7 @@ export type LeaderElected = Message<"holdfast.events.v1.LeaderElected"> & {
   term: bigint;
 
   /**
-   * These two are those of holdfast.model.v1.Election.
+   * For this field and the next, see holdfast.model.v1.Election.
    *
    * @generated from field: uint32 previous_leader_id = 3;
    */
@@ -6355,20 +6382,20 @@ export const RepairBeganSchema: GenMessage<RepairBegan> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 144);
 
 /**
- * No chunk that can be read has too few replicas any more.
+ * Repair has finished: every readable chunk has enough replicas.
  *
  * @generated from message holdfast.events.v1.RepairEnded
  */
 export type RepairEnded = Message<"holdfast.events.v1.RepairEnded"> & {
   /**
-   * Since RepairBegan.
+   * The time since RepairBegan.
    *
    * @generated from field: uint64 duration_ms = 1;
    */
   durationMs: bigint;
 
   /**
-   * Chunks without a readable replica, which repair can't help.
+   * The number of chunks that cannot be repaired because they have no readable replica.
    *
    * @generated from field: uint64 missing_count = 2;
    */
@@ -6383,7 +6410,7 @@ export const RepairEndedSchema: GenMessage<RepairEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 145);
 
 /**
- * A master, node or gateway ended although its supervisor had not stopped it.
+ * A master, node or gateway exited unexpectedly.
  *
  * @generated from message holdfast.events.v1.ProcessCrashed
  */
@@ -6394,7 +6421,7 @@ export type ProcessCrashed = Message<"holdfast.events.v1.ProcessCrashed"> & {
   machineId: number;
 
   /**
-   * These six are those of holdfast.machines.v1.Crash.
+   * For this field and the next five, see holdfast.machines.v1.Crash.
    *
    * @generated from field: uint64 crash_id = 2;
    */
@@ -6434,7 +6461,8 @@ export const ProcessCrashedSchema: GenMessage<ProcessCrashed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 146);
 
 /**
- * A step of the daily tidying of an owner's activity: old rows go, and so do the names of permanently deleted entries.
+ * One step of the daily clean-up of an owner's activity, which deletes old rows and erases the names of permanently
+ * deleted entries.
  *
  * @generated from message holdfast.events.v1.ActivityTidied
  */
@@ -6445,21 +6473,21 @@ export type ActivityTidied = Message<"holdfast.events.v1.ActivityTidied"> & {
   ownerId: bigint;
 
   /**
-   * Rows that are deleted; each is the oldest of its actor.
+   * The rows to delete. Each is the oldest row of its actor.
    *
    * @generated from field: repeated holdfast.events.v1.ActivityRowKey expired = 2;
    */
   expired: ActivityRowKey[];
 
   /**
-   * Rows that lose names.
+   * The rows from which names are erased.
    *
    * @generated from field: repeated holdfast.events.v1.ActivityRowKey scrubbed = 3;
    */
   scrubbed: ActivityRowKey[];
 
   /**
-   * It is the last step of the day.
+   * Whether this is the last step of today's clean-up.
    *
    * @generated from field: bool is_done = 4;
    */
@@ -6474,7 +6502,7 @@ export const ActivityTidiedSchema: GenMessage<ActivityTidied> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 147);
 
 /**
- * Names a row in an owner's activity.
+ * Identifies a row in an owner's activity.
  *
  * @generated from message holdfast.events.v1.ActivityRowKey
  */
@@ -6546,7 +6574,7 @@ export const NotificationEmailsSetSchema: GenMessage<NotificationEmailsSet> = /*
   messageDesc(file_holdfast_events_v1_events, 150);
 
 /**
- * The next members of a group wait for an e-mail about its notifications.
+ * E-mails about a group's notifications were queued for the next batch of its members.
  *
  * @generated from message holdfast.events.v1.GroupEmailsQueued
  */
@@ -6564,7 +6592,7 @@ export type GroupEmailsQueued = Message<"holdfast.events.v1.GroupEmailsQueued"> 
   userIds: bigint[];
 
   /**
-   * They are the last.
+   * Whether this is the last batch of members.
    *
    * @generated from field: bool is_done = 3;
    */
@@ -6579,7 +6607,7 @@ export const GroupEmailsQueuedSchema: GenMessage<GroupEmailsQueued> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 151);
 
 /**
- * The time for these people's e-mails has come, and gateways may claim them.
+ * The notification e-mails for these users are now due, and gateways may claim them.
  *
  * @generated from message holdfast.events.v1.EmailsFellDue
  */
@@ -6598,20 +6626,20 @@ export const EmailsFellDueSchema: GenMessage<EmailsFellDue> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 152);
 
 /**
- * A gateway has taken e-mails for sending. No other will send them.
+ * A gateway claimed e-mails in order to send them. No other gateway will send them.
  *
  * @generated from message holdfast.events.v1.EmailsClaimed
  */
 export type EmailsClaimed = Message<"holdfast.events.v1.EmailsClaimed"> & {
   /**
-   * They get one.
+   * The users who will receive an e-mail.
    *
    * @generated from field: repeated uint64 user_ids = 1;
    */
   userIds: bigint[];
 
   /**
-   * Nothing is left to tell these.
+   * The users who are skipped because they have no notifications left to send.
    *
    * @generated from field: repeated uint64 skipped_user_ids = 2;
    */
@@ -6656,21 +6684,21 @@ export type ShareSet = Message<"holdfast.events.v1.ShareSet"> & {
   role: number;
 
   /**
-   * Who did it.
+   * The user who shared the entry or changed the role.
    *
    * @generated from field: uint64 user_id = 4;
    */
   userId: bigint;
 
   /**
-   * Its name in "Shared with me" until the entry is renamed; empty = the entry's.
+   * The name under which the entry appears in "Shared with me" until it is renamed; empty = the entry's own name.
    *
    * @generated from field: string alias = 5;
    */
   alias: string;
 
   /**
-   * 0 = the share is new.
+   * The previous role; 0 if the share is new.
    *
    * @generated from field: uint32 former_role = 6;
    */
@@ -6685,7 +6713,7 @@ export const ShareSetSchema: GenMessage<ShareSet> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 154);
 
 /**
- * A share was ended.
+ * A share was removed.
  *
  * @generated from message holdfast.events.v1.ShareRemoved
  */
@@ -6701,7 +6729,8 @@ export type ShareRemoved = Message<"holdfast.events.v1.ShareRemoved"> & {
   granteeId: bigint;
 
   /**
-   * Who did it; 0 = the entry or the grantee no longer exists, or an administrator ended all of an account's.
+   * The user who removed the share. It is 0 if the entry or the grantee no longer exists, or if an administrator
+   * revoked all shares of an account.
    *
    * @generated from field: uint64 user_id = 3;
    */
@@ -6716,8 +6745,8 @@ export const ShareRemovedSchema: GenMessage<ShareRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 155);
 
 /**
- * The former names and ended shares of an entry are forgotten, so other entries can get its names in "Shared with me".
- * From feature level 10.
+ * The history of an entry's former names and removed shares was deleted, so other entries can now use those names in
+ * "Shared with me". From feature level 10.
  *
  * @generated from message holdfast.events.v1.ShareHistoryExpired
  */
@@ -6765,7 +6794,7 @@ export const ShareHiddenSchema: GenMessage<ShareHidden> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 157);
 
 /**
- * A folder becomes implied or kept. From feature level 9.
+ * A folder changed from implied to ordinary, or from ordinary to implied. From feature level 9.
  *
  * @generated from message holdfast.events.v1.FolderMarked
  */
@@ -6776,7 +6805,8 @@ export type FolderMarked = Message<"holdfast.events.v1.FolderMarked"> & {
   entryId: bigint;
 
   /**
-   * It is only there for the keys below it. Otherwise it is also the empty object "name/".
+   * True if the folder exists only because of the S3 keys below it. An ordinary folder is also the empty object
+   * "name/".
    *
    * @generated from field: bool is_implied = 2;
    */
@@ -6798,7 +6828,7 @@ export const FolderMarkedSchema: GenMessage<FolderMarked> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 158);
 
 /**
- * An object has other tags. From feature level 9.
+ * An object's tags were changed. From feature level 9.
  *
  * @generated from message holdfast.events.v1.ObjectMetadataSet
  */
@@ -6831,7 +6861,7 @@ export const ObjectMetadataSetSchema: GenMessage<ObjectMetadataSet> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 159);
 
 /**
- * A folder has other settings as a bucket. From feature level 9.
+ * A folder's bucket settings were changed. From feature level 9.
  *
  * @generated from message holdfast.events.v1.BucketSettingsSet
  */
@@ -6857,7 +6887,7 @@ export const BucketSettingsSetSchema: GenMessage<BucketSettingsSet> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 160);
 
 /**
- * The next children of a folder are put into the order of keys. From feature level 9.
+ * The next batch of a folder's children was added to the index that sorts them by S3 key. From feature level 9.
  *
  * @generated from message holdfast.events.v1.KeysIndexed
  */
@@ -6868,7 +6898,7 @@ export type KeysIndexed = Message<"holdfast.events.v1.KeysIndexed"> & {
   entryId: bigint;
 
   /**
-   * How many, at most.
+   * The maximum number of children in this batch.
    *
    * @generated from field: uint32 child_count = 2;
    */
@@ -6883,7 +6913,7 @@ export const KeysIndexedSchema: GenMessage<KeysIndexed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 161);
 
 /**
- * A folder has other versioning or Object Lock. See holdfast.model.v1.Versioning. From feature level 9.
+ * A folder's versioning or Object Lock settings were changed. See holdfast.model.v1.Versioning. From feature level 9.
  *
  * @generated from message holdfast.events.v1.VersioningSet
  */
@@ -6927,7 +6957,7 @@ export const VersioningSetSchema: GenMessage<VersioningSet> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 162);
 
 /**
- * A version has another retention or legal hold. From feature level 9.
+ * A version's retention or legal hold was changed. From feature level 9.
  *
  * @generated from message holdfast.events.v1.VersionLockSet
  */
@@ -6960,7 +6990,7 @@ export type VersionLockSet = Message<"holdfast.events.v1.VersionLockSet"> & {
   hasLegalHold?: boolean | undefined;
 
   /**
-   * Its owner has bypassed a retention in governance mode.
+   * Whether the owner bypassed a retention in governance mode.
    *
    * @generated from field: optional bool is_bypassed = 6;
    */
@@ -6975,7 +7005,7 @@ export const VersionLockSetSchema: GenMessage<VersionLockSet> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 163);
 
 /**
- * A key of a bucket has a new delete marker. From feature level 9.
+ * A delete marker was added to a key in a bucket. From feature level 9.
  *
  * @generated from message holdfast.events.v1.DeleteMarkerAdded
  */
@@ -6991,14 +7021,14 @@ export type DeleteMarkerAdded = Message<"holdfast.events.v1.DeleteMarkerAdded"> 
   key: string;
 
   /**
-   * From the counter of versions.
+   * An id from the same counter as version ids.
    *
    * @generated from field: uint64 marker_id = 3;
    */
   markerId: bigint;
 
   /**
-   * Versioning is suspended, so S3 shows "null" as its id.
+   * Whether versioning is suspended, so that S3 shows the marker's version id as "null".
    *
    * @generated from field: bool is_null = 4;
    */
@@ -7013,7 +7043,7 @@ export const DeleteMarkerAddedSchema: GenMessage<DeleteMarkerAdded> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 164);
 
 /**
- * A delete marker is gone. From feature level 9.
+ * A delete marker was removed. From feature level 9.
  *
  * @generated from message holdfast.events.v1.DeleteMarkerRemoved
  */
@@ -7042,7 +7072,7 @@ export const DeleteMarkerRemovedSchema: GenMessage<DeleteMarkerRemoved> = /*@__P
   messageDesc(file_holdfast_events_v1_events, 165);
 
 /**
- * A file leaves its folder, and stays with its bucket below a delete marker. From feature level 9.
+ * A file was hidden by a delete marker. It is removed from its folder, but the bucket keeps it. From feature level 9.
  *
  * @generated from message holdfast.events.v1.FileHidden
  */
@@ -7086,7 +7116,7 @@ export const FileHiddenSchema: GenMessage<FileHidden> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 166);
 
 /**
- * A hidden file is in a folder again. From feature level 9.
+ * A file that was hidden by a delete marker was returned to a folder. From feature level 9.
  *
  * @generated from message holdfast.events.v1.FileRevealed
  */
@@ -7161,14 +7191,14 @@ export const RestoredRowSchema: GenMessage<RestoredRow> = /*@__PURE__*/
  */
 export type RecoveryNoted = Message<"holdfast.events.v1.RecoveryNoted"> & {
   /**
-   * ClusterRecovered.id_floor of the earlier log; 0 for a cluster's first.
+   * The ClusterRecovered.id_floor of the earlier log; 0 if that was the cluster's first log.
    *
    * @generated from field: uint64 id_floor = 1;
    */
   idFloor: bigint;
 
   /**
-   * The last row of its change journal that is known.
+   * The last known row of the earlier log's change journal.
    *
    * @generated from field: uint64 change_number = 2;
    */
@@ -7196,14 +7226,14 @@ export const RecoveryNotedSchema: GenMessage<RecoveryNoted> = /*@__PURE__*/
  */
 export type RecordsCompared = Message<"holdfast.events.v1.RecordsCompared"> & {
   /**
-   * Of the machine's secret.
+   * The SHA-256 of the machine's secret.
    *
    * @generated from field: bytes secret_sha256 = 1;
    */
   secretSha256: Uint8Array;
 
   /**
-   * They contain changes that the cluster lacks.
+   * Whether the recovery records contain changes that the cluster does not have.
    *
    * @generated from field: bool are_newer = 2;
    */
@@ -7265,7 +7295,7 @@ export type CredentialsConfirmed = Message<"holdfast.events.v1.CredentialsConfir
   userId: bigint;
 
   /**
-   * Of app passwords and S3 keys.
+   * The hashes of the confirmed app passwords and S3 keys.
    *
    * @generated from field: repeated bytes token_hashes = 2;
    */
@@ -7319,7 +7349,7 @@ export const ConfirmedShareSchema: GenMessage<ConfirmedShare> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 175);
 
 /**
- * A gateway has seen how the first runs of a desktop sync client with this app password went.
+ * A gateway recorded the result of the first sync runs of a desktop client that uses this app password.
  *
  * @generated from message holdfast.events.v1.FirstSyncRecorded
  */
@@ -7559,7 +7589,7 @@ export const FirstSyncState = {
   UNSPECIFIED: 0,
 
   /**
-   * The client has sent only a few requests, and all were answered. So short a run is assumed to have finished.
+   * The client has sent only a few requests, and all were answered. Such a short run is assumed to have finished.
    *
    * @generated from enum value: FIRST_SYNC_STATE_BRIEF = 1;
    */

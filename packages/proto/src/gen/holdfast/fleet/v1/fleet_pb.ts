@@ -136,8 +136,8 @@ export const FleetCommandSchema: GenMessage<FleetCommand> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 0);
 
 /**
- * Gives a machine a master or a gateway, or takes it away. The leader carries this out step by step, while serving.
- * Errors: notFound, precondition (no other machine has that role).
+ * Adds or removes a machine's master role or gateway role. The leader carries out the change in steps, without
+ * downtime. Errors: notFound, precondition (no other machine has that role).
  *
  * @generated from message holdfast.fleet.v1.SetRoles
  */
@@ -168,7 +168,7 @@ export const SetRolesSchema: GenMessage<SetRoles> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 1);
 
 /**
- * Removes a machine with its nodes, masters and gateway permanently. Errors: those of SetRoles and RemoveNode.
+ * Permanently removes a machine, with its nodes, masters and gateway. Errors: the same as for SetRoles and RemoveNode.
  *
  * @generated from message holdfast.fleet.v1.RemoveMachine
  */
@@ -222,8 +222,9 @@ export const FleetOutcomeSchema: GenMessage<FleetOutcome> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 3);
 
 /**
- * Moves all replicas away from a node, which gets no new ones. Draining a draining node changes nothing. Errors:
- * notFound, precondition (removed, or too few other nodes for the wanted number of replicas; the message names them).
+ * Moves all replicas off a node, and stops placing new replicas on it. Does nothing if the node is already draining.
+ * Errors: notFound, precondition (the node has been removed, or there are too few other nodes for the wanted number of
+ * replicas; the message lists them).
  *
  * @generated from message holdfast.fleet.v1.DrainNode
  */
@@ -234,7 +235,7 @@ export type DrainNode = Message<"holdfast.fleet.v1.DrainNode"> & {
   nodeId: number;
 
   /**
-   * In the administrator's words, at most 200 characters.
+   * The administrator's reason, at most 200 characters.
    *
    * @generated from field: string reason = 2;
    */
@@ -249,8 +250,8 @@ export const DrainNodeSchema: GenMessage<DrainNode> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 4);
 
 /**
- * Makes a node active again: cancels a drain, ends maintenance, or withdraws a declared failure. Errors: notFound,
- * precondition (removed).
+ * Returns a node to service: cancels a drain, ends maintenance, or clears the mark that it has failed. Errors:
+ * notFound, precondition (the node has been removed).
  *
  * @generated from message holdfast.fleet.v1.ActivateNode
  */
@@ -269,8 +270,8 @@ export const ActivateNodeSchema: GenMessage<ActivateNode> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 5);
 
 /**
- * Allows a node to be down for some time without repair. Errors: notFound, precondition (chunks would have no live replica
- * meanwhile, unless is_forced), invalidArgument (longer than 24 h).
+ * Allows a node to be offline for a limited time without triggering repair. Errors: notFound, precondition (some chunks
+ * would have no online replica, unless is_forced is set), invalidArgument (longer than 24 hours).
  *
  * @generated from message holdfast.fleet.v1.StartMaintenance
  */
@@ -291,7 +292,7 @@ export type StartMaintenance = Message<"holdfast.fleet.v1.StartMaintenance"> & {
   reason: string;
 
   /**
-   * Also if some chunks can't be read meanwhile.
+   * Start maintenance even if some chunks will be unreadable until it ends.
    *
    * @generated from field: bool is_forced = 4;
    */
@@ -306,8 +307,8 @@ export const StartMaintenanceSchema: GenMessage<StartMaintenance> = /*@__PURE__*
   messageDesc(file_holdfast_fleet_v1_fleet, 6);
 
 /**
- * Declares a node failed: its replicas don't count any more, and repair starts without the usual delay. Errors: notFound,
- * precondition (chunks would have no other replica, unless is_forced).
+ * Marks a node as failed. Its replicas no longer count, and repair starts without the usual delay. Errors: notFound,
+ * precondition (some chunks would have no other replica, unless is_forced is set).
  *
  * @generated from message holdfast.fleet.v1.FailNode
  */
@@ -323,7 +324,7 @@ export type FailNode = Message<"holdfast.fleet.v1.FailNode"> & {
   reason: string;
 
   /**
-   * Also if chunks can't be read until the node comes back.
+   * Mark the node as failed even if some chunks will be unreadable until it returns.
    *
    * @generated from field: bool is_forced = 3;
    */
@@ -338,8 +339,9 @@ export const FailNodeSchema: GenMessage<FailNode> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 7);
 
 /**
- * Removes a node from the cluster. Its data folder can't be used again. Errors: notFound, precondition (it has needed
- * replicas and must be drained first; with is_forced, only if one of them is the last replica).
+ * Removes a node from the cluster. Its data folder cannot be used again. Errors: notFound, precondition (the node
+ * stores needed replicas and must be drained first; with is_forced, this only applies if it stores the last replica of
+ * a chunk).
  *
  * @generated from message holdfast.fleet.v1.RemoveNode
  */
@@ -350,7 +352,7 @@ export type RemoveNode = Message<"holdfast.fleet.v1.RemoveNode"> & {
   nodeId: number;
 
   /**
-   * Without draining it first. Missing replicas are made again from the others.
+   * Remove the node without draining it first. The missing replicas are re-created from the remaining replicas.
    *
    * @generated from field: bool is_forced = 2;
    */
@@ -398,8 +400,8 @@ export const LabelNodeSchema: GenMessage<LabelNode> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 9);
 
 /**
- * Changes the wanted number of replicas of all chunks, including existing ones. Errors: invalidArgument (not 1 to 9, or
- * more than there are active nodes).
+ * Changes the wanted number of replicas for all chunks, including existing chunks. Errors: invalidArgument (the number
+ * is not between 1 and 9, or exceeds the number of active nodes).
  *
  * @generated from message holdfast.fleet.v1.SetReplication
  */
@@ -418,14 +420,14 @@ export const SetReplicationSchema: GenMessage<SetReplication> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 10);
 
 /**
- * Changes how long deleted files stay in their owners' trash. A shorter time counts from now for what is there already.
- * Errors: invalidArgument.
+ * Changes how long deleted files stay in the trash. If the period is shortened, it starts now for items that are
+ * already in the trash. Errors: invalidArgument.
  *
  * @generated from message holdfast.fleet.v1.SetTrashRetention
  */
 export type SetTrashRetention = Message<"holdfast.fleet.v1.SetTrashRetention"> & {
   /**
-   * 1 to 3650; 0 = until their owner deletes them.
+   * 1 to 3650; 0 keeps items until their owner deletes them.
    *
    * @generated from field: uint32 days = 1;
    */
@@ -478,7 +480,8 @@ export type SetHousekeeping = Message<"holdfast.fleet.v1.SetHousekeeping"> & {
   isRepairPaused?: boolean | undefined;
 
   /**
-   * Continue repair although many nodes vanished together. Reset automatically when everything is repaired.
+   * Continue repair even though many nodes went offline at the same time. The flag is cleared automatically when repair
+   * has finished.
    *
    * @generated from field: optional bool is_mass_loss_accepted = 3;
    */
@@ -493,8 +496,8 @@ export const SetHousekeepingSchema: GenMessage<SetHousekeeping> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 13);
 
 /**
- * Times and rates that take the place of those of the preset and of the masters' flags; 0 = they don't. As a command it
- * sets all three. Errors: invalidArgument.
+ * Overrides for the repair delay and the copy rates. They take precedence over the preset and the masters' flags, and 0
+ * means no override. As a command, this message sets all three values. Errors: invalidArgument.
  *
  * @generated from message holdfast.fleet.v1.Tuning
  */
@@ -507,14 +510,14 @@ export type Tuning = Message<"holdfast.fleet.v1.Tuning"> & {
   repairDelayMs: bigint;
 
   /**
-   * What one node may fetch for repair and drains; 100 kB/s to 100 GB/s.
+   * The rate at which one node may fetch data for repair and drains; 100 kB/s to 100 GB/s.
    *
    * @generated from field: uint64 repair_bytes_per_second = 2;
    */
   repairBytesPerSecond: bigint;
 
   /**
-   * The same for balancing.
+   * The rate at which one node may fetch data for balancing.
    *
    * @generated from field: uint64 balance_bytes_per_second = 3;
    */
@@ -530,15 +533,17 @@ export const TuningSchema: GenMessage<Tuning> = /*@__PURE__*/
 
 /**
  * Issues a join token, with which one new node may join. Outcome: join_token_id. Errors: invalidArgument, tooBusy
- * (there are 100 valid tokens). With replaces_node_id the new node gets the other node's name, labels and replicas, and
- * the other node is removed. Nothing changes before the new node joins. An earlier token for the same node is revoked.
- * Further errors then: notFound, precondition (removed, or already replaced).
+ * (there are already 100 valid tokens).
+ *
+ * If replaces_node_id is set, the new node takes over that node's name, labels and replicas, and the old node is then
+ * removed. Nothing changes until the new node joins. Any earlier token for replacing the same node is revoked.
+ * Additional errors in this case: notFound, precondition (the node has been removed or has already been replaced).
  *
  * @generated from message holdfast.fleet.v1.IssueJoinToken
  */
 export type IssueJoinToken = Message<"holdfast.fleet.v1.IssueJoinToken"> & {
   /**
-   * Hash of the token, which itself is shown once and never stored.
+   * The hash of the token. The token itself is shown once and never stored.
    *
    * @generated from field: bytes token_sha256 = 1;
    */
@@ -559,14 +564,14 @@ export type IssueJoinToken = Message<"holdfast.fleet.v1.IssueJoinToken"> & {
   label: string;
 
   /**
-   * The node that the new one replaces; 0 = none.
+   * The node that the new node replaces; 0 = none.
    *
    * @generated from field: uint32 replaces_node_id = 4;
    */
   replacesNodeId: number;
 
   /**
-   * The machine may become a master or a gateway, and so get the cluster's keys.
+   * Whether the machine may become a master or a gateway, and so receive the cluster's keys.
    *
    * @generated from field: bool gives_keys = 5;
    */
@@ -644,13 +649,13 @@ export const StartDrillSchema: GenMessage<StartDrill> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 17);
 
 /**
- * Ends a drill. Ending one that is over succeeds.
+ * Stops a drill. Succeeds even if the drill has already ended.
  *
  * @generated from message holdfast.fleet.v1.StopDrill
  */
 export type StopDrill = Message<"holdfast.fleet.v1.StopDrill"> & {
   /**
-   * 0 = all drills of node_id.
+   * The drill to stop; 0 stops all drills on node_id.
    *
    * @generated from field: uint64 drill_id = 1;
    */
@@ -769,7 +774,7 @@ export type JoinToken = Message<"holdfast.fleet.v1.JoinToken"> & {
   actor: string;
 
   /**
-   * The node that the new one replaces; 0 = none.
+   * The node that the new node replaces; 0 = none.
    *
    * @generated from field: uint32 replaces_node_id = 7;
    */
@@ -784,7 +789,7 @@ export const JoinTokenSchema: GenMessage<JoinToken> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 20);
 
 /**
- * What a node that is not active is doing.
+ * The ongoing task of a node that is not active, such as a drain.
  *
  * @generated from message holdfast.fleet.v1.NodeTask
  */
@@ -823,7 +828,8 @@ export type NodeTask = Message<"holdfast.fleet.v1.NodeTask"> & {
   copiesTotal: bigint;
 
   /**
-   * For a drain: number of remaining replicas. For a replaced node that is down: number of chunks with too few replicas.
+   * For a drain, the number of replicas that remain. For a replaced node that is offline, the number of chunks with too
+   * few replicas.
    *
    * @generated from field: uint64 copies_left = 6;
    */
@@ -837,21 +843,21 @@ export type NodeTask = Message<"holdfast.fleet.v1.NodeTask"> & {
   bytesLeft: bigint;
 
   /**
-   * An estimate; 0 = unknown or done.
+   * The estimated time remaining; 0 if it is unknown or the task is done.
    *
    * @generated from field: uint64 remaining_ms = 8;
    */
   remainingMs: bigint;
 
   /**
-   * Why it does not progress; empty when it does.
+   * The reasons why the task is not making progress. Empty if it is making progress.
    *
    * @generated from field: repeated string blocked_reasons = 9;
    */
   blockedReasons: string[];
 
   /**
-   * In the administrator's words.
+   * The reason that the administrator gave.
    *
    * @generated from field: string reason = 10;
    */
@@ -865,7 +871,7 @@ export type NodeTask = Message<"holdfast.fleet.v1.NodeTask"> & {
   isSafeToRemove: boolean;
 
   /**
-   * The node that replaces it; 0 = none. The old node is removed automatically when this is safe.
+   * The node that replaces this node; 0 = none. This node is removed automatically as soon as that is safe.
    *
    * @generated from field: uint32 replaced_by_node_id = 12;
    */
@@ -891,7 +897,7 @@ export type BalanceStatus = Message<"holdfast.fleet.v1.BalanceStatus"> & {
   isPaused: boolean;
 
   /**
-   * Number of further moves that are planned.
+   * The number of additional moves that are planned.
    *
    * @generated from field: uint64 planned_moves = 2;
    */
@@ -905,7 +911,7 @@ export type BalanceStatus = Message<"holdfast.fleet.v1.BalanceStatus"> & {
   activeMoves: bigint;
 
   /**
-   * Number of moves completed since the leader began.
+   * The number of moves that have been completed since the current leader was elected.
    *
    * @generated from field: uint64 done_moves = 4;
    */
@@ -919,7 +925,7 @@ export type BalanceStatus = Message<"holdfast.fleet.v1.BalanceStatus"> & {
   bytesPerSecond: bigint;
 
   /**
-   * An estimate; 0 = unknown or nothing to do.
+   * The estimated time remaining; 0 if it is unknown or there is nothing to do.
    *
    * @generated from field: uint64 remaining_ms = 6;
    */
@@ -933,7 +939,7 @@ export type BalanceStatus = Message<"holdfast.fleet.v1.BalanceStatus"> & {
   spreadPerMille: number;
 
   /**
-   * Why nothing is moved although moves are planned.
+   * The reason why nothing is being moved although moves are planned.
    *
    * @generated from field: string stopped_reason = 8;
    */
@@ -1010,35 +1016,35 @@ export const NodeSetSchema: GenMessage<NodeSet> = /*@__PURE__*/
  */
 export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
   /**
-   * Number of files without a live replica of some chunk, counted up to 10,000.
+   * The number of files that would have a chunk without an online replica. Counting stops at 10,000.
    *
    * @generated from field: uint64 files_lost = 1;
    */
   filesLost: bigint;
 
   /**
-   * The paths of up to 20 of them.
+   * The paths of up to 20 of those files.
    *
    * @generated from field: repeated string files_lost_examples = 2;
    */
   filesLostExamples: string[];
 
   /**
-   * Number of chunks by remaining live replicas: element n has n replicas.
+   * Element n is the number of chunks that would have n online replicas left.
    *
    * @generated from field: repeated uint64 chunks_by_copies_left = 3;
    */
   chunksByCopiesLeft: bigint[];
 
   /**
-   * Size of the replicas that would be made.
+   * The total size of the replicas that would be created.
    *
    * @generated from field: uint64 bytes_to_copy = 4;
    */
   bytesToCopy: bigint;
 
   /**
-   * An estimate; 0 = nothing to copy.
+   * The estimated duration of the repair; 0 if there is nothing to copy.
    *
    * @generated from field: uint64 repair_ms = 5;
    */
@@ -1059,7 +1065,7 @@ export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
   isRepairable: boolean;
 
   /**
-   * Whether files can still be written meanwhile.
+   * Whether files could still be written.
    *
    * @generated from field: bool is_writable = 8;
    */
@@ -1073,14 +1079,14 @@ export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
   refusal: string;
 
   /**
-   * A paragraph for people.
+   * A human-readable summary of the prediction.
    *
    * @generated from field: string summary = 10;
    */
   summary: string;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 11;
    */
@@ -1114,7 +1120,7 @@ export type PredictedFill = Message<"holdfast.fleet.v1.PredictedFill"> & {
   capacityBytes: bigint;
 
   /**
-   * The part of used_bytes that would be copied to it.
+   * The part of used_bytes that would be copied to the node.
    *
    * @generated from field: uint64 added_bytes = 320;
    */
@@ -1142,7 +1148,7 @@ export const GetWeakestRequestSchema: GenMessage<GetWeakestRequest> = /*@__PURE_
   messageDesc(file_holdfast_fleet_v1_fleet, 27);
 
 /**
- * The groups of nodes whose loss would be worst.
+ * The groups of nodes whose failure would do the most damage.
  *
  * @generated from message holdfast.fleet.v1.GetWeakestResponse
  */
@@ -1165,14 +1171,14 @@ export type GetWeakestResponse = Message<"holdfast.fleet.v1.GetWeakestResponse">
   node?: WeakPoint | undefined;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 4;
    */
   index: bigint;
 
   /**
-   * Among disks that several nodes share; absent if there are none.
+   * The worst case among the disks that several nodes share. Absent if no disk is shared.
    *
    * @generated from field: holdfast.fleet.v1.WeakPoint disk = 5;
    */
@@ -1251,7 +1257,7 @@ export const GetFleetRequestSchema: GenMessage<GetFleetRequest> = /*@__PURE__*/
  */
 export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
   /**
-   * One for each node that is not active.
+   * One task for each node that is not active.
    *
    * @generated from field: repeated holdfast.fleet.v1.NodeTask tasks = 1;
    */
@@ -1282,21 +1288,22 @@ export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
   isRepairPaused: boolean;
 
   /**
-   * The preset in force: "demo", "production" or "test".
+   * The current preset: "demo", "production" or "test".
    *
    * @generated from field: string preset = 6;
    */
   preset: string;
 
   /**
-   * An administrator chose it. Otherwise it is demo while the cluster is one machine, and production from then on.
+   * Whether an administrator chose the preset. If not, it is "demo" while the cluster has one machine, and "production"
+   * from then on.
    *
    * @generated from field: bool is_preset_chosen = 260;
    */
   isPresetChosen: boolean;
 
   /**
-   * How long a chunk with at least two replicas left waits for a node before it is repaired.
+   * How long repair waits for an offline node to return, for chunks that still have at least two replicas.
    *
    * @generated from field: uint64 repair_delay_ms = 261;
    */
@@ -1324,35 +1331,35 @@ export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
   retentionLimitDays: number;
 
   /**
-   * What administrators have set.
+   * The overrides that administrators have set.
    *
    * @generated from field: holdfast.fleet.v1.Tuning tuning = 320;
    */
   tuning?: Tuning | undefined;
 
   /**
-   * What holds where they have not.
+   * The values that apply where there is no override.
    *
    * @generated from field: holdfast.fleet.v1.Tuning preset_tuning = 321;
    */
   presetTuning?: Tuning | undefined;
 
   /**
-   * Without a heartbeat for so long, a node is suspect.
+   * A node is shown as not responding after this long without a heartbeat.
    *
    * @generated from field: uint64 suspect_after_ms = 322;
    */
   suspectAfterMs: bigint;
 
   /**
-   * Without a heartbeat for so long, a node is dead.
+   * A node is considered offline after this long without a heartbeat.
    *
    * @generated from field: uint64 dead_after_ms = 323;
    */
   deadAfterMs: bigint;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 7;
    */
@@ -1371,21 +1378,22 @@ export const GetFleetResponseSchema: GenMessage<GetFleetResponse> = /*@__PURE__*
  */
 export type GetHistoryRequest = Message<"holdfast.fleet.v1.GetHistoryRequest"> & {
   /**
-   * Samples after this time; 0 = all.
+   * Return only samples after this time; 0 = all samples.
    *
    * @generated from field: uint64 after_ms = 1;
    */
   afterMs: bigint;
 
   /**
-   * How far to go back. Longer ranges have longer samples. 0 = half an hour, with all nodes.
+   * How far back to go. Longer ranges use a coarser resolution. 0 returns half an hour of samples that include all
+   * nodes.
    *
    * @generated from field: uint64 range_ms = 2;
    */
   rangeMs: bigint;
 
   /**
-   * With range_ms, samples only contain these nodes, and up to 20 that were not live and active.
+   * If range_ms is set, samples only include these nodes, plus up to 20 nodes that were not both online and active.
    *
    * @generated from field: repeated uint32 node_ids = 3;
    */
@@ -1400,7 +1408,7 @@ export const GetHistoryRequestSchema: GenMessage<GetHistoryRequest> = /*@__PURE_
   messageDesc(file_holdfast_fleet_v1_fleet, 32);
 
 /**
- * The masters keep the samples themselves, also after a change of leader and a restart. Times are ms since 1970.
+ * The masters store the samples, which survive restarts and changes of leader. Times are in ms since 1970.
  *
  * @generated from message holdfast.fleet.v1.GetHistoryResponse
  */
@@ -1413,7 +1421,7 @@ export type GetHistoryResponse = Message<"holdfast.fleet.v1.GetHistoryResponse">
   intervalMs: number;
 
   /**
-   * Oldest first, at most 720. Nothing is known of the time that none covers.
+   * Oldest first, at most 720. There is no data for periods that no sample covers.
    *
    * @generated from field: repeated holdfast.fleet.v1.HistorySample samples = 2;
    */
@@ -1425,7 +1433,7 @@ export type GetHistoryResponse = Message<"holdfast.fleet.v1.GetHistoryResponse">
   nowMs: bigint;
 
   /**
-   * With range_ms: the last sample that was taken, however old.
+   * If range_ms is set, the most recent sample, regardless of its age.
    *
    * @generated from field: holdfast.fleet.v1.HistorySample newest = 4;
    */
@@ -1440,8 +1448,8 @@ export const GetHistoryResponseSchema: GenMessage<GetHistoryResponse> = /*@__PUR
   messageDesc(file_holdfast_fleet_v1_fleet, 33);
 
 /**
- * The cluster from from_ms to at_ms. Rates are means. The numbers of files, chunks, nodes and masters are those of
- * counted_at_ms. Bytes are those of the nodes that report.
+ * The state of the cluster from from_ms to at_ms. Rates are averages. The numbers of files, chunks, nodes and masters
+ * were counted at counted_at_ms. Byte counts only include nodes that were reporting.
  *
  * @generated from message holdfast.fleet.v1.HistorySample
  */
@@ -1506,7 +1514,7 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   nodesLive: number;
 
   /**
-   * Without removed nodes.
+   * The number of nodes, excluding removed nodes.
    *
    * @generated from field: uint32 nodes_total = 10;
    */
@@ -1545,7 +1553,8 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   fromMs: bigint;
 
   /**
-   * The moment with the most chunks short of a replica; of several the last.
+   * The time at which the most chunks had too few replicas. If several times are equal in this respect, it is the
+   * latest.
    *
    * @generated from field: uint64 counted_at_ms = 17;
    */
@@ -1576,7 +1585,7 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   repairLeftBytes: bigint;
 
   /**
-   * Of all nodes, with every replica and with repair.
+   * This rate and the next are totals for all nodes, including every replica and repair traffic.
    *
    * @generated from field: uint64 read_bytes_per_second = 22;
    */
@@ -1602,7 +1611,8 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   busyPermille?: Spread | undefined;
 
   /**
-   * Answers of gateways with a status of 500 or above, when the leader heard of them. Absent below feature level 6.
+   * The number of gateway responses with an HTTP status of 500 or above, counted when the leader learned of them.
+   * Absent below feature level 6.
    *
    * @generated from field: optional uint64 failed_requests = 26;
    */
@@ -1634,14 +1644,14 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   machinesTotal: number;
 
   /**
-   * Names of up to 8 machines that were not allowed to fail.
+   * The names of up to 8 machines that were single points of failure.
    *
    * @generated from field: repeated string must_stay = 32;
    */
   mustStay: string[];
 
   /**
-   * False for old samples of a large cluster, which only keep up to 20 nodes that were not live and active.
+   * False for old samples of a large cluster, which only keep up to 20 nodes that were not both online and active.
    *
    * @generated from field: bool has_all_nodes = 33;
    */
@@ -1663,20 +1673,20 @@ export const HistorySampleSchema: GenMessage<HistorySample> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 34);
 
 /**
- * A value that every live node has.
+ * The distribution of a metric across all online nodes.
  *
  * @generated from message holdfast.fleet.v1.Spread
  */
 export type Spread = Message<"holdfast.fleet.v1.Spread"> & {
   /**
-   * Its mean over the time of the sample.
+   * The median across the nodes, averaged over the period of the sample.
    *
    * @generated from field: uint32 median = 1;
    */
   median: number;
 
   /**
-   * The highest in that time, and the name of its node; empty if it is 0.
+   * The highest value in that period. The next field is the name of the node that had it, or empty if the value is 0.
    *
    * @generated from field: uint32 worst = 2;
    */
@@ -1696,7 +1706,8 @@ export const SpreadSchema: GenMessage<Spread> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 35);
 
 /**
- * A node in a HistorySample. Latencies and busy_permille are the highest in that time. Only a live node has values.
+ * A node in a HistorySample. The latencies and busy_permille are the highest values in the sample's period. Only online
+ * nodes have values.
  *
  * @generated from message holdfast.fleet.v1.NodeSample
  */
@@ -1755,7 +1766,7 @@ export type NodeSample = Message<"holdfast.fleet.v1.NodeSample"> & {
   intent: number;
 
   /**
-   * Only if it was not live and active.
+   * Set only if the node was not both online and active.
    *
    * @generated from field: string name = 10;
    */
@@ -1767,7 +1778,7 @@ export type NodeSample = Message<"holdfast.fleet.v1.NodeSample"> & {
   busyPermille?: number | undefined;
 
   /**
-   * It fetched replicas from other nodes.
+   * Whether the node fetched replicas from other nodes.
    *
    * @generated from field: bool is_fetching = 12;
    */
@@ -1871,7 +1882,7 @@ export type LedgerEntry = Message<"holdfast.fleet.v1.LedgerEntry"> & {
   nodeId: number;
 
   /**
-   * As in the event.
+   * The reason, as recorded in the event.
    *
    * @generated from field: string reason = 5;
    */
@@ -1922,14 +1933,14 @@ export const ListFilesAtRiskRequestSchema: GenMessage<ListFilesAtRiskRequest> = 
  */
 export type ListFilesAtRiskResponse = Message<"holdfast.fleet.v1.ListFilesAtRiskResponse"> & {
   /**
-   * At most 100, those with the fewest replicas first.
+   * At most 100, starting with the files that have the fewest replicas.
    *
    * @generated from field: repeated holdfast.fleet.v1.FileAtRisk files = 1;
    */
   files: FileAtRisk[];
 
   /**
-   * The list was cut short.
+   * Whether the list was truncated.
    *
    * @generated from field: bool has_more = 2;
    */
@@ -1955,7 +1966,7 @@ export type FileAtRisk = Message<"holdfast.fleet.v1.FileAtRisk"> & {
   versionId: bigint;
 
   /**
-   * From the owner's root folder; it begins with "(in the trash)" for a file that is there.
+   * The path from the owner's root folder. For a file in the trash, it starts with "(in the trash)".
    *
    * @generated from field: string path = 2;
    */
@@ -1977,14 +1988,14 @@ export type FileAtRisk = Message<"holdfast.fleet.v1.FileAtRisk"> & {
   isCurrent: boolean;
 
   /**
-   * Its chunk with the fewest replicas.
+   * The version's chunk that has the fewest replicas.
    *
    * @generated from field: uint64 chunk_id = 6;
    */
   chunkId: bigint;
 
   /**
-   * Of that chunk, on nodes that count; 0 = the file can't be read.
+   * The number of replicas of that chunk that count; 0 means that the file cannot be read.
    *
    * @generated from field: uint32 replica_count = 7;
    */
@@ -2052,7 +2063,7 @@ export const StartScrubRequestSchema: GenMessage<StartScrubRequest> = /*@__PURE_
  */
 export type StartScrubResponse = Message<"holdfast.fleet.v1.StartScrubResponse"> & {
   /**
-   * Number of nodes that were told.
+   * The number of nodes that received the command.
    *
    * @generated from field: uint32 started_count = 1;
    */
@@ -2127,8 +2138,8 @@ export const DrillKindSchema: GenEnum<DrillKind> = /*@__PURE__*/
   enumDesc(file_holdfast_fleet_v1_fleet, 0);
 
 /**
- * Queries of administrators. Only the leader answers (others: notLeader). Gateways forward them for administrators only
- * (others: denied).
+ * Queries for administrators. Only the leader responds; other masters return notLeader. Gateways only forward calls
+ * from administrators, and return denied to everybody else.
  *
  * @generated from service holdfast.fleet.v1.FleetQueryService
  */
@@ -2154,7 +2165,7 @@ export const FleetQueryService: GenService<{
     output: typeof PredictResponseSchema;
   },
   /**
-   * Returns the nodes, zone and disk whose loss would be worst.
+   * Returns the node, pair of nodes, zone and disk whose failure would do the most damage.
    *
    * @generated from rpc holdfast.fleet.v1.FleetQueryService.GetWeakest
    */
@@ -2164,7 +2175,7 @@ export const FleetQueryService: GenService<{
     output: typeof GetWeakestResponseSchema;
   },
   /**
-   * Returns samples of up to 30 days.
+   * Returns the cluster's metrics for up to the last 30 days.
    *
    * @generated from rpc holdfast.fleet.v1.FleetQueryService.GetHistory
    */
@@ -2184,7 +2195,7 @@ export const FleetQueryService: GenService<{
     output: typeof GetChunkLedgerResponseSchema;
   },
   /**
-   * Returns files that have too few replicas, or none.
+   * Returns the files that have too few replicas or none at all.
    *
    * @generated from rpc holdfast.fleet.v1.FleetQueryService.ListFilesAtRisk
    */
@@ -2197,14 +2208,14 @@ export const FleetQueryService: GenService<{
   serviceDesc(file_holdfast_fleet_v1_fleet, 0);
 
 /**
- * Requests of administrators that change nothing in the log. Only the leader answers. Each can be repeated safely.
+ * Requests from administrators that do not write to the log. Only the leader responds. All methods are safe to retry.
  *
  * @generated from service holdfast.fleet.v1.FleetControlService
  */
 export const FleetControlService: GenService<{
   /**
-   * Lets another master lead. Writes wait meanwhile, and none fails. Errors: notFound, precondition (it has no vote, or
-   * does not answer), unavailable.
+   * Transfers leadership to another master. Writes wait during the transfer, but do not fail. Errors: notFound,
+   * precondition (the master has no vote or is not responding), unavailable.
    *
    * @generated from rpc holdfast.fleet.v1.FleetControlService.TransferLeadership
    */
@@ -2214,7 +2225,8 @@ export const FleetControlService: GenService<{
     output: typeof TransferLeadershipResponseSchema;
   },
   /**
-   * Lets nodes verify all their replicas now. A node that restarts goes back to its regular scrub. Errors: notFound.
+   * Tells nodes to verify all their replicas now. If a node restarts, it returns to its regular scrub schedule. Errors:
+   * notFound.
    *
    * @generated from rpc holdfast.fleet.v1.FleetControlService.StartScrub
    */

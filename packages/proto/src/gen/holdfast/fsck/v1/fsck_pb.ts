@@ -2,7 +2,7 @@
 // @generated from file holdfast/fsck/v1/fsck.proto (package holdfast.fsck.v1, syntax proto3)
 /* eslint-disable */
 
-// Finding what can't be read and what belongs to nothing, and giving it up (ADR 34).
+// Finds and deletes unreadable files and orphaned chunks (ADR 34).
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -21,7 +21,7 @@ export const file_holdfast_fsck_v1_fsck: GenFile = /*@__PURE__*/
  */
 export type GetFsckStatusRequest = Message<"holdfast.fsck.v1.GetFsckStatusRequest"> & {
   /**
-   * Take the nodes and machines that are away for lost.
+   * Treat offline nodes and machines as permanently lost.
    *
    * @generated from field: bool include_away = 1;
    */
@@ -40,7 +40,8 @@ export const GetFsckStatusRequestSchema: GenMessage<GetFsckStatusRequest> = /*@_
  */
 export type GetFsckStatusResponse = Message<"holdfast.fsck.v1.GetFsckStatusResponse"> & {
   /**
-   * Names of running nodes that are still being compared or searched. The lists may change until it is empty.
+   * The names of online nodes that the leader is still comparing or searching. The lists may change until this field is
+   * empty.
    *
    * @generated from field: repeated string checking_nodes = 1;
    */
@@ -54,14 +55,14 @@ export type GetFsckStatusResponse = Message<"holdfast.fsck.v1.GetFsckStatusRespo
   runningNodes: FsckNode[];
 
   /**
-   * Nodes that are down or declared failed.
+   * Nodes that are offline or marked as failed.
    *
    * @generated from field: repeated holdfast.fsck.v1.FsckNode away_nodes = 3;
    */
   awayNodes: FsckNode[];
 
   /**
-   * Sentences: why a file may still need the orphans, and what to do. Empty = they can be freed.
+   * Explains why a file might still need the orphans, and what to do about it. Empty if the orphans can be freed.
    *
    * @generated from field: string orphans_kept_reason = 4;
    */
@@ -102,7 +103,7 @@ export const FsckNodeSchema: GenMessage<FsckNode> = /*@__PURE__*/
  */
 export type ListUnreadableRequest = Message<"holdfast.fsck.v1.ListUnreadableRequest"> & {
   /**
-   * Absent = from the start.
+   * If absent, the list starts at the beginning.
    *
    * @generated from field: holdfast.fsck.v1.UnreadableCursor cursor = 1;
    */
@@ -117,7 +118,7 @@ export const ListUnreadableRequestSchema: GenMessage<ListUnreadableRequest> = /*
   messageDesc(file_holdfast_fsck_v1_fsck, 3);
 
 /**
- * Where a list goes on. Pass it back unchanged.
+ * The position at which a list continues. Send it back unchanged.
  *
  * @generated from message holdfast.fsck.v1.UnreadableCursor
  */
@@ -155,14 +156,14 @@ export type ListUnreadableResponse = Message<"holdfast.fsck.v1.ListUnreadableRes
   versions: UnreadableVersion[];
 
   /**
-   * An upload may come more than once.
+   * The same upload may appear more than once.
    *
    * @generated from field: repeated holdfast.fsck.v1.UnreadableUpload uploads = 2;
    */
   uploads: UnreadableUpload[];
 
   /**
-   * Absent = this was the last page.
+   * Absent on the last page.
    *
    * @generated from field: holdfast.fsck.v1.UnreadableCursor next = 3;
    */
@@ -196,7 +197,8 @@ export type UnreadableVersion = Message<"holdfast.fsck.v1.UnreadableVersion"> & 
   ownerEmail: string;
 
   /**
-   * From the owner's root folder; in the trash, from what was put there.
+   * The path from the owner's root folder. For a file in the trash, the path starts at the item that was moved to the
+   * trash.
    *
    * @generated from field: string path = 4;
    */
@@ -245,21 +247,21 @@ export type UnreadableUpload = Message<"holdfast.fsck.v1.UnreadableUpload"> & {
   ownerEmail: string;
 
   /**
-   * Where the file would be.
+   * The path that the file would have.
    *
    * @generated from field: string path = 3;
    */
   path: string;
 
   /**
-   * Of one of its chunks.
+   * Why the chunk with chunk_id cannot be read.
    *
    * @generated from field: holdfast.model.v1.Unreadable unreadable = 4;
    */
   unreadable: Unreadable;
 
   /**
-   * That chunk.
+   * One of the upload's unreadable chunks.
    *
    * @generated from field: uint64 chunk_id = 5;
    */
@@ -283,7 +285,7 @@ export type ListOrphansRequest = Message<"holdfast.fsck.v1.ListOrphansRequest"> 
   nodeId: number;
 
   /**
-   * 0 at the start.
+   * 0 for the first page; afterwards, the next_bucket of the previous page.
    *
    * @generated from field: uint32 first_bucket = 2;
    */
@@ -307,7 +309,7 @@ export type ListOrphansResponse = Message<"holdfast.fsck.v1.ListOrphansResponse"
   orphans: Orphan[];
 
   /**
-   * Absent = this was the last page.
+   * Absent on the last page.
    *
    * @generated from field: optional uint32 next_bucket = 2;
    */
@@ -341,7 +343,8 @@ export type Orphan = Message<"holdfast.fsck.v1.Orphan"> & {
   lengthBytes: number;
 
   /**
-   * The masters never issued its id, so their log may be older than the node. It is never freed.
+   * The masters never issued this chunk id, so their log may be older than the node's data. Such a chunk is never
+   * freed.
    *
    * @generated from field: bool is_unexplained = 4;
    */
@@ -360,7 +363,7 @@ export const OrphanSchema: GenMessage<Orphan> = /*@__PURE__*/
  */
 export type GiveUpRequest = Message<"holdfast.fsck.v1.GiveUpRequest"> & {
   /**
-   * At most 32 of these and chunks of uploads together. What can be read or is gone is passed over.
+   * At most 32 versions and upload chunks in total. Items that are readable or already deleted are skipped.
    *
    * @generated from field: repeated uint64 version_ids = 1;
    */
@@ -374,14 +377,14 @@ export type GiveUpRequest = Message<"holdfast.fsck.v1.GiveUpRequest"> & {
   uploadChunkIds: bigint[];
 
   /**
-   * Also what may be on a node that is away.
+   * Also delete items whose data may be on an offline node.
    *
    * @generated from field: bool include_away = 3;
    */
   includeAway: boolean;
 
   /**
-   * For the event log. The gateway sets it.
+   * The actor to record in the event log. The gateway sets it.
    *
    * @generated from field: string actor = 4;
    */
@@ -407,14 +410,14 @@ export type GiveUpResponse = Message<"holdfast.fsck.v1.GiveUpResponse"> & {
   deletedFileCount: number;
 
   /**
-   * Files that have an older version as their current one now.
+   * The number of files whose current version is now an older version.
    *
    * @generated from field: uint32 reverted_file_count = 2;
    */
   revertedFileCount: number;
 
   /**
-   * Older versions that were deleted from files that stay.
+   * The number of older versions that were deleted from files that still exist.
    *
    * @generated from field: uint32 older_version_count = 3;
    */
@@ -443,7 +446,7 @@ export type FreeOrphansRequest = Message<"holdfast.fsck.v1.FreeOrphansRequest"> 
   nodeId: number;
 
   /**
-   * At most 128. What is no orphan is passed over.
+   * At most 128. Chunks that are not orphans are skipped.
    *
    * @generated from field: repeated holdfast.fsck.v1.Orphan orphans = 2;
    */
@@ -457,7 +460,7 @@ export type FreeOrphansRequest = Message<"holdfast.fsck.v1.FreeOrphansRequest"> 
   includeAway: boolean;
 
   /**
-   * For the event log. The gateway sets it.
+   * The actor to record in the event log. The gateway sets it.
    *
    * @generated from field: string actor = 4;
    */
@@ -489,14 +492,15 @@ export const FreeOrphansResponseSchema: GenMessage<FreeOrphansResponse> = /*@__P
   messageDesc(file_holdfast_fsck_v1_fsck, 14);
 
 /**
- * For administrators, through a gateway. Only the leader answers. Lists come in pages of bounded cost; a page may be
- * empty although more follows. They show no single moment, and each change checks again what it is given.
+ * The integrity check for administrators, called through a gateway. Only the leader responds. Lists are returned in
+ * pages of bounded cost, so a page may be empty even though more pages follow. A list is not a consistent snapshot, so
+ * each method that changes something checks its input again.
  *
  * @generated from service holdfast.fsck.v1.FsckService
  */
 export const FsckService: GenService<{
   /**
-   * Says whether the lists are final, and what keeps anything from being given up.
+   * Returns whether the lists are final, and anything that currently prevents deleting orphans.
    *
    * @generated from rpc holdfast.fsck.v1.FsckService.GetFsckStatus
    */
@@ -506,7 +510,7 @@ export const FsckService: GenService<{
     output: typeof GetFsckStatusResponseSchema;
   },
   /**
-   * Lists the versions of files, and the unfinished uploads, that lack a chunk on the running nodes.
+   * Lists the file versions and unfinished uploads that need a chunk that no online node has.
    *
    * @generated from rpc holdfast.fsck.v1.FsckService.ListUnreadable
    */
@@ -516,8 +520,8 @@ export const FsckService: GenService<{
     output: typeof ListUnreadableResponseSchema;
   },
   /**
-   * Lists a node's replicas of chunks that nothing holds, and that the cluster does not delete by itself. Errors:
-   * notFound, unavailable (the node does not answer).
+   * Lists a node's orphans: replicas that belong to no file or upload, and that the cluster does not delete
+   * automatically. Errors: notFound, unavailable (the node is not responding).
    *
    * @generated from rpc holdfast.fsck.v1.FsckService.ListOrphans
    */
@@ -527,9 +531,10 @@ export const FsckService: GenService<{
     output: typeof ListOrphansResponseSchema;
   },
   /**
-   * Permanently deletes versions and uploads that can't be read. A file keeps its other versions, of which the newest
-   * becomes current; without any it is deleted. Needs a fresh password. Errors: invalidArgument, precondition (nodes are
-   * being checked, or a folder with such a file is being copied).
+   * Permanently deletes unreadable versions and uploads. A file keeps its other versions, and the newest becomes the
+   * current version. A file with no versions left is deleted. The caller must have confirmed their password recently.
+   * Errors: invalidArgument, precondition (nodes are still being checked, or a folder that contains such a file is
+   * being copied).
    *
    * @generated from rpc holdfast.fsck.v1.FsckService.GiveUp
    */
@@ -539,8 +544,8 @@ export const FsckService: GenService<{
     output: typeof GiveUpResponseSchema;
   },
   /**
-   * Trims orphans; they stay in their node's trash like other replicas. Needs a fresh password. Errors:
-   * invalidArgument, precondition (see orphans_kept_reason).
+   * Deletes orphans. Like other trimmed replicas, they stay in the node's trash for a while. The caller must have
+   * confirmed their password recently. Errors: invalidArgument, precondition (see orphans_kept_reason).
    *
    * @generated from rpc holdfast.fsck.v1.FsckService.FreeOrphans
    */

@@ -2,8 +2,8 @@
 // @generated from file holdfast/history/v1/history.proto (package holdfast.history.v1, syntax proto3)
 /* eslint-disable */
 
-// What the processes of a cluster tell each other for its history (ADR 41). Administrators read that history with
-// holdfast.fleet.v1.FleetQueryService.GetHistory.
+// The messages with which a cluster's processes build its metrics history (ADR 41). Administrators read that history
+// with holdfast.fleet.v1.FleetQueryService.GetHistory.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -58,7 +58,7 @@ export const GetSamplesResponseSchema: GenMessage<GetSamplesResponse> = /*@__PUR
  */
 export type ReportFailedRequestsRequest = Message<"holdfast.history.v1.ReportFailedRequestsRequest"> & {
   /**
-   * Random; the same when the report is sent again.
+   * A random id. Use the same id when you send the report again.
    *
    * @generated from field: string report_id = 1;
    */
@@ -97,7 +97,7 @@ export const ReportFailedRequestsResponseSchema: GenMessage<ReportFailedRequests
  */
 export type HistoryRecord = Message<"holdfast.history.v1.HistoryRecord"> & {
   /**
-   * The resolution whose samples these are; 0 = they are new, and are added to all resolutions.
+   * The resolution that these samples belong to. 0 means that the samples are new and are added to all resolutions.
    *
    * @generated from field: uint32 interval_ms = 1;
    */
@@ -123,7 +123,8 @@ export const HistoryRecordSchema: GenMessage<HistoryRecord> = /*@__PURE__*/
  */
 export const HistoryService: GenService<{
   /**
-   * Returns all samples of one resolution. Every master answers, so that others can fill their gaps.
+   * Returns all samples of one resolution. Every master responds, so that the other masters can fill gaps in their
+   * history.
    *
    * @generated from rpc holdfast.history.v1.HistoryService.GetSamples
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/machines/v1/machines.proto (package holdfast.machines.v1, syntax proto3)
 /* eslint-disable */
 
-// Machines: what their supervisors tell the leading master, and what administrators see of them (ADR 19).
+// Machines: the reports that their supervisors send to the leader, and the overview that administrators see (ADR 19).
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -21,29 +21,30 @@ export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
  */
 export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   /**
-   * 64 hex digits that identify the machine. The log has their hash.
+   * 64 hex digits that identify the machine. The log stores only their hash.
    *
    * @generated from field: string secret = 1;
    */
   secret: string;
 
   /**
-   * The secret of a join token, or the join secret; empty if it has neither.
+   * The secret of a join token, or the join secret; empty if the machine has neither.
    *
    * @generated from field: string credential = 2;
    */
   credential: string;
 
   /**
-   * The name that it asks for when it joins. A name that is taken gets a number.
+   * The name that the machine requests when it joins. If the name is already in use, a number is appended.
    *
    * @generated from field: string name = 3;
    */
   name: string;
 
   /**
-   * Whether it takes these roles when it joins; absent = if the cluster lacks them. Later, a machine with the join
-   * secret can still ask for a gateway, because without any nobody could request one.
+   * This field and the next say whether the machine takes the master and gateway roles when it joins. If absent, it
+   * takes a role if the cluster needs it. A machine with the join secret can also request the gateway role later,
+   * because an administrator cannot assign that role while the cluster has no gateway.
    *
    * @generated from field: optional bool wants_master = 4;
    */
@@ -55,7 +56,7 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   wantsGateway?: boolean | undefined;
 
   /**
-   * The address at which others reach it.
+   * The address at which other machines can reach this machine.
    *
    * @generated from field: string host = 6;
    */
@@ -67,28 +68,29 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   masters: MasterAddress[];
 
   /**
-   * Its nodes that have joined.
+   * The machine's nodes that have joined the cluster.
    *
    * @generated from field: repeated string node_uuids = 8;
    */
   nodeUuids: string[];
 
   /**
-   * Where its gateway answers; empty = it has none.
+   * The URL of the machine's gateway; empty if it has none.
    *
    * @generated from field: string gateway_url = 9;
    */
   gatewayUrl: string;
 
   /**
-   * For a cluster that began with one node: the number of replicas grows with the nodes up to this; otherwise 0.
+   * For a cluster that started with one node, the number of replicas grows with the number of nodes up to this value.
+   * Otherwise 0.
    *
    * @generated from field: uint32 replication_goal = 10;
    */
   replicationGoal: number;
 
   /**
-   * A new public key of age for backups; empty = no change. Needs the join secret.
+   * A new age public key for backups; empty = no change. Requires the join secret.
    *
    * @generated from field: string backup_recipient = 11;
    */
@@ -100,14 +102,14 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   condition?: MachineCondition | undefined;
 
   /**
-   * It lacks keys that its roles need.
+   * Whether the machine is missing keys that its roles need.
    *
    * @generated from field: bool needs_keys = 13;
    */
   needsKeys: boolean;
 
   /**
-   * Those that no answered report contained, oldest first.
+   * The crashes that the leader has not acknowledged yet, oldest first.
    *
    * @generated from field: repeated holdfast.machines.v1.Crash crashes = 310;
    */
@@ -122,20 +124,20 @@ export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 0);
 
 /**
- * A master, node or gateway ended although its supervisor had not stopped it.
+ * A master, node or gateway exited unexpectedly.
  *
  * @generated from message holdfast.machines.v1.Crash
  */
 export type Crash = Message<"holdfast.machines.v1.Crash"> & {
   /**
-   * Tells a crash that is reported again from a new one.
+   * Distinguishes a repeated report of the same crash from a new crash.
    *
    * @generated from field: uint64 crash_id = 1;
    */
   crashId: bigint;
 
   /**
-   * Of the process, such as "node-2".
+   * The name of the process, such as "node-2".
    *
    * @generated from field: string name = 2;
    */
@@ -149,7 +151,7 @@ export type Crash = Message<"holdfast.machines.v1.Crash"> & {
   reason: string;
 
   /**
-   * More than 1 for a process that keeps crashing; the other fields are those of the last time.
+   * Greater than 1 if the process keeps crashing. The other fields then describe the most recent crash.
    *
    * @generated from field: uint32 count = 4;
    */
@@ -200,7 +202,7 @@ export const MasterAddressSchema: GenMessage<MasterAddress> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 2);
 
 /**
- * What only the leader's memory keeps of a machine. Times are ms since 1970; 0 = none.
+ * The state of a machine that the leader keeps only in memory. Times are in ms since 1970; 0 = none.
  *
  * @generated from message holdfast.machines.v1.MachineCondition
  */
@@ -213,7 +215,7 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
   version: string;
 
   /**
-   * Of the disk with its data folder, as df counts.
+   * The used space on the disk that holds the machine's data folder, as df reports it.
    *
    * @generated from field: uint64 disk_used_bytes = 2;
    */
@@ -230,7 +232,7 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
   isGatewayRunning: boolean;
 
   /**
-   * What its gateway is set up for: "e-mail", "SMS", "single sign-on".
+   * The features that the machine's gateway is configured for: "e-mail", "SMS", "single sign-on".
    *
    * @generated from field: repeated string gateway_features = 5;
    */
@@ -242,42 +244,42 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
   certificateEndsAtMs: bigint;
 
   /**
-   * Of its newest backup.
+   * The time of the machine's newest backup.
    *
    * @generated from field: uint64 backup_at_ms = 7;
    */
   backupAtMs: bigint;
 
   /**
-   * 0 = it keeps no backups.
+   * The time between backups; 0 if the machine does not keep backups.
    *
    * @generated from field: uint64 backup_interval_ms = 8;
    */
   backupIntervalMs: bigint;
 
   /**
-   * Why its last attempt failed; otherwise empty.
+   * The reason why the last backup failed; empty if it succeeded.
    *
    * @generated from field: string backup_failure = 9;
    */
   backupFailure: string;
 
   /**
-   * Path of the backups' key while that lies in its data folder; otherwise empty.
+   * The path of the backup key, if the key is still stored in the machine's data folder. Otherwise empty.
    *
    * @generated from field: string backup_key_file = 10;
    */
   backupKeyFile: string;
 
   /**
-   * Processes that keep dying, or can't start.
+   * The processes that keep crashing or cannot start.
    *
    * @generated from field: repeated holdfast.machines.v1.FailingProcess failing = 11;
    */
   failing: FailingProcess[];
 
   /**
-   * The highest feature level that its version knows.
+   * The highest feature level that the machine's version of Holdfast supports.
    *
    * @generated from field: uint32 feature_level = 12;
    */
@@ -291,21 +293,22 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
   openKeyFiles: string[];
 
   /**
-   * `backup_key_file` holds no valid key.
+   * Whether `backup_key_file` does not contain a valid key.
    *
    * @generated from field: bool is_backup_key_damaged = 300;
    */
   isBackupKeyDamaged: boolean;
 
   /**
-   * The newest version that its recovery records from before a recovery know of; 0 = it has none. Absent while unknown.
+   * The newest file version in the recovery records that the machine kept from before a recovery; 0 if it has no such
+   * records. Absent while unknown.
    *
    * @generated from field: optional uint64 earlier_labels_version_id = 270;
    */
   earlierLabelsVersionId?: bigint | undefined;
 
   /**
-   * Where the newest of those records end. Absent if it has none, and while unknown.
+   * The position at which the newest of those records end. Absent if there are none, and while unknown.
    *
    * @generated from field: holdfast.machines.v1.LogPosition earlier_labels_position = 125;
    */
@@ -355,14 +358,15 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   name: string;
 
   /**
-   * An administrator removed it, and nothing depends on it any more. All other fields are empty.
+   * Whether an administrator has removed the machine and nothing depends on it any more. If so, only `name` is also
+   * set.
    *
    * @generated from field: bool is_removed = 2;
    */
   isRemoved: boolean;
 
   /**
-   * The masters that it has to run.
+   * The masters that the machine must run.
    *
    * @generated from field: repeated uint32 master_ids = 3;
    */
@@ -393,14 +397,14 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   chunkSizeBytes: number;
 
   /**
-   * The preset in force, such as "production".
+   * The current preset, such as "production".
    *
    * @generated from field: string preset = 8;
    */
   preset: string;
 
   /**
-   * An administrator chose it, so machines that join take it over.
+   * Whether an administrator chose the preset. If so, machines that join adopt it.
    *
    * @generated from field: optional bool is_preset_chosen = 260;
    */
@@ -414,7 +418,8 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   backupRecipient: string;
 
   /**
-   * After needs_keys: the contents of join.secret for gateways and masters, of authority.pem and sealing.keys for masters.
+   * This field and the next two are set if the request has needs_keys. Gateways and masters receive the contents of
+   * join.secret. Masters also receive the contents of authority.pem and sealing.keys.
    *
    * @generated from field: string join_secret = 10;
    */
@@ -431,7 +436,7 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   sealingKeys: string;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 13;
    */
@@ -464,14 +469,14 @@ export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
  */
 export type RollbackNotice = Message<"holdfast.machines.v1.RollbackNotice"> & {
   /**
-   * The log index at which it was recorded.
+   * The log index at which the rollback was recorded.
    *
    * @generated from field: uint64 index = 1;
    */
   index: bigint;
 
   /**
-   * How long ago that was.
+   * How long ago the rollback was recorded.
    *
    * @generated from field: uint64 age_ms = 2;
    */
@@ -543,7 +548,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
   secret: string;
 
   /**
-   * Only the header with the cluster's keys, with the index 0.
+   * Request only the header, which contains the cluster's keys and has the index 0.
    *
    * @generated from field: bool is_without_rows = 2;
    */
@@ -588,14 +593,14 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
   secret: string;
 
   /**
-   * Only files whose content is newer than this version. 0 without after_change_number = a full listing.
+   * Return only files whose content is newer than this version. 0 without after_change_number requests a full listing.
    *
    * @generated from field: uint64 after_version_id = 2;
    */
   afterVersionId: bigint;
 
   /**
-   * Also what was moved or deleted after this row of the change journal.
+   * Also return the entries that were moved or deleted after this row of the change journal.
    *
    * @generated from field: optional uint64 after_change_number = 3;
    */
@@ -628,22 +633,23 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
   throughVersionId: bigint;
 
   /**
-   * The last row of the change journal that the whole stream covers. Absent if it has no moves and deletions: below
-   * feature level 3, or with needs_full_listing.
+   * The last row of the change journal that the whole stream covers. Absent if the stream does not include moves and
+   * deletions, which is the case below feature level 3 and with needs_full_listing.
    *
    * @generated from field: optional uint64 through_change_number = 3;
    */
   throughChangeNumber?: bigint | undefined;
 
   /**
-   * The journal does not reach back to the request.
+   * Whether the caller must request a full listing, because the change journal no longer goes back to
+   * after_change_number.
    *
    * @generated from field: bool needs_full_listing = 4;
    */
   needsFullListing: boolean;
 
   /**
-   * The stream includes recorded rows, as it does from feature level 10.
+   * Whether the stream includes table rows (see Label.row). It does from feature level 10.
    *
    * @generated from field: bool has_rows = 5;
    */
@@ -677,7 +683,8 @@ export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
- * All that is needed to make a file of chunks again, or one of the other records in docs/reference/formats/recovery-records.md.
+ * A recovery record. Most records contain everything that is needed to rebuild a file from its chunks.
+ * docs/reference/formats/recovery-records.md describes the other kinds.
  *
  * @generated from message holdfast.machines.v1.Label
  */
@@ -720,7 +727,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   name: string;
 
   /**
-   * These five are those of holdfast.events.v1.VersionCommitted.
+   * For this field and the next four, see holdfast.events.v1.VersionCommitted.
    *
    * @generated from field: uint64 size_bytes = 8;
    */
@@ -759,15 +766,16 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   offsetBytes?: number | undefined;
 
   /**
-   * Set if the recovery record only says where compaction has put a version. It is drawn from the version ids.
+   * Set if the record only states where compaction has moved a version. The id comes from the same counter as version
+   * ids.
    *
    * @generated from field: uint64 compaction_id = 15;
    */
   compactionId: bigint;
 
   /**
-   * Log index of the entry's last change; for a deletion, an index at or after it. 0 in recovery records of earlier releases,
-   * which have none of the fields below.
+   * The log index of the entry's last change. For a deletion, it is an index at or after the deletion. It is 0 in
+   * records from earlier releases, which have none of the fields below.
    *
    * @generated from field: uint64 revision = 16;
    */
@@ -848,7 +856,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
 
   /**
    * The fields below are written from feature level 10.
-   * Set if the recovery record only holds a row that decides about access, or a bucket's settings.
+   * Set if the record only contains a table row that controls access or holds a bucket's settings.
    *
    * @generated from field: holdfast.machines.v1.LabelledRow row = 26;
    */
@@ -869,7 +877,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   isOlderVersion: boolean;
 
   /**
-   * These four are the fields of the same names in the entry's row. Only a folder has the last three.
+   * This field and the next three are copied from the entry's row. The last three are only set for folders.
    *
    * @generated from field: optional string spelling = 29;
    */
@@ -919,14 +927,14 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
   throughVersionId: bigint;
 
   /**
-   * For a full listing: entries up to this id that it lacks were deleted. Otherwise 0.
+   * For a full listing, any entry up to this id that is not in the listing has been deleted. 0 for other listings.
    *
    * @generated from field: uint64 complete_through_entry_id = 3;
    */
   completeThroughEntryId: bigint;
 
   /**
-   * Absent below feature level 10, and if the change journal did not reach back far enough.
+   * Absent below feature level 10, and if the change journal did not go back far enough.
    *
    * @generated from field: holdfast.machines.v1.ListedRows rows = 4;
    */
@@ -967,7 +975,7 @@ export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
- * The recorded rows in a listing. These numbers show whether any are missing.
+ * Describes the table rows in a listing, so that a reader can detect whether any are missing.
  *
  * @generated from message holdfast.machines.v1.ListedRows
  */
@@ -990,14 +998,14 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
   throughChangeNumber: bigint;
 
   /**
-   * The time of the last change, since 1970.
+   * The time of the last change, in ms since 1970.
    *
    * @generated from field: uint64 at_ms = 4;
    */
   atMs: bigint;
 
   /**
-   * The feature level of the cluster, which says what fields the rows may have.
+   * The cluster's feature level, which determines the fields that the rows may have.
    *
    * @generated from field: uint32 feature_level = 5;
    */
@@ -1115,7 +1123,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
   featureLevel?: FeatureLevel | undefined;
 
   /**
-   * What all other fields were computed from; only with with_status.
+   * The cluster status from which the other fields were computed. Set only if with_status was requested.
    *
    * @generated from field: holdfast.master.v1.GetClusterStatusResponse status = 300;
    */
@@ -1142,7 +1150,7 @@ export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__P
   messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
- * How long the leader's last 100 log entries took, from their proposal until a majority had them and they were applied.
+ * How long the leader's last 100 log entries took from being proposed to being committed and applied.
  *
  * @generated from message holdfast.machines.v1.CommitLatency
  */
@@ -1166,7 +1174,8 @@ export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
- * The disks of the nodes that report, each counted once. The fields from file_bytes to free_bytes add up to size_bytes.
+ * The disk space of the nodes that are reporting. A shared disk is counted once. The fields from file_bytes to
+ * free_bytes add up to size_bytes.
  *
  * @generated from message holdfast.machines.v1.Capacity
  */
@@ -1182,14 +1191,14 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
   sizeBytes: bigint;
 
   /**
-   * One replica of the current files. Files of up to 4 KiB lie in the masters and are not included.
+   * The size of one replica of the current files. Files of up to 4 KiB are stored on the masters and are not included.
    *
    * @generated from field: uint64 file_bytes = 3;
    */
   fileBytes: bigint;
 
   /**
-   * Their further replicas.
+   * The size of the additional replicas of the current files.
    *
    * @generated from field: uint64 replica_bytes = 4;
    */
@@ -1210,14 +1219,14 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
   uploadBytes: bigint;
 
   /**
-   * What nothing needs, and is freed in time: trimmed replicas, deleted files in packs.
+   * Data that is no longer needed and will be freed automatically: trimmed replicas, and deleted files in packs.
    *
    * @generated from field: uint64 deleted_bytes = 7;
    */
   deletedBytes: bigint;
 
   /**
-   * Everything on these disks that is not a replica of a node that reports.
+   * Everything on these disks other than the replicas of the reporting nodes.
    *
    * @generated from field: uint64 other_bytes = 8;
    */
@@ -1229,21 +1238,22 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
   freeBytes: bigint;
 
   /**
-   * The last known capacity of hosts whose nodes are all silent. It is not part of size_bytes.
+   * The last known capacity of hosts on which no node is reporting. It is not part of size_bytes.
    *
    * @generated from field: uint64 silent_bytes = 10;
    */
   silentBytes: bigint;
 
   /**
-   * How many more bytes of files fit, after repair. Absent while a new leader waits for reports.
+   * The size of the additional files that can be stored once repair has finished. Absent while a new leader is waiting
+   * for reports.
    *
    * @generated from field: optional uint64 room_bytes = 11;
    */
   roomBytes?: bigint | undefined;
 
   /**
-   * The same with every replica in another zone. Absent if there are too few zones for that.
+   * Like room_bytes, but with each replica in a different zone. Absent if there are too few zones for that.
    *
    * @generated from field: optional uint64 zone_room_bytes = 12;
    */
@@ -1283,21 +1293,22 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
   level: number;
 
   /**
-   * The highest that the leader knows.
+   * The highest feature level that the leader supports.
    *
    * @generated from field: uint32 newest_level = 2;
    */
   newestLevel: number;
 
   /**
-   * Who is older or does not answer, such as "master-2" or "the gateway of attic". Empty at the newest level.
+   * The members that run an older version or are not responding, such as "master-2" or "the gateway of attic". Empty at
+   * the newest level.
    *
    * @generated from field: repeated string waiting_for = 3;
    */
   waitingFor: string[];
 
   /**
-   * All this in words.
+   * A human-readable summary of the other fields.
    *
    * @generated from field: string sentence = 4;
    */
@@ -1316,7 +1327,7 @@ export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
  */
 export type Machine = Message<"holdfast.machines.v1.Machine"> & {
   /**
-   * 0 for a host whose processes were started one by one; its name is its address.
+   * 0 for a host whose processes were started individually, without a supervisor. Such a host is named by its address.
    *
    * @generated from field: uint32 machine_id = 1;
    */
@@ -1340,7 +1351,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
   liveness: string;
 
   /**
-   * That of its first node.
+   * The zone of the machine's first node.
    *
    * @generated from field: string zone = 5;
    */
@@ -1352,7 +1363,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
   nodeIds: number[];
 
   /**
-   * Its masters that are members now.
+   * The machine's masters that are currently members of the Raft group.
    *
    * @generated from field: repeated uint32 master_ids = 7;
    */
@@ -1366,7 +1377,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
   masterRole: string;
 
   /**
-   * The roles that it was given.
+   * This field and the next are the roles that have been assigned to the machine.
    *
    * @generated from field: bool wants_master = 9;
    */
@@ -1383,28 +1394,29 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
   gatewayUrl: string;
 
   /**
-   * Absent until it has reported to this leader.
+   * Absent until the machine has reported to this leader.
    *
    * @generated from field: holdfast.machines.v1.MachineCondition condition = 12;
    */
   condition?: MachineCondition | undefined;
 
   /**
-   * Why it must not fail now, such as "it holds the only gateway"; empty = it may.
+   * The reason why the machine is a single point of failure. Empty if the cluster can survive its failure.
    *
    * @generated from field: string must_stay_reason = 13;
    */
   mustStayReason: string;
 
   /**
-   * The token with which it joined; 0 = none.
+   * The join token with which the machine joined; 0 = none.
    *
    * @generated from field: uint32 join_token_id = 14;
    */
   joinTokenId: number;
 
   /**
-   * Leader time at which its last node was declared dead; 0 = it is not away, or that is not known.
+   * The leader time at which the machine's last node was declared offline; 0 if the machine is not offline or the time
+   * is unknown.
    *
    * @generated from field: uint64 dead_since_ms = 300;
    */
@@ -1430,56 +1442,57 @@ export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
  */
 export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
   /**
-   * Files stay readable and writable whichever machine fails next.
+   * Whether files remain readable and writable if any one machine fails.
    *
    * @generated from field: bool can_lose_any = 1;
    */
   canLoseAny: boolean;
 
   /**
-   * The same as a sentence, with the exceptions.
+   * A sentence that describes can_lose_any, including any exceptions.
    *
    * @generated from field: string sentence = 2;
    */
   sentence: string;
 
   /**
-   * A sentence; empty = nothing is to be done.
+   * A sentence that recommends the next step. Empty if there is nothing to do.
    *
    * @generated from field: string next_step = 3;
    */
   nextStep: string;
 
   /**
-   * What a button for it does: "addMachine", "addMaster", "addGateway", "showMachine", "showNode", or empty.
+   * The action of the button for next_step: "addMachine", "addMaster", "addGateway", "showMachine", "showNode", or
+   * empty.
    *
    * @generated from field: string action = 4;
    */
   action: string;
 
   /**
-   * The machine that would get the role, or be shown.
+   * The machine that the action would add a role to or show.
    *
    * @generated from field: uint32 machine_id = 5;
    */
   machineId: number;
 
   /**
-   * Sentences: why, and what else can fail.
+   * Sentences that explain the assessment, and list other failures that the cluster can survive.
    *
    * @generated from field: string detail = 300;
    */
   detail: string;
 
   /**
-   * The node that would be shown.
+   * The node that the action would show.
    *
    * @generated from field: uint32 node_id = 310;
    */
   nodeId: number;
 
   /**
-   * The next step answers something that is wrong now. Otherwise it is a precaution.
+   * True if next_step addresses a current problem. False if it is a precaution.
    *
    * @generated from field: bool is_urgent = 311;
    */
@@ -1526,21 +1539,21 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
   title: string;
 
   /**
-   * Sentences: why, or what follows from it.
+   * Sentences that explain the cause or the consequences of the problem.
    *
    * @generated from field: string cause = 5;
    */
   cause: string;
 
   /**
-   * Sentences: what to do.
+   * Sentences that explain what to do.
    *
    * @generated from field: string action = 6;
    */
   action: string;
 
   /**
-   * Leader time at which it began; 0 = not known.
+   * The leader time at which the problem began; 0 = unknown.
    *
    * @generated from field: uint64 since_ms = 300;
    */
@@ -1569,15 +1582,15 @@ export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 27);
 
 /**
- * For supervisors. They check the master's certificate, and prove who they are with a secret; without one the
- * answer is unauthenticated. Only the leader answers.
+ * The service that supervisors call. A supervisor verifies the master's certificate, and authenticates itself with a
+ * secret. Calls without a secret fail with unauthenticated. Only the leader responds.
  *
  * @generated from service holdfast.machines.v1.MachineService
  */
 export const MachineService: GenService<{
   /**
-   * Says what runs on a machine, and returns what should. The first report joins the cluster. Errors: denied,
-   * invalidArgument.
+   * Reports which roles are running on a machine, and returns the roles that should be running. A machine joins the
+   * cluster with its first report. Errors: denied, invalidArgument.
    *
    * @generated from rpc holdfast.machines.v1.MachineService.Report
    */
@@ -1587,7 +1600,8 @@ export const MachineService: GenService<{
     output: typeof ReportResponseSchema;
   },
   /**
-   * Streams a backup that only the cluster's backup key opens. Errors: denied, precondition (there is no such key).
+   * Streams a backup that is encrypted with the cluster's backup key. Errors: denied, precondition (the cluster has no
+   * backup key).
    *
    * @generated from rpc holdfast.machines.v1.MachineService.FetchBackup
    */
@@ -1607,9 +1621,9 @@ export const MachineService: GenService<{
     output: typeof FetchLabelsResponseSchema;
   },
   /**
-   * Says how far the machine's recovery records reach, and returns as soon as they lack a revocation, or else after a
-   * minute. The leader acknowledges a revocation when most machines have recorded it (ADR 80). Needs feature level 10.
-   * Errors: denied, unavailable (the records are from before a recovery).
+   * Reports how far the machine's recovery records extend. The call returns as soon as there is a revocation that they
+   * do not contain, or after a minute. The leader acknowledges a revocation once most machines have recorded it (ADR
+   * 80). Requires feature level 10. Errors: denied, unavailable (the records are from before a recovery).
    *
    * @generated from rpc holdfast.machines.v1.MachineService.AwaitRevocation
    */
@@ -1622,13 +1636,13 @@ export const MachineService: GenService<{
   serviceDesc(file_holdfast_machines_v1_machines, 0);
 
 /**
- * For administrators, through a gateway.
+ * The cluster overview for administrators, called through a gateway.
  *
  * @generated from service holdfast.machines.v1.OverviewService
  */
 export const OverviewService: GenService<{
   /**
-   * Returns the machines, what can fail now, and what needs somebody.
+   * Returns the machines, the failures that the cluster can currently survive, and the problems that need attention.
    *
    * @generated from rpc holdfast.machines.v1.OverviewService.GetOverview
    */

@@ -25,16 +25,17 @@ export const file_holdfast_master_v1_activity: GenFile = /*@__PURE__*/
  */
 export type ActivityLine = Message<"holdfast.master.v1.ActivityLine"> & {
   /**
-   * "added", "saved", "renamed", "moved", "trashed", "restored", "purged", "trashEmptied", "shared", "unshared",
+   * One of "added", "saved", "renamed", "moved", "trashed", "restored", "purged", "trashEmptied", "shared", "unshared",
    * "linkCreated", "linkChanged", "linkEnded", "linkStopped", "linkTakenOver", "handedOver", "lockBroken", "hidden",
-   * "objectLockEnabled", "defaultRetentionSet", "defaultRetentionRemoved" or "versionsLocked"; of moves to another owner "movedIn", "movedOut", "carriedIn" or "ownerChanged". More may follow.
+   * "objectLockEnabled", "defaultRetentionSet", "defaultRetentionRemoved" and "versionsLocked". Moves to another owner
+   * use "movedIn", "movedOut", "carriedIn" or "ownerChanged". Future versions may add more kinds.
    *
    * @generated from field: string kind = 1;
    */
   kind: string;
 
   /**
-   * Of the last action.
+   * The time of the last action.
    *
    * @generated from field: uint64 at_ms = 2;
    */
@@ -48,14 +49,14 @@ export type ActivityLine = Message<"holdfast.master.v1.ActivityLine"> & {
   who: string;
 
   /**
-   * Its rest, without a full stop: "added 3 files to “Trips”".
+   * The rest of the sentence, without a full stop, such as "added 3 files to “Trips”".
    *
    * @generated from field: string text = 4;
    */
   text: string;
 
   /**
-   * Empty unless an account did it that still exists.
+   * The e-mail address of the account that acted. Empty if no account acted, or if the account has been deleted.
    *
    * @generated from field: string actor_email = 5;
    */
@@ -69,7 +70,7 @@ export type ActivityLine = Message<"holdfast.master.v1.ActivityLine"> & {
   count: number;
 
   /**
-   * 0 unless it is about one entry, which the caller can still read.
+   * The affected entry. It is 0 if there are several, or if the caller can no longer read the entry.
    *
    * @generated from field: uint64 entry_id = 7;
    */
@@ -100,7 +101,7 @@ export const ActivityLineSchema: GenMessage<ActivityLine> = /*@__PURE__*/
  */
 export type ListActivityRequest = Message<"holdfast.master.v1.ListActivityRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -122,7 +123,7 @@ export type ListActivityRequest = Message<"holdfast.master.v1.ListActivityReques
   limit: number;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -159,21 +160,22 @@ export const ListActivityResponseSchema: GenMessage<ListActivityResponse> = /*@_
   messageDesc(file_holdfast_master_v1_activity, 2);
 
 /**
- * Something that a person is told.
+ * A notification for a user.
  *
  * @generated from message holdfast.master.v1.Notification
  */
 export type Notification = Message<"holdfast.master.v1.Notification"> & {
   /**
-   * Later ones have higher numbers. One that gathers more files gets a new number.
+   * Newer notifications have higher numbers. A notification gets a new number when more files are added to it.
    *
    * @generated from field: uint64 number = 1;
    */
   number: bigint;
 
   /**
-   * "shared" or "filesReceived"; of transfers "offered", "accepted" or "handedOver"; "linksStopped", "objectLockSet" or
-   * "versionsLocked"; "accessSuspended", which leads to the Security page and has no entry. More may follow.
+   * One of "shared", "filesReceived", "linksStopped", "objectLockSet", "versionsLocked" and "accessSuspended" (which
+   * has no entry and opens the Security page). Ownership transfers use "offered", "accepted" or "handedOver". Future
+   * versions may add more kinds.
    *
    * @generated from field: string kind = 2;
    */
@@ -202,28 +204,28 @@ export type Notification = Message<"holdfast.master.v1.Notification"> & {
   isUnread: boolean;
 
   /**
-   * What it leads to. An offer leads to "Shared with me".
+   * The entry that the notification opens. An offer of ownership opens "Shared with me".
    *
    * @generated from field: uint64 entry_id = 7;
    */
   entryId: bigint;
 
   /**
-   * The folder that shows it: the entry itself, or that of a file.
+   * The folder to open: the entry itself if it is a folder, or the folder that contains the file.
    *
    * @generated from field: uint64 folder_id = 8;
    */
   folderId: bigint;
 
   /**
-   * Of the entry, for the person who is told.
+   * The path of the entry, as the notified user sees it.
    *
    * @generated from field: string path = 9;
    */
   path: string;
 
   /**
-   * Absent unless an account did it that still exists.
+   * The account that acted. Absent if no account acted, or if the account has been deleted.
    *
    * @generated from field: holdfast.model.v1.Profile actor = 10;
    */
@@ -254,14 +256,14 @@ export const NotificationSchema: GenMessage<Notification> = /*@__PURE__*/
  */
 export type ListNotificationsRequest = Message<"holdfast.master.v1.ListNotificationsRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -354,7 +356,7 @@ export const SetNotificationEmailsSchema: GenMessage<SetNotificationEmails> = /*
  */
 export type ListDueEmailsRequest = Message<"holdfast.master.v1.ListDueEmailsRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -395,7 +397,7 @@ export const ListDueEmailsResponseSchema: GenMessage<ListDueEmailsResponse> = /*
   messageDesc(file_holdfast_master_v1_activity, 9);
 
 /**
- * What one person has neither read nor been sent.
+ * The notifications that a user has not read and has not yet received by e-mail.
  *
  * @generated from message holdfast.master.v1.DueEmail
  */
@@ -411,7 +413,7 @@ export type DueEmail = Message<"holdfast.master.v1.DueEmail"> & {
   address: string;
 
   /**
-   * Newest first. Without any it is claimed, but not sent.
+   * Newest first. If there are none, the gateway claims the e-mail but does not send it.
    *
    * @generated from field: repeated holdfast.master.v1.Notification notifications = 3;
    */
@@ -438,7 +440,7 @@ export const DueEmailSchema: GenMessage<DueEmail> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_activity, 10);
 
 /**
- * A gateway takes e-mails of ListDueEmails for sending. Of several gateways only the first gets each.
+ * Claims e-mails from ListDueEmails for sending. If several gateways claim the same e-mail, only the first receives it.
  *
  * @generated from message holdfast.master.v1.ClaimEmails
  */
@@ -449,7 +451,7 @@ export type ClaimEmails = Message<"holdfast.master.v1.ClaimEmails"> & {
   userIds: bigint[];
 
   /**
-   * As ListDueEmails has answered.
+   * The through_number from ListDueEmailsResponse.
    *
    * @generated from field: uint64 through_number = 2;
    */

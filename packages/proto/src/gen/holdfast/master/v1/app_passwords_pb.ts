@@ -21,8 +21,8 @@ export const file_holdfast_master_v1_app_passwords: GenFile = /*@__PURE__*/
   fileDesc("CiZob2xkZmFzdC9tYXN0ZXIvdjEvYXBwX3Bhc3N3b3Jkcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIvYBChFDcmVhdGVBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSIwoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCEgAiAEBEhsKDmJ5cGFzc2VzX3RyYXNoGHMgASgISAGIAQFCGQoXX21heV9kZWxldGVfcGVybWFuZW50bHlCEQoPX2J5cGFzc2VzX3RyYXNoIoICCgtDcmVhdGVTM0tleRIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCBIVCg1hY2Nlc3Nfa2V5X2lkGAggASgJEhUKDXNlYWxlZF9zZWNyZXQYCSABKAwSHQoQbWF5X2xvY2tfb2JqZWN0cxh4IAEoCEgAiAEBQhMKEV9tYXlfbG9ja19vYmplY3RzIjoKC1Jlc2VhbFMzS2V5EhQKDHRva2VuX3NoYTI1NhgBIAEoDBIVCg1zZWFsZWRfc2VjcmV0GAIgASgMIjcKDkVuZEFwcFBhc3N3b3JkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEIioKEENvbmZpcm1TdXNwZW5kZWQSFgoOY3JlZGVudGlhbF9pZHMYASADKAkiYAoUTGlzdFN1c3BlbmRlZFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJVChVMaXN0U3VzcGVuZGVkUmVzcG9uc2USPAoLY3JlZGVudGlhbHMYASADKAsyJy5ob2xkZmFzdC5tYXN0ZXIudjEuU3VzcGVuZGVkQ3JlZGVudGlhbCLDAQoTU3VzcGVuZGVkQ3JlZGVudGlhbBIVCg1jcmVkZW50aWFsX2lkGAEgASgJEgwKBGtpbmQYAiABKAkSDAoEbmFtZRgDIAEoCRIVCg1jcmVhdGVkX2F0X21zGAQgASgEEg8KB2xpbmtfaWQYBSABKAQSEAoIZW50cnlfaWQYBiABKAQSEgoKZ3JhbnRlZV9pZBgHIAEoBBIOCgZkZXRhaWwYCCABKAkSGwoSZGV0YWlsX3BocmFzZV9qc29uGJQKIAEoCSJhCglSZWNvcmRVc2USFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB2FkZHJlc3MYAiABKAkSGwoNbXVzdF9iZV9maXJzdBiwBCABKAhIAIgBAUIQCg5fbXVzdF9iZV9maXJzdCJaCg9SZWNvcmRGaXJzdFN5bmMSFAoMdG9rZW5fc2hhMjU2GAEgASgMEjEKBXN0YXRlGAIgASgOMiIuaG9sZGZhc3QuZXZlbnRzLnYxLkZpcnN0U3luY1N0YXRlIoEDCgtBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIVCg1leHBpcmVzX2F0X21zGAcgASgEEhcKD2xhc3RfdXNlZF9hdF9tcxgIIAEoBBIUCgxsYXN0X2FkZHJlc3MYCSABKAkSEwoLZm9sZGVyX3BhdGgYCiABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgLIAEoCBIWCg1hY2Nlc3Nfa2V5X2lkGIAFIAEoCRIWCg5ieXBhc3Nlc190cmFzaBhzIAEoCBIfChZpc19maXJzdF9zeW5jX3JlY29yZGVkGMwIIAEoCBIXCg5pc19zeW5jX3BhdXNlZBjNCCABKAgSGAoQbWF5X2xvY2tfb2JqZWN0cxh4IAEoCCJFChVHZXRBcHBQYXNzd29yZFJlcXVlc3QSFAoMdG9rZW5fc2hhMjU2GAEgASgMEhYKDmF0X2xlYXN0X2luZGV4GAIgASgEIp4BChZHZXRBcHBQYXNzd29yZFJlc3BvbnNlEjUKDGFwcF9wYXNzd29yZBgBIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5BcHBQYXNzd29yZBImCgR1c2VyGAIgASgLMhguaG9sZGZhc3QubWFzdGVyLnYxLlVzZXISDQoFaW5kZXgYAyABKAQSFgoNc2VhbGVkX3NlY3JldBiABSABKAwiJgoUTGlzdEFsbFMzS2V5c1JlcXVlc3QSDgoGY3Vyc29yGAEgASgMIlYKFUxpc3RBbGxTM0tleXNSZXNwb25zZRItCgRrZXlzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlYWxlZFMzS2V5Eg4KBmN1cnNvchgCIAEoDCI7CgtTZWFsZWRTM0tleRIVCg1hY2Nlc3Nfa2V5X2lkGAEgASgJEhUKDXNlYWxlZF9zZWNyZXQYAiABKAwiQgoXTGlzdEFwcFBhc3N3b3Jkc1JlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBCJhChhMaXN0QXBwUGFzc3dvcmRzUmVzcG9uc2USNgoNYXBwX3Bhc3N3b3JkcxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5BcHBQYXNzd29yZBINCgVpbmRleBgCIAEoBGIGcHJvdG8z", [file_holdfast_events_v1_events, file_holdfast_master_v1_principal, file_holdfast_master_v1_users]);
 
 /**
- * Errors: notFound (account or folder), denied (account disabled), nameTaken, invalidArgument, precondition (the account
- * has 100 already).
+ * Creates an app password. Errors: notFound (account or folder), denied (the account is disabled), nameTaken,
+ * invalidArgument, precondition (the account already has 100 app passwords).
  *
  * @generated from message holdfast.master.v1.CreateAppPassword
  */
@@ -52,7 +52,7 @@ export type CreateAppPassword = Message<"holdfast.master.v1.CreateAppPassword"> 
   isReadOnly: boolean;
 
   /**
-   * The only folder that it gives access to; 0 = all files.
+   * The folder to which the app password is limited; 0 = all files.
    *
    * @generated from field: uint64 folder_id = 5;
    */
@@ -66,14 +66,14 @@ export type CreateAppPassword = Message<"holdfast.master.v1.CreateAppPassword"> 
   lifetimeMs: bigint;
 
   /**
-   * It may delete files permanently, empty the trash, and delete or unpin versions.
+   * Whether the app password may delete files permanently, empty the trash, and delete or unpin versions.
    *
    * @generated from field: optional bool may_delete_permanently = 7;
    */
   mayDeletePermanently?: boolean | undefined;
 
   /**
-   * Its deletions bypass the trash. Needs `may_delete_permanently` and feature level 10.
+   * Whether items that the app password deletes skip the trash. Requires `may_delete_permanently` and feature level 10.
    *
    * @generated from field: optional bool bypasses_trash = 115;
    */
@@ -88,8 +88,8 @@ export const CreateAppPasswordSchema: GenMessage<CreateAppPassword> = /*@__PURE_
   messageDesc(file_holdfast_master_v1_app_passwords, 0);
 
 /**
- * Makes an app password that signs S3 requests (ADR 65). EndAppPassword ends it. Errors: those of
- * CreateAppPassword.
+ * Creates an S3 key, which is an app password that signs S3 requests (ADR 65). Use EndAppPassword to revoke it. Errors:
+ * the same as for CreateAppPassword.
  *
  * @generated from message holdfast.master.v1.CreateS3Key
  */
@@ -107,7 +107,7 @@ export type CreateS3Key = Message<"holdfast.master.v1.CreateS3Key"> & {
   userId: bigint;
 
   /**
-   * This and the next four: see CreateAppPassword.
+   * For this field and the next four, see CreateAppPassword.
    *
    * @generated from field: string name = 3;
    */
@@ -163,7 +163,8 @@ export const CreateS3KeySchema: GenMessage<CreateS3Key> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_app_passwords, 1);
 
 /**
- * Stores the same secret, encrypted with a newer key. Does nothing if the S3 key has ended. Errors: invalidArgument.
+ * Stores an S3 key's secret after it has been re-encrypted with a newer key. Does nothing if the S3 key has been
+ * revoked. Errors: invalidArgument.
  *
  * @generated from message holdfast.master.v1.ResealS3Key
  */
@@ -189,7 +190,7 @@ export const ResealS3KeySchema: GenMessage<ResealS3Key> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_app_passwords, 2);
 
 /**
- * Errors: notFound.
+ * Revokes an app password or an S3 key. Errors: notFound.
  *
  * @generated from message holdfast.master.v1.EndAppPassword
  */
@@ -215,7 +216,7 @@ export const EndAppPasswordSchema: GenMessage<EndAppPassword> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_app_passwords, 3);
 
 /**
- * Lets suspended credentials work again (ADR 80). Needs feature level 10. Errors: notFound, invalidArgument.
+ * Reactivates suspended credentials (ADR 80). Requires feature level 10. Errors: notFound, invalidArgument.
  *
  * @generated from message holdfast.master.v1.ConfirmSuspended
  */
@@ -240,14 +241,14 @@ export const ConfirmSuspendedSchema: GenMessage<ConfirmSuspended> = /*@__PURE__*
  */
 export type ListSuspendedRequest = Message<"holdfast.master.v1.ListSuspendedRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -333,7 +334,7 @@ export type SuspendedCredential = Message<"holdfast.master.v1.SuspendedCredentia
   granteeId: bigint;
 
   /**
-   * For a link, a share or an account, the access that confirming it gives, in words.
+   * For a link, a share or an account, a description of the access that confirming it restores.
    *
    * @generated from field: string detail = 8;
    */
@@ -355,7 +356,7 @@ export const SuspendedCredentialSchema: GenMessage<SuspendedCredential> = /*@__P
   messageDesc(file_holdfast_master_v1_app_passwords, 7);
 
 /**
- * A session or an app password was used. Does nothing if a use was recorded less than a minute ago.
+ * Records that a session or an app password was used. Does nothing if a use was recorded less than a minute ago.
  *
  * @generated from message holdfast.master.v1.RecordUse
  */
@@ -375,7 +376,7 @@ export type RecordUse = Message<"holdfast.master.v1.RecordUse"> & {
   address: string;
 
   /**
-   * Errors: NOT_FOUND unless this is the first use of an app password.
+   * If set, the command fails with notFound unless this is the first use of an app password.
    *
    * @generated from field: optional bool must_be_first = 560;
    */
@@ -444,7 +445,7 @@ export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
   isReadOnly: boolean;
 
   /**
-   * The only folder that it gives access to; 0 = all files.
+   * The folder to which the app password is limited; 0 = all files.
    *
    * @generated from field: uint64 folder_id = 5;
    */
@@ -465,14 +466,14 @@ export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
   expiresAtMs: bigint;
 
   /**
-   * Leader time, exact to the hour; 0 = never used.
+   * Leader time, accurate to within an hour; 0 = never used.
    *
    * @generated from field: uint64 last_used_at_ms = 8;
    */
   lastUsedAtMs: bigint;
 
   /**
-   * The program's IP address then; empty if unknown.
+   * The client's IP address at the last use; empty if unknown.
    *
    * @generated from field: string last_address = 9;
    */
@@ -486,28 +487,28 @@ export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
   folderPath: string;
 
   /**
-   * It may delete files permanently, empty the trash, and delete or unpin versions.
+   * Whether the app password may delete files permanently, empty the trash, and delete or unpin versions.
    *
    * @generated from field: bool may_delete_permanently = 11;
    */
   mayDeletePermanently: boolean;
 
   /**
-   * Empty unless it is an S3 key.
+   * Set only for an S3 key.
    *
    * @generated from field: string access_key_id = 640;
    */
   accessKeyId: string;
 
   /**
-   * Its deletions bypass the trash.
+   * Whether items that the app password deletes skip the trash.
    *
    * @generated from field: bool bypasses_trash = 115;
    */
   bypassesTrash: boolean;
 
   /**
-   * Whether RecordFirstSync has stored a final state for it.
+   * Whether RecordFirstSync has stored a final state for this app password.
    *
    * @generated from field: bool is_first_sync_recorded = 1100;
    */
@@ -547,7 +548,7 @@ export type GetAppPasswordRequest = Message<"holdfast.master.v1.GetAppPasswordRe
   tokenSha256: Uint8Array;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -571,21 +572,21 @@ export type GetAppPasswordResponse = Message<"holdfast.master.v1.GetAppPasswordR
   appPassword?: AppPassword | undefined;
 
   /**
-   * Its account, without the password hash.
+   * The account that owns the app password, without the password hash.
    *
    * @generated from field: holdfast.master.v1.User user = 2;
    */
   user?: User | undefined;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 3;
    */
   index: bigint;
 
   /**
-   * Of an S3 key; see CreateS3Key.
+   * For an S3 key, its encrypted secret; see CreateS3Key.
    *
    * @generated from field: bytes sealed_secret = 640;
    */
@@ -604,7 +605,7 @@ export const GetAppPasswordResponseSchema: GenMessage<GetAppPasswordResponse> = 
  */
 export type ListAllS3KeysRequest = Message<"holdfast.master.v1.ListAllS3KeysRequest"> & {
   /**
-   * From the previous answer; empty at first.
+   * The cursor from the previous page; empty for the first page.
    *
    * @generated from field: bytes cursor = 1;
    */
@@ -623,7 +624,7 @@ export const ListAllS3KeysRequestSchema: GenMessage<ListAllS3KeysRequest> = /*@_
  */
 export type ListAllS3KeysResponse = Message<"holdfast.master.v1.ListAllS3KeysResponse"> & {
   /**
-   * At most 500, with expired ones.
+   * At most 500, including expired keys.
    *
    * @generated from field: repeated holdfast.master.v1.SealedS3Key keys = 1;
    */
@@ -678,7 +679,7 @@ export type ListAppPasswordsRequest = Message<"holdfast.master.v1.ListAppPasswor
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -697,14 +698,14 @@ export const ListAppPasswordsRequestSchema: GenMessage<ListAppPasswordsRequest> 
  */
 export type ListAppPasswordsResponse = Message<"holdfast.master.v1.ListAppPasswordsResponse"> & {
   /**
-   * Newest first, with expired ones.
+   * Newest first, including expired app passwords.
    *
    * @generated from field: repeated holdfast.master.v1.AppPassword app_passwords = 1;
    */
   appPasswords: AppPassword[];
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 2;
    */

@@ -19,7 +19,7 @@ export const file_holdfast_master_v1_archives: GenFile = /*@__PURE__*/
   fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvYXJjaGl2ZXMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJGCg1LZWVwQ2hlY2tzdW1zEjUKCHZlcnNpb25zGAEgAygLMiMuaG9sZGZhc3QubWFzdGVyLnYxLlZlcnNpb25DaGVja3N1bSI0Cg9WZXJzaW9uQ2hlY2tzdW0SEgoKdmVyc2lvbl9pZBgBIAEoBBINCgVjcmMzMhgCIAEoByJECgtLZWVwQXJjaGl2ZRISCgphcmNoaXZlX2lkGAEgASgJEg8KB3VzZXJfaWQYAiABKAQSEAoIbWFuaWZlc3QYAyABKAwi0gEKDkdldFRyZWVSZXF1ZXN0EhEKCWVudHJ5X2lkcxgBIAMoBBIPCgd1c2VyX2lkGAIgASgEEhYKDmF0X2xlYXN0X2luZGV4GAMgASgEEhgKEHdpdGhpbl9mb2xkZXJfaWQYBCABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbBIWCghpc19jaGVjaxiQAyABKAhIAIgBARITCgt2ZXJzaW9uX2lkcxh4IAMoBEILCglfaXNfY2hlY2siagoPR2V0VHJlZVJlc3BvbnNlEi4KB2VudHJpZXMYASADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuVHJlZUVudHJ5Eg0KBWluZGV4GAIgASgEEhgKD2d1ZXN0X2VudHJ5X2lkcxiQAyADKAQi+AEKCVRyZWVFbnRyeRIQCghlbnRyeV9pZBgBIAEoBBINCgVkZXB0aBgCIAEoDRIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEgoKdmVyc2lvbl9pZBgFIAEoBBISCgpzaXplX2J5dGVzGAYgASgEEhIKBWNyYzMyGAcgASgHSACIAQESFgoObW9kaWZpZWRfYXRfbXMYCCABKAQSMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlQggKBl9jcmMzMiKCAQoRR2V0QXJjaGl2ZVJlcXVlc3QSEgoKYXJjaGl2ZV9pZBgBIAEoCRIPCgd1c2VyX2lkGAIgASgEEhYKDmF0X2xlYXN0X2luZGV4GAMgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiPQoSR2V0QXJjaGl2ZVJlc3BvbnNlEhAKCG1hbmlmZXN0GAEgASgMEhUKDWV4cGlyZXNfYXRfbXMYAiABKARiBnByb3RvMw", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
- * Stores checksums of versions that were committed without one. Ignores versions that don't exist any more.
+ * Stores the checksums of versions that were committed without a checksum. Ignores versions that no longer exist.
  *
  * @generated from message holdfast.master.v1.KeepChecksums
  */
@@ -64,8 +64,8 @@ export const VersionChecksumSchema: GenMessage<VersionChecksum> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_archives, 1);
 
 /**
- * Stores the contents of a zip download for a day, so that it can be resumed. If the account has too many, the oldest
- * is deleted. Errors: invalidArgument, tooLarge.
+ * Stores the list of files in a zip download for a day, so that the download can be resumed. If the account has too
+ * many stored lists, the oldest is deleted. Errors: invalidArgument, tooLarge.
  *
  * @generated from message holdfast.master.v1.KeepArchive
  */
@@ -104,7 +104,7 @@ export const KeepArchiveSchema: GenMessage<KeepArchive> = /*@__PURE__*/
  */
 export type GetTreeRequest = Message<"holdfast.master.v1.GetTreeRequest"> & {
   /**
-   * The result has the same order.
+   * The entries to return. The response lists them in the same order.
    *
    * @generated from field: repeated uint64 entry_ids = 1;
    */
@@ -118,35 +118,36 @@ export type GetTreeRequest = Message<"holdfast.master.v1.GetTreeRequest"> & {
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
   withinFolderId: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
   principal?: Principal | undefined;
 
   /**
-   * Only finds out whether all of them may still be read.
+   * Only check whether the caller may still read all of the entries.
    *
    * @generated from field: optional bool is_check = 400;
    */
   isCheck?: boolean | undefined;
 
   /**
-   * The answer is notFound if one of these versions has been replaced and the caller may not read its file's history.
+   * The query fails with notFound if any of these versions has been replaced and the caller may not read the file's
+   * version history.
    *
    * @generated from field: repeated uint64 version_ids = 120;
    */
@@ -165,21 +166,21 @@ export const GetTreeRequestSchema: GenMessage<GetTreeRequest> = /*@__PURE__*/
  */
 export type GetTreeResponse = Message<"holdfast.master.v1.GetTreeResponse"> & {
   /**
-   * The contents of a folder follow it, in display order.
+   * Each folder is followed by its contents, in display order.
    *
    * @generated from field: repeated holdfast.master.v1.TreeEntry entries = 1;
    */
   entries: TreeEntry[];
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 2;
    */
   index: bigint;
 
   /**
-   * Those of `entry_ids` that are not the caller's own.
+   * The requested entries that belong to somebody other than the caller.
    *
    * @generated from field: repeated uint64 guest_entry_ids = 400;
    */
@@ -203,7 +204,7 @@ export type TreeEntry = Message<"holdfast.master.v1.TreeEntry"> & {
   entryId: bigint;
 
   /**
-   * Number of folders above it in the answer; 0 = a requested entry.
+   * The number of ancestors that the entry has in this response; 0 for a requested entry.
    *
    * @generated from field: uint32 depth = 2;
    */
@@ -277,14 +278,14 @@ export type GetArchiveRequest = Message<"holdfast.master.v1.GetArchiveRequest"> 
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */

@@ -19,7 +19,7 @@ export const file_holdfast_master_v1_backup: GenFile = /*@__PURE__*/
  */
 export type BackupRequest = Message<"holdfast.master.v1.BackupRequest"> & {
   /**
-   * The public key to encrypt for, "age1...".
+   * The age public key with which the backup is encrypted ("age1...").
    *
    * @generated from field: string recipient = 1;
    */
@@ -86,13 +86,13 @@ export const BackupRecordSchema: GenMessage<BackupRecord> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_backup, 2);
 
 /**
- * All that new masters need besides the rows.
+ * Everything that new masters need in addition to the rows.
  *
  * @generated from message holdfast.master.v1.BackupHeader
  */
 export type BackupHeader = Message<"holdfast.master.v1.BackupHeader"> & {
   /**
-   * Data format of the version that made it.
+   * The data format of the Holdfast version that created the backup.
    *
    * @generated from field: uint32 format = 1;
    */
@@ -116,21 +116,22 @@ export type BackupHeader = Message<"holdfast.master.v1.BackupHeader"> & {
   index: bigint;
 
   /**
-   * Since 1970.
+   * When the backup was created, in ms since 1970.
    *
    * @generated from field: uint64 made_at_ms = 5;
    */
   madeAtMs: bigint;
 
   /**
-   * host:port by the id of the master.
+   * The host:port of each master, by master id.
    *
    * @generated from field: map<uint32, string> master_addresses = 6;
    */
   masterAddresses: { [key: number]: string };
 
   /**
-   * The contents of authority.pem, join.secret and sealing.keys; empty if the cluster has no such file.
+   * This field and the next two hold the contents of authority.pem, join.secret and sealing.keys. A field is empty if
+   * the cluster has no such file.
    *
    * @generated from field: string authority = 7;
    */
@@ -169,14 +170,14 @@ export const BackupHeaderSchema: GenMessage<BackupHeader> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_backup, 3);
 
 /**
- * Copies the masters' state while they serve.
+ * Backs up the masters' state while they are running.
  *
  * @generated from service holdfast.master.v1.BackupService
  */
 export const BackupService: GenService<{
   /**
-   * Streams a backup (docs/reference/formats/backup.md) with every change that was acknowledged before. Only the leader
-   * answers.
+   * Streams a backup (docs/reference/formats/backup.md) that contains every change that was acknowledged before the
+   * call. Only the leader responds.
    *
    * @generated from rpc holdfast.master.v1.BackupService.Backup
    */

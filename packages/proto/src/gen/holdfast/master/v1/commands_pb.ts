@@ -63,14 +63,14 @@ export const file_holdfast_master_v1_commands: GenFile = /*@__PURE__*/
  */
 export type ExecuteGroupRequest = Message<"holdfast.master.v1.ExecuteGroupRequest"> & {
   /**
-   * At most 128, all of one actor: CreateFolder, or CommitFile without chunks.
+   * At most 128 commands, all from the same actor. Each must be a CreateFolder, or a CommitFile without chunks.
    *
    * @generated from field: repeated holdfast.master.v1.ExecuteRequest requests = 1;
    */
   requests: ExecuteRequest[];
 
   /**
-   * The chunk of every CommitFile that has an extent.
+   * The pack that contains the content of every CommitFile that has an extent.
    *
    * @generated from field: holdfast.master.v1.WrittenChunk pack = 2;
    */
@@ -137,7 +137,8 @@ export const GroupedAnswerSchema: GenMessage<GroupedAnswer> = /*@__PURE__*/
  */
 export type ExecuteRequest = Message<"holdfast.master.v1.ExecuteRequest"> & {
   /**
-   * Random, 32 hex digits; the same for every retry. With another command it is refused as invalidArgument.
+   * 32 random hex digits. Use the same id for every retry. Reusing it for a different command fails with
+   * invalidArgument.
    *
    * @generated from field: string request_id = 1;
    */
@@ -170,14 +171,15 @@ export type ExecuteRequest = Message<"holdfast.master.v1.ExecuteRequest"> & {
   appPasswordId?: bigint | undefined;
 
   /**
-   * Set by a caller that can answer CommandOutcome.comparison: empty at first, and then that question with is_equal.
+   * Set by callers that can handle CommandOutcome.comparison. Send an empty message at first. If the outcome asks for a
+   * comparison, send the command again with that comparison and with is_equal filled in.
    *
    * @generated from field: holdfast.master.v1.ContentComparison comparison = 241;
    */
   comparison?: ContentComparison | undefined;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -192,8 +194,8 @@ export const ExecuteRequestSchema: GenMessage<ExecuteRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_commands, 3);
 
 /**
- * Asks whether new content is that of a version. Size and CRC-32 don't tell them apart, and their SHA-256 can't be
- * compared, because they are cut into chunks at different places.
+ * Asks the caller whether new content is identical to an existing version. The size and the CRC-32 are equal, but the
+ * masters cannot compare the SHA-256 hashes, because the two are split into chunks at different offsets.
  *
  * @generated from message holdfast.master.v1.ContentComparison
  */
@@ -216,7 +218,7 @@ export type ContentComparison = Message<"holdfast.master.v1.ContentComparison"> 
   pieces: HashedPiece[];
 
   /**
-   * The answer: the caller has read the version, and it consists of these pieces.
+   * The caller's answer: true if it has read the version and the content matches these pieces.
    *
    * @generated from field: bool is_equal = 4;
    */
@@ -269,28 +271,29 @@ export type ExecuteResponse = Message<"holdfast.master.v1.ExecuteResponse"> & {
   outcome?: CommandOutcome | undefined;
 
   /**
-   * Always true. Gateways of 0.1.0 wait for it before they use ExecuteGroup.
+   * Always true. Gateways of version 0.1.0 only use ExecuteGroup after they have seen this flag.
    *
    * @generated from field: bool takes_groups = 30;
    */
   takesGroups: boolean;
 
   /**
-   * After CommitFile: whether the masters stage files now.
+   * Set after CommitFile: whether the masters currently accept staged files (see CommitFile.inline_content).
    *
    * @generated from field: optional bool takes_staged = 580;
    */
   takesStaged?: boolean | undefined;
 
   /**
-   * The ETag of the outcome's version, if it has one. Empty in earlier versions.
+   * The ETag of the version in the outcome, if there is one. Masters of earlier releases leave it empty.
    *
    * @generated from field: string tag = 130;
    */
   tag: string;
 
   /**
-   * The entry of the outcome as it is now, if the user can still see it. Not for CommitFile, whose caller knows it all.
+   * The current state of the entry in the outcome, if the user can still see it. Absent for CommitFile, because the
+   * caller already has this information.
    *
    * @generated from field: holdfast.model.v1.Entry entry = 35;
    */
@@ -1046,28 +1049,30 @@ export type CommandOutcome = Message<"holdfast.master.v1.CommandOutcome"> & {
   fleet?: FleetOutcome | undefined;
 
   /**
-   * Result of CountAttempts: time until another attempt is allowed. 0 = this one was counted and may go on.
+   * Result of CountAttempts: the time until another attempt is allowed. 0 means that this attempt was counted and may
+   * proceed.
    *
    * @generated from field: uint64 wait_ms = 7;
    */
   waitMs: bigint;
 
   /**
-   * After a wrong proof: how many more are allowed.
+   * After a wrong two-factor code, the number of attempts that remain.
    *
    * @generated from field: uint32 tries_left = 10;
    */
   triesLeft: number;
 
   /**
-   * Result of CopyEntry: the leader goes on filling the folder.
+   * Result of CopyEntry: whether the leader is still copying the folder's contents.
    *
    * @generated from field: optional bool is_copying = 40;
    */
   isCopying?: boolean | undefined;
 
   /**
-   * Tells a retry from another request with the same id. Only in stored outcomes, and not in those of earlier releases.
+   * Distinguishes a retry from a different request with the same id. Present only in stored outcomes, and absent in
+   * outcomes that earlier releases stored.
    *
    * @generated from field: repeated fixed32 request_fingerprint = 230;
    */
@@ -1081,21 +1086,23 @@ export type CommandOutcome = Message<"holdfast.master.v1.CommandOutcome"> & {
   partSizeBytes?: number | undefined;
 
   /**
-   * The content was that of the current version, which stays. The chunks of the command are not used.
+   * Whether the content was identical to the current version. If so, that version is kept and the command's chunks are
+   * not used.
    *
    * @generated from field: optional bool is_unchanged = 240;
    */
   isUnchanged?: boolean | undefined;
 
   /**
-   * Nothing was changed yet. Send the command again, with the answer in ExecuteRequest.comparison.
+   * If set, nothing has been changed yet. Perform this comparison, and send the command again with the result in
+   * ExecuteRequest.comparison.
    *
    * @generated from field: holdfast.master.v1.ContentComparison comparison = 241;
    */
   comparison?: ContentComparison | undefined;
 
   /**
-   * Result of ClaimEmails: the people to whom this gateway, and no other, sends the e-mail.
+   * Result of ClaimEmails: the users to whom this gateway must send an e-mail. No other gateway will send it.
    *
    * @generated from field: repeated uint64 claimed_user_ids = 455;
    */
@@ -1123,7 +1130,8 @@ export type CommandOutcome = Message<"holdfast.master.v1.CommandOutcome"> & {
   lock?: Lock | undefined;
 
   /**
-   * The name of a stored, moved or copied entry was taken, and what had it got a version or went to the trash.
+   * Whether a stored, moved or copied entry replaced an existing entry of the same name. The existing entry then got a
+   * new version or was moved to the trash.
    *
    * @generated from field: optional bool is_replaced = 500;
    */
@@ -1137,7 +1145,7 @@ export type CommandOutcome = Message<"holdfast.master.v1.CommandOutcome"> & {
   objectResults: ObjectResult[];
 
   /**
-   * S3 shows `version_id`, because the object was stored while versioning was enabled.
+   * Whether S3 should return `version_id`, because the object was stored while versioning was enabled.
    *
    * @generated from field: optional bool is_versioned = 660;
    */
@@ -1152,14 +1160,14 @@ export const CommandOutcomeSchema: GenMessage<CommandOutcome> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_commands, 8);
 
 /**
- * Executes changes. Only the leader does; others answer notLeader with the leader's address.
+ * Executes commands. Only the leader does so. Other masters respond with notLeader and the leader's address.
  *
  * @generated from service holdfast.master.v1.CommandService
  */
 export const CommandService: GenService<{
   /**
-   * Answers after the change is committed and applied. Can be repeated safely with the same request id. Errors: those
-   * listed at each command, and notLeader, unavailable, tooBusy, invalidArgument.
+   * Executes a command, and responds once the change is committed and applied. It is safe to retry with the same
+   * request id. Errors: notLeader, unavailable, tooBusy, invalidArgument, and the errors listed for each command.
    *
    * @generated from rpc holdfast.master.v1.CommandService.Execute
    */
@@ -1169,8 +1177,8 @@ export const CommandService: GenService<{
     output: typeof ExecuteResponseSchema;
   },
   /**
-   * Executes small commands in order, as one log entry. Each keeps its own request id, outcome and refusal. An error
-   * that a retry may cure fails the whole call. For gateways.
+   * Executes a gateway's small commands in order, as one log entry. Each command has its own request id, and succeeds
+   * or is refused independently. An error that a retry might resolve fails the whole call.
    *
    * @generated from rpc holdfast.master.v1.CommandService.ExecuteGroup
    */

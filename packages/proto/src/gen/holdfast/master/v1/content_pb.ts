@@ -2,7 +2,7 @@
 // @generated from file holdfast/master/v1/content.proto (package holdfast.master.v1, syntax proto3)
 /* eslint-disable */
 
-// The content of files: storing it in chunks, finding it again and compacting it.
+// Messages for storing file content in chunks, locating it, and compacting it.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -23,8 +23,8 @@ export const file_holdfast_master_v1_content: GenFile = /*@__PURE__*/
   fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvY29udGVudC5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIocBCgxDb21wYWN0UGFja3MSLgoEcGFjaxgBIAEoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5Xcml0dGVuQ2h1bmsSMQoHZXh0ZW50cxgCIAMoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5Db3BpZWRFeHRlbnQSFAoLaW5kZXhfYnl0ZXMYjgIgASgNImoKDENvcGllZEV4dGVudBIXCg9zb3VyY2VfY2h1bmtfaWQYASABKAQSGwoTc291cmNlX29mZnNldF9ieXRlcxgCIAEoDRIUCgxvZmZzZXRfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMImMKFkxpc3RTcGFyc2VQYWNrc1JlcXVlc3QSFgoOYWZ0ZXJfY2h1bmtfaWQYASABKAQSFwoPY2FuX3VzZV9yZXNlcnZlGAIgASgIEhgKEHNraXBwZWRfcGFja19pZHMYAyADKAQieQoXTGlzdFNwYXJzZVBhY2tzUmVzcG9uc2USMAoHZXh0ZW50cxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5DaHVua0xheW91dBITCgtpc19pbl9wbGFjZRgCIAEoCBIXCg9pc19sb3dfb25fc3BhY2UYAyABKAgiMAoWRmluZERhbWFnZWRQYWNrUmVxdWVzdBIWCg5hZnRlcl9jaHVua19pZBgBIAEoBCKFAQoXRmluZERhbWFnZWRQYWNrUmVzcG9uc2USMAoHZXh0ZW50cxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5DaHVua0xheW91dBIgChNuZXh0X2FmdGVyX2NodW5rX2lkGAIgASgESACIAQFCFgoUX25leHRfYWZ0ZXJfY2h1bmtfaWQiMwoMUGFja2VkRXh0ZW50EhQKDG9mZnNldF9ieXRlcxgBIAEoDRINCgVjcmMzMhgCIAEoByKmAQoMV3JpdHRlbkNodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDBIQCghub2RlX2lkcxgFIAMoDRIaChJjb25maXJtZWRfbm9kZV9pZHMYBiADKA0SEgoFY3JjMzIYByABKAdIAIgBAUIICgZfY3JjMzIimAUKCkNvbW1pdEZpbGUSEQoJcGFyZW50X2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDwoHdXNlcl9pZBgDIAEoBBI0Cghjb25mbGljdBgEIAEoDjIiLmhvbGRmYXN0LmV2ZW50cy52MS5Db25mbGljdFBvbGljeRISCgpzaXplX2J5dGVzGAUgASgEEg4KBnNoYTI1NhgGIAEoDBIwCgZjaHVua3MYByADKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuV3JpdHRlbkNodW5rEhYKDmlubGluZV9jb250ZW50GAggASgMEhoKDGlubGluZV9jcmMzMhjEBCABKAdIAIgBARIWCg5tb2RpZmllZF9hdF9tcxgJIAEoBBIwCgZleHRlbnQYHiABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuUGFja2VkRXh0ZW50EhoKDWlmX3ZlcnNpb25faWQYIyABKARIAYgBARIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSAKIAQESGAoLcGFyZW50X3BhdGgYZiABKAlIA4gBARIbCg5jcmVhdGVfcGFyZW50cxhnIAEoCEgEiAEBEhcKCWNsaWVudF9pZBj0AyABKARIBYgBARIZCgtiaXJ0aF9hdF9tcxj1AyABKARIBogBARIvCgZvYmplY3QY4gQgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0V3JpdGVCDwoNX2lubGluZV9jcmMzMkIQCg5faWZfdmVyc2lvbl9pZEITChFfY2xpZW50X2NoZWNrc3Vtc0IOCgxfcGFyZW50X3BhdGhCEQoPX2NyZWF0ZV9wYXJlbnRzQgwKCl9jbGllbnRfaWRCDgoMX2JpcnRoX2F0X21zIlkKD1NhdmVWZXJzaW9uSGFzaBISCgp2ZXJzaW9uX2lkGAEgASgEEg4KBnNoYTI1NhgCIAEoDBIVCghzaGExX2hleBgDIAEoCUgAiAEBQgsKCV9zaGExX2hleCJ6CgtHcmFudENodW5rcxIPCgdnYXRld2F5GAEgASgJEg0KBWNvdW50GAIgASgNEhYKDmF2b2lkX25vZGVfaWRzGAMgAygNEh4KEHJlcGxhY2VkX3BhY2tfaWQYhAIgASgESACIAQFCEwoRX3JlcGxhY2VkX3BhY2tfaWQiIgoNUmVsZWFzZUNodW5rcxIRCgljaHVua19pZHMYASADKAQiiQEKBUdyYW50EhAKCGdyYW50X2lkGAEgASgEEi4KBmNodW5rcxgCIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5HcmFudENodW5rEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSEwoLbGlmZXRpbWVfbXMYBCABKAQSEgoKY29waWVzX21pbhgFIAEoDSJOCgpHcmFudENodW5rEhAKCGNodW5rX2lkGAEgASgEEi4KBnBsYWNlcxgCIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5DaHVua1BsYWNlIi4KCkNodW5rUGxhY2USDwoHbm9kZV9pZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIkUKEFJlcG9ydEJhZFJlcGxpY2ESEAoIY2h1bmtfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDRIOCgZyZWFzb24YAyABKAkidAoWR2V0RmlsZVJlcGxpY2FzUmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIpUBChdHZXRGaWxlUmVwbGljYXNSZXNwb25zZRIxCghyZXBsaWNhcxgBIAEoCzIfLmhvbGRmYXN0Lm1vZGVsLnYxLkZpbGVSZXBsaWNhcxIzCgtub2RlX2NodW5rcxgCIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Ob2RlQ2h1bmtzEhIKCmNsdXN0ZXJfaWQYAyABKAkiMAoKTm9kZUNodW5rcxIPCgdhZGRyZXNzGAEgASgJEhEKCWNodW5rX2lkcxgCIAMoBCKSAgoUR2V0RmlsZUxheW91dFJlcXVlc3QSEAoIZW50cnlfaWQYASABKAQSDwoHdXNlcl9pZBgCIAEoBBISCgp2ZXJzaW9uX2lkGAMgASgEEhYKDmF0X2xlYXN0X2luZGV4GAQgASgEEhgKEHdpdGhpbl9mb2xkZXJfaWQYBSABKAQSFQoNcmVhZHNfZXh0ZW50cxgeIAEoCBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsEhEKBHBhdGgYZSABKAlIAIgBARIaCg1pc19jb250aW51aW5nGHggASgISAGIAQFCBwoFX3BhdGhCEAoOX2lzX2NvbnRpbnVpbmci8AEKFUdldEZpbGVMYXlvdXRSZXNwb25zZRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5Ei8KBmNodW5rcxgCIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5DaHVua0xheW91dBIWCg5pbmxpbmVfY29udGVudBgDIAEoDBINCgVpbmRleBgEIAEoBBISCgpjbHVzdGVyX2lkGAUgASgJEhYKDm1vZGlmaWVkX2F0X21zGAYgASgEEhIKCnZlcnNpb25faWQYByABKAQSFgoNaW5saW5lX3NoYTI1NhiiAiABKAwijQIKC0NodW5rTGF5b3V0EhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDBIuCgZwbGFjZXMYBSADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2h1bmtQbGFjZRIUCgxvZmZzZXRfYnl0ZXMYBiABKA0SEgoFY3JjMzIYByABKAdIAIgBARIaChFvbGRlc3RfdmVyc2lvbl9pZBiOAiABKAQSMgoKdW5yZWFkYWJsZRiPAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlQggKBl9jcmMzMmIGcHJvdG8z", [file_holdfast_events_v1_events, file_holdfast_master_v1_principal, file_holdfast_model_v1_model, file_holdfast_model_v1_objects]);
 
 /**
- * Moves all versions that have one of the copied extents to the new pack. Errors: precondition (nobody has them any
- * more, or the new pack has fewer replicas than a former one), checksumMismatch, invalidArgument.
+ * Moves every version that uses one of the copied extents to the new pack. Errors: precondition (no version uses the
+ * extents any more, or the new pack has fewer replicas than an old pack), checksumMismatch, invalidArgument.
  *
  * @generated from message holdfast.master.v1.CompactPacks
  */
@@ -40,7 +40,7 @@ export type CompactPacks = Message<"holdfast.master.v1.CompactPacks"> & {
   extents: CopiedExtent[];
 
   /**
-   * Size of the index at the pack's end; 0 = it has none.
+   * The size of the index at the end of the pack; 0 if the pack has no index.
    *
    * @generated from field: uint32 index_bytes = 270;
    */
@@ -69,14 +69,14 @@ export type CopiedExtent = Message<"holdfast.master.v1.CopiedExtent"> & {
   sourceOffsetBytes: number;
 
   /**
-   * In the new pack.
+   * The offset in the new pack.
    *
    * @generated from field: uint32 offset_bytes = 3;
    */
   offsetBytes: number;
 
   /**
-   * Of the bytes that were copied.
+   * The SHA-256 of the bytes that were copied.
    *
    * @generated from field: bytes sha256 = 4;
    */
@@ -107,7 +107,7 @@ export type ListSparsePacksRequest = Message<"holdfast.master.v1.ListSparsePacks
   canUseReserve: boolean;
 
   /**
-   * Packs not to offer for that, because the caller could not read them.
+   * Packs to skip for compaction in place, because the caller could not read them.
    *
    * @generated from field: repeated uint64 skipped_pack_ids = 3;
    */
@@ -133,15 +133,15 @@ export type ListSparsePacksResponse = Message<"holdfast.master.v1.ListSparsePack
   extents: ChunkLayout[];
 
   /**
-   * The extents are those of one pack on a node that is low on space, whatever after_chunk_id says. The new pack is
-   * written to the same nodes and may use their reserve.
+   * Whether the extents all belong to one pack on a node that is low on space, regardless of after_chunk_id. The new
+   * pack is then written to the same nodes and may use their reserved space.
    *
    * @generated from field: bool is_in_place = 2;
    */
   isInPlace: boolean;
 
   /**
-   * Some node is low on space, so the caller should ask again soon.
+   * Whether any node is low on space. If so, the caller should ask again soon.
    *
    * @generated from field: bool is_low_on_space = 3;
    */
@@ -177,14 +177,15 @@ export const FindDamagedPackRequestSchema: GenMessage<FindDamagedPackRequest> = 
  */
 export type FindDamagedPackResponse = Message<"holdfast.master.v1.FindDamagedPackResponse"> & {
   /**
-   * What is held in the pack. The places are the nodes that have it in quarantine. May be empty although more follows.
+   * The extents of the pack that are still in use. Their places are the nodes that have the pack in quarantine. The
+   * list may be empty even though more packs follow.
    *
    * @generated from field: repeated holdfast.master.v1.ChunkLayout extents = 1;
    */
   extents: ChunkLayout[];
 
   /**
-   * The after_chunk_id of the next call. Absent = there is no more.
+   * The after_chunk_id for the next call. Absent if there are no more packs.
    *
    * @generated from field: optional uint64 next_after_chunk_id = 2;
    */
@@ -199,7 +200,7 @@ export const FindDamagedPackResponseSchema: GenMessage<FindDamagedPackResponse> 
   messageDesc(file_holdfast_master_v1_content, 5);
 
 /**
- * Where a small file lies in a pack, a chunk that several share.
+ * The location of a small file in a pack, which is a chunk that holds several files.
  *
  * @generated from message holdfast.master.v1.PackedExtent
  */
@@ -210,7 +211,7 @@ export type PackedExtent = Message<"holdfast.master.v1.PackedExtent"> & {
   offsetBytes: number;
 
   /**
-   * Of the file's bytes.
+   * The CRC-32 of the file's bytes.
    *
    * @generated from field: fixed32 crc32 = 2;
    */
@@ -269,7 +270,7 @@ export type WrittenChunk = Message<"holdfast.master.v1.WrittenChunk"> & {
   confirmedNodeIds: number[];
 
   /**
-   * As calculated by one of the nodes.
+   * The CRC-32 of the chunk, as calculated by one of the nodes.
    *
    * @generated from field: optional fixed32 crc32 = 7;
    */
@@ -308,7 +309,7 @@ export type CommitFile = Message<"holdfast.master.v1.CommitFile"> & {
   userId: bigint;
 
   /**
-   * What to do if the name is taken.
+   * What to do if the name is already in use.
    *
    * @generated from field: holdfast.events.v1.ConflictPolicy conflict = 4;
    */
@@ -336,8 +337,9 @@ export type CommitFile = Message<"holdfast.master.v1.CommitFile"> & {
   chunks: WrittenChunk[];
 
   /**
-   * The content of a small file, instead of chunks. More than 4 KiB, up to 32 KiB, are staged: the leader moves them to a
-   * pack. That needs sha256, and is refused with `precondition` when the masters stage nothing; write a chunk then.
+   * The content of a small file, instead of chunks. Content of more than 4 KiB (up to 32 KiB) is staged: the masters
+   * hold it until the leader moves it to a pack. Staging requires sha256. If the masters are not accepting staged
+   * files, the command fails with `precondition`, and you must write a chunk instead.
    *
    * @generated from field: bytes inline_content = 8;
    */
@@ -351,22 +353,22 @@ export type CommitFile = Message<"holdfast.master.v1.CommitFile"> & {
   inlineCrc32?: number | undefined;
 
   /**
-   * Original modification time, in ms since 1970, at most the end of 9999; 0 = none.
+   * The original modification time, in ms since 1970 and no later than the year 9999; 0 = none.
    *
    * @generated from field: uint64 modified_at_ms = 9;
    */
   modifiedAtMs: bigint;
 
   /**
-   * Set if the file is a part of its only chunk. It needs sha256 then.
+   * Set if the file is stored in a pack, which is then its only chunk. Requires sha256.
    *
    * @generated from field: holdfast.master.v1.PackedExtent extent = 30;
    */
   extent?: PackedExtent | undefined;
 
   /**
-   * If set, the file of this name is replaced only if this is its version, whatever `conflict` says; 0 = any version.
-   * Otherwise versionConflict.
+   * If set, the existing file is only replaced if this is its current version, regardless of `conflict`; 0 matches any
+   * version. If the version does not match, the request fails with versionConflict.
    *
    * @generated from field: optional uint64 if_version_id = 35;
    */
@@ -380,22 +382,22 @@ export type CommitFile = Message<"holdfast.master.v1.CommitFile"> & {
   clientChecksums?: string | undefined;
 
   /**
-   * Instead of `parent_id`; see `ResolvePathRequest.path`.
+   * An alternative to `parent_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string parent_path = 102;
    */
   parentPath?: string | undefined;
 
   /**
-   * Folders of `parent_path` that are missing are made in the same step.
+   * Create any missing folders in `parent_path` as part of the same command.
    *
    * @generated from field: optional bool create_parents = 103;
    */
   createParents?: boolean | undefined;
 
   /**
-   * Set if it comes through a mount, where it may be one step of a program's save (ADR 57). It tells the sessions and app
-   * passwords of an account apart.
+   * Set if the request comes from a mounted drive, where it may be one step in an app's save sequence (ADR 57). The id
+   * distinguishes the sessions and app passwords of an account.
    *
    * @generated from field: optional uint64 client_id = 500;
    */
@@ -409,7 +411,7 @@ export type CommitFile = Message<"holdfast.master.v1.CommitFile"> & {
   birthAtMs?: bigint | undefined;
 
   /**
-   * Instead of the folder, the name and `conflict`. From feature level 9.
+   * The S3 bucket and key. Replaces the folder, the name and `conflict`. From feature level 9.
    *
    * @generated from field: holdfast.model.v1.ObjectWrite object = 610;
    */
@@ -424,8 +426,8 @@ export const CommitFileSchema: GenMessage<CommitFile> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_content, 8);
 
 /**
- * Stores the SHA-256 that a gateway computed for a version without one. Nothing happens if the version is gone or has one.
- * Errors: invalidArgument.
+ * Stores the SHA-256 that a gateway computed for a version. Does nothing if the version has been deleted or already has
+ * a hash. Errors: invalidArgument.
  *
  * @generated from message holdfast.master.v1.SaveVersionHash
  */
@@ -475,15 +477,15 @@ export type GrantChunks = Message<"holdfast.master.v1.GrantChunks"> & {
   count: number;
 
   /**
-   * Nodes to avoid, because the caller just had errors with them.
+   * Nodes to avoid, because the caller's recent requests to them failed.
    *
    * @generated from field: repeated uint32 avoid_node_ids = 3;
    */
   avoidNodeIds: number[];
 
   /**
-   * For compaction on full disks: the pack that the one granted chunk replaces. It gets the nodes of that pack, full or
-   * not.
+   * For compaction on full disks, the pack that the single granted chunk replaces. The new chunk is placed on the same
+   * nodes as that pack, even if they are full.
    *
    * @generated from field: optional uint64 replaced_pack_id = 260;
    */
@@ -498,8 +500,8 @@ export const GrantChunksSchema: GenMessage<GrantChunks> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_content, 10);
 
 /**
- * Deletes granted chunks that will not be committed, without waiting for the end of the grant. Ignores chunks that were
- * committed or whose grant has expired. Errors: invalidArgument (more than 256).
+ * Deletes granted chunks that will not be committed, without waiting for the grant to expire. Ignores chunks that have
+ * been committed or whose grant has expired. Errors: invalidArgument (more than 256 chunks).
  *
  * @generated from message holdfast.master.v1.ReleaseChunks
  */
@@ -543,14 +545,14 @@ export type Grant = Message<"holdfast.master.v1.Grant"> & {
   expiresAtMs: bigint;
 
   /**
-   * Remaining time when the grant was issued, for callers whose clock differs.
+   * The grant's remaining lifetime when it was issued. It lets callers ignore differences between clocks.
    *
    * @generated from field: uint64 lifetime_ms = 4;
    */
   lifetimeMs: bigint;
 
   /**
-   * Replicas of each chunk that must be durable; 0 in earlier versions.
+   * The number of replicas of each chunk that must be durable; 0 in earlier versions.
    *
    * @generated from field: uint32 copies_min = 5;
    */
@@ -655,14 +657,14 @@ export type GetFileReplicasRequest = Message<"holdfast.master.v1.GetFileReplicas
   entryId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -683,21 +685,21 @@ export const GetFileReplicasRequestSchema: GenMessage<GetFileReplicasRequest> = 
  */
 export type GetFileReplicasResponse = Message<"holdfast.master.v1.GetFileReplicasResponse"> & {
   /**
-   * Without times of verification, which only the nodes know.
+   * The verification times are not set, because only the nodes know them.
    *
    * @generated from field: holdfast.model.v1.FileReplicas replicas = 1;
    */
   replicas?: FileReplicas | undefined;
 
   /**
-   * For each of its nodes, in the same order.
+   * The file's chunks on each node in `replicas`, in the same order.
    *
    * @generated from field: repeated holdfast.master.v1.NodeChunks node_chunks = 2;
    */
   nodeChunks: NodeChunks[];
 
   /**
-   * For requests to the nodes.
+   * The cluster id to send in requests to the nodes.
    *
    * @generated from field: string cluster_id = 3;
    */
@@ -725,7 +727,7 @@ export type NodeChunks = Message<"holdfast.master.v1.NodeChunks"> & {
   address: string;
 
   /**
-   * Empty if they are too many to list.
+   * Empty if there are too many chunks to list.
    *
    * @generated from field: repeated uint64 chunk_ids = 2;
    */
@@ -763,42 +765,44 @@ export type GetFileLayoutRequest = Message<"holdfast.master.v1.GetFileLayoutRequ
   versionId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 4;
    */
   atLeastIndex: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 within_folder_id = 5;
    */
   withinFolderId: bigint;
 
   /**
-   * The caller heeds ChunkLayout.offset_bytes. Earlier releases don't, and get unavailable for a file in a pack.
+   * Whether the caller supports ChunkLayout.offset_bytes. Earlier releases do not, and receive unavailable for a file
+   * in a pack.
    *
    * @generated from field: bool reads_extents = 30;
    */
   readsExtents: boolean;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
   principal?: Principal | undefined;
 
   /**
-   * Instead of `entry_id`; see `ResolvePathRequest.path`.
+   * An alternative to `entry_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string path = 101;
    */
   path?: string | undefined;
 
   /**
-   * A running download continues with the version that it began with, so a viewer gets it even if it has been replaced.
+   * Whether the request continues a running download. A viewer may then read the requested version even if it has been
+   * replaced.
    *
    * @generated from field: optional bool is_continuing = 120;
    */
@@ -836,14 +840,14 @@ export type GetFileLayoutResponse = Message<"holdfast.master.v1.GetFileLayoutRes
   inlineContent: Uint8Array;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 4;
    */
   index: bigint;
 
   /**
-   * For requests to the nodes.
+   * The cluster id to send in requests to the nodes.
    *
    * @generated from field: string cluster_id = 5;
    */
@@ -862,7 +866,8 @@ export type GetFileLayoutResponse = Message<"holdfast.master.v1.GetFileLayoutRes
   versionId: bigint;
 
   /**
-   * What inline_content hashed to when it was uploaded. Empty for files with chunks, and from earlier versions.
+   * The SHA-256 of inline_content at the time of the upload. Empty for files with chunks, and from masters of earlier
+   * releases.
    *
    * @generated from field: bytes inline_sha256 = 290;
    */
@@ -910,7 +915,7 @@ export type ChunkLayout = Message<"holdfast.master.v1.ChunkLayout"> & {
   places: ChunkPlace[];
 
   /**
-   * Where the extent begins in the chunk. Length and checksums are those of the extent.
+   * The offset of the extent in the chunk. The length and the checksums in this message describe the extent.
    *
    * @generated from field: uint32 offset_bytes = 6;
    */

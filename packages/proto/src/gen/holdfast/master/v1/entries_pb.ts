@@ -21,7 +21,7 @@ export const file_holdfast_master_v1_entries: GenFile = /*@__PURE__*/
   fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvZW50cmllcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIvABCgxDcmVhdGVGb2xkZXISEQoJcGFyZW50X2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDwoHdXNlcl9pZBgDIAEoBBIVCg1rZWVwX2V4aXN0aW5nGAQgASgIEhYKDm1vZGlmaWVkX2F0X21zGAUgASgEEhgKC3BhcmVudF9wYXRoGGYgASgJSACIAQESGwoOY3JlYXRlX3BhcmVudHMYZyABKAhIAYgBARIXCgljbGllbnRfaWQY9AMgASgESAKIAQFCDgoMX3BhcmVudF9wYXRoQhEKD19jcmVhdGVfcGFyZW50c0IMCgpfY2xpZW50X2lkIqYECglNb3ZlRW50cnkSEAoIZW50cnlfaWQYASABKAQSGAoQdGFyZ2V0X3BhcmVudF9pZBgCIAEoBBITCgt0YXJnZXRfbmFtZRgDIAEoCRIPCgd1c2VyX2lkGAQgASgEEhMKC2lmX3JldmlzaW9uGAUgASgEEjQKCGNvbmZsaWN0GAYgASgOMiIuaG9sZGZhc3QuZXZlbnRzLnYxLkNvbmZsaWN0UG9saWN5EhEKBHBhdGgYZSABKAlIAIgBARIfChJ0YXJnZXRfcGFyZW50X3BhdGgYZiABKAlIAYgBARIbCg5jcmVhdGVfcGFyZW50cxhnIAEoCEgCiAEBEhMKBmlmX3RhZxhoIAEoCUgDiAEBEhoKDWlmX3ZlcnNpb25faWQYaSABKARIBIgBARIXCgljbGllbnRfaWQY9AMgASgESAWIAQESGQoLYmlydGhfYXRfbXMY9QMgASgESAaIAQESHAoObW9kaWZpZWRfYXRfbXMY9gMgASgESAeIAQESGAoKb3ZlcndyaXRlcxj3AyABKAhICIgBAUIHCgVfcGF0aEIVChNfdGFyZ2V0X3BhcmVudF9wYXRoQhEKD19jcmVhdGVfcGFyZW50c0IJCgdfaWZfdGFnQhAKDl9pZl92ZXJzaW9uX2lkQgwKCl9jbGllbnRfaWRCDgoMX2JpcnRoX2F0X21zQhEKD19tb2RpZmllZF9hdF9tc0INCgtfb3ZlcndyaXRlcyLZAQoKVHJhc2hFbnRyeRIQCghlbnRyeV9pZBgBIAEoBBIPCgd1c2VyX2lkGAIgASgEEhUKDW9ubHlfaWZfZW1wdHkYAyABKAgSEwoGaWZfdGFnGAQgASgJSACIAQESEQoEcGF0aBhlIAEoCUgBiAEBEhcKCWNsaWVudF9pZBj0AyABKARIAogBARIbCg5ieXBhc3Nlc190cmFzaBhzIAEoCEgDiAEBQgkKB19pZl90YWdCBwoFX3BhdGhCDAoKX2NsaWVudF9pZEIRCg9fYnlwYXNzZXNfdHJhc2giSwoMUmVzdG9yZUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEg8KB3VzZXJfaWQYAiABKAQSGAoQdGFyZ2V0X3BhcmVudF9pZBgDIAEoBCKeAQoKUHVyZ2VFbnRyeRIQCghlbnRyeV9pZBgBIAEoBBIPCgd1c2VyX2lkGAIgASgEEhEKBHBhdGgYZSABKAlIAIgBARITCgZpZl90YWcYaCABKAlIAYgBARIdCg9vbmx5X2lmX3RyYXNoZWQY8gIgASgISAKIAQFCBwoFX3BhdGhCCQoHX2lmX3RhZ0ISChBfb25seV9pZl90cmFzaGVkIk4KCkVtcHR5VHJhc2gSDwoHdXNlcl9pZBgBIAEoBBIcCg50ZWFtX2ZvbGRlcl9pZBiQAyABKARIAIgBAUIRCg9fdGVhbV9mb2xkZXJfaWQiywEKD0dldEVudHJ5UmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBBIPCgd1c2VyX2lkGAIgASgEEhYKDmF0X2xlYXN0X2luZGV4GAMgASgEEhgKEHdpdGhpbl9mb2xkZXJfaWQYBCABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbBIdCg93aXRoX3Byb3BlcnRpZXMY9AMgASgISACIAQFCEgoQX3dpdGhfcHJvcGVydGllcyKuAQoQR2V0RW50cnlSZXNwb25zZRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EisKCWFuY2VzdG9ycxgCIAMoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5Eg0KBWluZGV4GAMgASgEEjUKCnByb3BlcnRpZXMY9AMgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLkRlYWRQcm9wZXJ0eSKXAQoSUmVzb2x2ZVBhdGhSZXF1ZXN0Eg8KB3VzZXJfaWQYASABKAQSDAoEcGF0aBgCIAEoCRIWCg5hdF9sZWFzdF9pbmRleBgDIAEoBBIYChB3aXRoaW5fZm9sZGVyX2lkGAQgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiegoTUmVzb2x2ZVBhdGhSZXNwb25zZRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5Eg0KBWluZGV4GAIgASgEEisKCWFuY2VzdG9ycxhkIAMoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5IksKCUxpc3RPcmRlchInCgJieRgBIAEoDjIbLmhvbGRmYXN0Lm1hc3Rlci52MS5Tb3J0S2V5EhUKDWlzX2Rlc2NlbmRpbmcYAiABKAgi9QQKEUxpc3RGb2xkZXJSZXF1ZXN0EhEKCWZvbGRlcl9pZBgBIAEoBBIPCgd1c2VyX2lkGAIgASgEEg4KBm9mZnNldBgDIAEoDRINCgVsaW1pdBgEIAEoDRIxCghzb3J0X2tleRgFIAEoDjIbLmhvbGRmYXN0Lm1hc3Rlci52MS5Tb3J0S2V5QgIYARIOCgZjdXJzb3IYBiABKAwSFgoOYXRfbGVhc3RfaW5kZXgYByABKAQSGAoQd2l0aGluX2ZvbGRlcl9pZBgIIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsEhEKBHBhdGgYZSABKAlIAIgBARIYCgppc19saXN0aW5nGPQDIAEoCEgBiAEBEhkKC3NuYXBzaG90X2lkGPUDIAEoBEgCiAEBEh0KD3dpdGhfcHJvcGVydGllcxj2AyABKAhIA4gBARIaCgxhY2NlcHRzX2ZpbGUY5gYgASgISASIAQESIQoTa2VlcHNfc2hhcmVkX2ZvbGRlchiHASABKAhIBYgBARIhChN3aXRoX2Fic2VudF9mb2xkZXJzGMwIIAEoCEgGiAEBEhwKD29taXRzX2FuY2VzdG9ycxhoIAEoCEgHiAEBQgcKBV9wYXRoQg0KC19pc19saXN0aW5nQg4KDF9zbmFwc2hvdF9pZEISChBfd2l0aF9wcm9wZXJ0aWVzQg8KDV9hY2NlcHRzX2ZpbGVCFgoUX2tlZXBzX3NoYXJlZF9mb2xkZXJCFgoUX3dpdGhfYWJzZW50X2ZvbGRlcnNCEgoQX29taXRzX2FuY2VzdG9ycyL+AgoSTGlzdEZvbGRlclJlc3BvbnNlEikKB2VudHJpZXMYASADKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRITCgt0b3RhbF9jb3VudBgCIAEoDRIOCgZjdXJzb3IYAyABKAwSDQoFaW5kZXgYBCABKAQSKAoGZm9sZGVyGAUgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSKwoJYW5jZXN0b3JzGGQgAygLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSHAoOcGFja2VkX2VudHJpZXMY9AMgASgMSACIAQESGQoLc25hcHNob3RfaWQY9QMgASgESAGIAQESOAoKcHJvcGVydGllcxj2AyADKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlQcm9wZXJ0aWVzEhwKE2Fic2VudF9mb2xkZXJfbmFtZXMYzAggAygJQhEKD19wYWNrZWRfZW50cmllc0IOCgxfc25hcHNob3RfaWQi6AEKEExpc3RUcmFzaFJlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBINCgVsaW1pdBgCIAEoDRIOCgZjdXJzb3IYAyABKAwSFgoOYXRfbGVhc3RfaW5kZXgYBCABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbBItCgVvcmRlchjeAiABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdE9yZGVyEhIKCWZvbGRlcl9pZBjfAiABKAQSFwoOdGVhbV9mb2xkZXJfaWQYkAMgASgEIogBCgtUcmFzaE9yaWdpbhIMCgRwYXRoGAEgASgJEhAKCGlzX3RoZXJlGAIgASgIEi4KCnRyYXNoZWRfYnkYAyABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEikKBW93bmVyGAQgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZSKvAgoRTGlzdFRyYXNoUmVzcG9uc2USKQoHZW50cmllcxgBIAMoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5Eg4KBmN1cnNvchgCIAEoDBINCgVpbmRleBgDIAEoBBIwCgdvcmlnaW5zGAQgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlRyYXNoT3JpZ2luEhkKC3RvdGFsX2NvdW50GN4CIAEoDUgAiAEBEhYKDWV4cGlyZXNfYXRfbXMY3wIgAygEEhwKDnJldGVudGlvbl9kYXlzGOACIAEoDUgBiAEBEioKB2ZvbGRlcnMY4QIgAygLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnlCDgoMX3RvdGFsX2NvdW50QhEKD19yZXRlbnRpb25fZGF5cyJ9CgpGb3VuZEVudHJ5EicKBWVudHJ5GAEgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSEwoLZm9sZGVyX3BhdGgYAiABKAkSMQoHZXhjZXJwdBjkBSADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuRXhjZXJwdFBhcnQiLQoLRXhjZXJwdFBhcnQSDAoEdGV4dBgBIAEoCRIQCghpc19tYXRjaBgCIAEoCCK6BAoJQ29weUVudHJ5Eg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQSGAoQdGFyZ2V0X3BhcmVudF9pZBgDIAEoBBITCgt0YXJnZXRfbmFtZRgEIAEoCRI0Cghjb25mbGljdBgFIAEoDjIiLmhvbGRmYXN0LmV2ZW50cy52MS5Db25mbGljdFBvbGljeRIRCgRwYXRoGGUgASgJSACIAQESHwoSdGFyZ2V0X3BhcmVudF9wYXRoGGYgASgJSAGIAQESGwoOY3JlYXRlX3BhcmVudHMYZyABKAhIAogBARITCgZpZl90YWcYaCABKAlIA4gBARIaCg1pZl92ZXJzaW9uX2lkGGkgASgESASIAQESFwoJY2xpZW50X2lkGPQDIAEoBEgFiAEBEhkKC2JpcnRoX2F0X21zGPUDIAEoBEgGiAEBEhwKDm1vZGlmaWVkX2F0X21zGPYDIAEoBEgHiAEBEhgKCm92ZXJ3cml0ZXMY9wMgASgISAiIAQESGAoKaXNfc2hhbGxvdxj4AyABKAhICYgBAUIHCgVfcGF0aEIVChNfdGFyZ2V0X3BhcmVudF9wYXRoQhEKD19jcmVhdGVfcGFyZW50c0IJCgdfaWZfdGFnQhAKDl9pZl92ZXJzaW9uX2lkQgwKCl9jbGllbnRfaWRCDgoMX2JpcnRoX2F0X21zQhEKD19tb2RpZmllZF9hdF9tc0INCgtfb3ZlcndyaXRlc0INCgtfaXNfc2hhbGxvdyK6AgoNU2V0QXR0cmlidXRlcxIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhEKBHBhdGgYAyABKAlIAIgBARITCgZpZl90YWcYBCABKAlIAYgBARIbCg5tb2RpZmllZF9hdF9tcxgFIAEoBEgCiAEBEhgKC2JpcnRoX2F0X21zGAYgASgESAOIAQESHQoQY2xpZW50X2NoZWNrc3VtcxgHIAEoCUgEiAEBEjwKEHByb3BlcnR5X2NoYW5nZXMYCCADKAsyIi5ob2xkZmFzdC5ldmVudHMudjEuUHJvcGVydHlDaGFuZ2VCBwoFX3BhdGhCCQoHX2lmX3RhZ0IRCg9fbW9kaWZpZWRfYXRfbXNCDgoMX2JpcnRoX2F0X21zQhMKEV9jbGllbnRfY2hlY2tzdW1zIj4KDERlYWRQcm9wZXJ0eRIRCgluYW1lc3BhY2UYASABKAkSDAoEbmFtZRgCIAEoCRINCgV2YWx1ZRgDIAEoCSJZCg9FbnRyeVByb3BlcnRpZXMSEAoIZW50cnlfaWQYASABKAQSNAoKcHJvcGVydGllcxgCIAMoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5EZWFkUHJvcGVydHkilwEKDkdldENvcHlSZXF1ZXN0EhAKCGVudHJ5X2lkGAEgASgEEg8KB3VzZXJfaWQYAiABKAQSFgoOYXRfbGVhc3RfaW5kZXgYAyABKAQSGAoQd2l0aGluX2ZvbGRlcl9pZBgEIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIjkKD0dldENvcHlSZXNwb25zZRISCgppc19jb3B5aW5nGAEgASgIEhIKCmZpbGVfY291bnQYAiABKAQqbwoHU29ydEtleRIYChRTT1JUX0tFWV9VTlNQRUNJRklFRBAAEhEKDVNPUlRfS0VZX05BTUUQARIRCg1TT1JUX0tFWV9EQVRFEAISEQoNU09SVF9LRVlfU0laRRADEhEKDVNPUlRfS0VZX0tJTkQQBGIGcHJvdG8z", [file_holdfast_events_v1_events, file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
- * Errors: notFound (parent), nameTaken, invalidArgument. Outcome: entry_id.
+ * Creates a folder. Errors: notFound (parent), nameTaken, invalidArgument. Outcome: entry_id.
  *
  * @generated from message holdfast.master.v1.CreateFolder
  */
@@ -51,21 +51,21 @@ export type CreateFolder = Message<"holdfast.master.v1.CreateFolder"> & {
   keepExisting: boolean;
 
   /**
-   * Original modification time, in ms since 1970, at most the end of 9999; 0 = none.
+   * The original modification time, in ms since 1970 and no later than the year 9999; 0 = none.
    *
    * @generated from field: uint64 modified_at_ms = 5;
    */
   modifiedAtMs: bigint;
 
   /**
-   * Instead of `parent_id`; see `ResolvePathRequest.path`.
+   * An alternative to `parent_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string parent_path = 102;
    */
   parentPath?: string | undefined;
 
   /**
-   * Folders of `parent_path` that are missing are made in the same step.
+   * Create any missing folders in `parent_path` as part of the same command.
    *
    * @generated from field: optional bool create_parents = 103;
    */
@@ -120,50 +120,51 @@ export type MoveEntry = Message<"holdfast.master.v1.MoveEntry"> & {
   userId: bigint;
 
   /**
-   * Refuse if the entry has another revision; 0 = any.
+   * Refuse the request unless the entry has this revision; 0 matches any revision.
    *
    * @generated from field: uint64 if_revision = 5;
    */
   ifRevision: bigint;
 
   /**
-   * What to do if the name is taken. REPLACE, of a file by a file, makes the content a new version of that file, which
-   * keeps its id. The moved file is deleted; it goes to the trash if anything of it would be lost otherwise.
+   * What to do if the name is already in use. If one file replaces another with REPLACE, its content becomes a new
+   * version of the existing file, which keeps its id. The moved file is then deleted, or moved to the trash if deleting
+   * it would lose any data.
    *
    * @generated from field: holdfast.events.v1.ConflictPolicy conflict = 6;
    */
   conflict: ConflictPolicy;
 
   /**
-   * Instead of `entry_id`; see `ResolvePathRequest.path`.
+   * An alternative to `entry_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string path = 101;
    */
   path?: string | undefined;
 
   /**
-   * Instead of `target_parent_id`; see `ResolvePathRequest.path`.
+   * An alternative to `target_parent_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string target_parent_path = 102;
    */
   targetParentPath?: string | undefined;
 
   /**
-   * Folders of `target_parent_path` that are missing are made in the same step.
+   * Create any missing folders in `target_parent_path` as part of the same command.
    *
    * @generated from field: optional bool create_parents = 103;
    */
   createParents?: boolean | undefined;
 
   /**
-   * Errors: VERSION_CONFLICT unless the entry has this ETag (`Entry.tag`).
+   * If set, the command fails with versionConflict unless the entry has this ETag (`Entry.tag`).
    *
    * @generated from field: optional string if_tag = 104;
    */
   ifTag?: string | undefined;
 
   /**
-   * About the file that is replaced; see `CommitFile.if_version_id`.
+   * A condition on the file that is replaced; see `CommitFile.if_version_id`.
    *
    * @generated from field: optional uint64 if_version_id = 105;
    */
@@ -184,14 +185,15 @@ export type MoveEntry = Message<"holdfast.master.v1.MoveEntry"> & {
   birthAtMs?: bigint | undefined;
 
   /**
-   * The modification time that it gets in its new place.
+   * The modification time to give the entry at its destination.
    *
    * @generated from field: optional uint64 modified_at_ms = 502;
    */
   modifiedAtMs?: bigint | undefined;
 
   /**
-   * If the name is taken, and one of the two is a folder, what has the name goes to the trash in the same step.
+   * If the name is already in use and either entry is a folder, move the existing entry to the trash as part of the
+   * same command.
    *
    * @generated from field: optional bool overwrites = 503;
    */
@@ -224,21 +226,21 @@ export type TrashEntry = Message<"holdfast.master.v1.TrashEntry"> & {
   userId: bigint;
 
   /**
-   * Refuse a folder with children.
+   * Refuse the request if the entry is a folder that is not empty.
    *
    * @generated from field: bool only_if_empty = 3;
    */
   onlyIfEmpty: boolean;
 
   /**
-   * If set, the entry must still have this tag. Otherwise versionConflict.
+   * If set, the request fails with versionConflict unless the entry has this ETag.
    *
    * @generated from field: optional string if_tag = 4;
    */
   ifTag?: string | undefined;
 
   /**
-   * Instead of `entry_id`; see `ResolvePathRequest.path`.
+   * An alternative to `entry_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string path = 101;
    */
@@ -252,7 +254,7 @@ export type TrashEntry = Message<"holdfast.master.v1.TrashEntry"> & {
   clientId?: bigint | undefined;
 
   /**
-   * Delete it permanently if the principal may do that. Otherwise it goes to the trash as usual.
+   * Delete the entry permanently if the principal is allowed to. Otherwise it is moved to the trash as usual.
    *
    * @generated from field: optional bool bypasses_trash = 115;
    */
@@ -319,21 +321,21 @@ export type PurgeEntry = Message<"holdfast.master.v1.PurgeEntry"> & {
   userId: bigint;
 
   /**
-   * Instead of `entry_id`; see `ResolvePathRequest.path`.
+   * An alternative to `entry_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string path = 101;
    */
   path?: string | undefined;
 
   /**
-   * Errors: VERSION_CONFLICT unless the entry has this ETag (`Entry.tag`).
+   * If set, the command fails with versionConflict unless the entry has this ETag (`Entry.tag`).
    *
    * @generated from field: optional string if_tag = 104;
    */
   ifTag?: string | undefined;
 
   /**
-   * Errors: PRECONDITION unless the entry is in the trash, or in a folder there.
+   * If set, the command fails with precondition unless the entry is in the trash, or inside a folder in the trash.
    *
    * @generated from field: optional bool only_if_trashed = 370;
    */
@@ -390,28 +392,28 @@ export type GetEntryRequest = Message<"holdfast.master.v1.GetEntryRequest"> & {
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
   withinFolderId: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
   principal?: Principal | undefined;
 
   /**
-   * Fill `properties`.
+   * Include `properties` in the response.
    *
    * @generated from field: optional bool with_properties = 500;
    */
@@ -435,21 +437,21 @@ export type GetEntryResponse = Message<"holdfast.master.v1.GetEntryResponse"> & 
   entry?: Entry | undefined;
 
   /**
-   * The folders above it, root first.
+   * The entry's ancestors, starting with the root folder.
    *
    * @generated from field: repeated holdfast.model.v1.Entry ancestors = 2;
    */
   ancestors: Entry[];
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 3;
    */
   index: bigint;
 
   /**
-   * Its dead properties, if they were asked for.
+   * The entry's dead properties, if with_properties was set.
    *
    * @generated from field: repeated holdfast.master.v1.DeadProperty properties = 500;
    */
@@ -468,7 +470,7 @@ export const GetEntryResponseSchema: GenMessage<GetEntryResponse> = /*@__PURE__*
  */
 export type ResolvePathRequest = Message<"holdfast.master.v1.ResolvePathRequest"> & {
   /**
-   * The user whose root folder the path begins at.
+   * The user at whose root folder the path starts.
    *
    * @generated from field: uint64 user_id = 1;
    */
@@ -482,7 +484,7 @@ export type ResolvePathRequest = Message<"holdfast.master.v1.ResolvePathRequest"
   path: string;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
@@ -496,7 +498,7 @@ export type ResolvePathRequest = Message<"holdfast.master.v1.ResolvePathRequest"
   withinFolderId: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -520,7 +522,7 @@ export type ResolvePathResponse = Message<"holdfast.master.v1.ResolvePathRespons
   entry?: Entry | undefined;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -542,7 +544,7 @@ export const ResolvePathResponseSchema: GenMessage<ResolvePathResponse> = /*@__P
   messageDesc(file_holdfast_master_v1_entries, 9);
 
 /**
- * An order for a whole list. Folders always come first. The leader reads the whole list for each page.
+ * The sort order of a list. Folders always come first. The leader reads the whole list for each page.
  *
  * @generated from message holdfast.master.v1.ListOrder
  */
@@ -611,78 +613,81 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
   cursor: Uint8Array;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 7;
    */
   atLeastIndex: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 within_folder_id = 8;
    */
   withinFolderId: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
   principal?: Principal | undefined;
 
   /**
-   * Instead of `folder_id`; see `ResolvePathRequest.path`.
+   * An alternative to `folder_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string path = 101;
    */
   path?: string | undefined;
 
   /**
-   * It is one page of a whole listing. The entries come as `packed_entries`, a page may end before its limit, and a root
-   * folder has "Shared with me" among them unless that is empty.
+   * Whether this is one page of a complete listing. If so, the entries are returned in `packed_entries`, a page may
+   * have fewer entries than the limit, and a root folder includes "Shared with me" unless that folder is empty.
    *
    * @generated from field: optional bool is_listing = 500;
    */
   isListing?: boolean | undefined;
 
   /**
-   * Of a listing: that of the previous page. If this master no longer has the snapshot, it answers from a new one.
+   * With is_listing: the snapshot_id from the previous page. If this master no longer has the snapshot, it reads from a
+   * new snapshot.
    *
    * @generated from field: optional uint64 snapshot_id = 501;
    */
   snapshotId?: bigint | undefined;
 
   /**
-   * Of a listing: fill `properties`.
+   * With is_listing: include `properties` in the response.
    *
    * @generated from field: optional bool with_properties = 502;
    */
   withProperties?: boolean | undefined;
 
   /**
-   * Of a listing: a file is answered as `folder`, without entries. Masters of earlier releases answer notFound all the same.
+   * With is_listing: if the entry is a file, return it in `folder`, without entries. Masters of earlier releases still
+   * respond with notFound.
    *
    * @generated from field: optional bool accepts_file = 870;
    */
   acceptsFile?: boolean | undefined;
 
   /**
-   * Of a listing: a root folder also has an empty "Shared with me", if the account has had a share.
+   * With is_listing: include "Shared with me" in a root folder even if it is empty, provided that the account has ever
+   * received a share.
    *
    * @generated from field: optional bool keeps_shared_folder = 135;
    */
   keepsSharedFolder?: boolean | undefined;
 
   /**
-   * Of "Shared with me": fill `absent_folder_names`.
+   * When listing "Shared with me": include `absent_folder_names` in the response.
    *
    * @generated from field: optional bool with_absent_folders = 1100;
    */
   withAbsentFolders?: boolean | undefined;
 
   /**
-   * Of a listing: `ancestors` may be left empty, because the caller is walking down a tree and has them.
+   * With is_listing: `ancestors` may be omitted, because the caller is walking down a tree and already has them.
    *
    * @generated from field: optional bool omits_ancestors = 104;
    */
@@ -715,14 +720,14 @@ export type ListFolderResponse = Message<"holdfast.master.v1.ListFolderResponse"
   totalCount: number;
 
   /**
-   * For the next page; empty at the end.
+   * The cursor for the next page; empty on the last page.
    *
    * @generated from field: bytes cursor = 3;
    */
   cursor: Uint8Array;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 4;
    */
@@ -741,29 +746,30 @@ export type ListFolderResponse = Message<"holdfast.master.v1.ListFolderResponse"
   ancestors: Entry[];
 
   /**
-   * Of a listing, instead of `entries`; see packages/proto/src/packed-entries.ts.
+   * With is_listing, this field replaces `entries`; see packages/proto/src/packed-entries.ts.
    *
    * @generated from field: optional bytes packed_entries = 500;
    */
   packedEntries?: Uint8Array | undefined;
 
   /**
-   * Of a listing with more pages: the master keeps the tables as they were at `index` for a while.
+   * Set if a listing has more pages. The master keeps a snapshot of the tables at `index` under this id for a short
+   * time.
    *
    * @generated from field: optional uint64 snapshot_id = 501;
    */
   snapshotId?: bigint | undefined;
 
   /**
-   * Of the entries of this page that have any; on the first page also of the folder.
+   * The dead properties of the entries on this page that have any. The first page also has the folder's own properties.
    *
    * @generated from field: repeated holdfast.master.v1.EntryProperties properties = 502;
    */
   properties: EntryProperties[];
 
   /**
-   * On the first page of "Shared with me": the reserved names of folders that are no longer in it, because the share has
-   * ended, is hidden, or its folder is in the trash.
+   * On the first page of "Shared with me": the reserved names of folders that are no longer listed, because the share
+   * has been removed or hidden, or because the folder is in the trash.
    *
    * @generated from field: repeated string absent_folder_names = 1100;
    */
@@ -801,14 +807,14 @@ export type ListTrashRequest = Message<"holdfast.master.v1.ListTrashRequest"> & 
   cursor: Uint8Array;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 4;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -853,7 +859,8 @@ export type TrashOrigin = Message<"holdfast.master.v1.TrashOrigin"> & {
   path: string;
 
   /**
-   * Whether the folder exists outside the trash. If not, a restore makes it again, provided that it has a path.
+   * Whether the folder exists outside the trash. If it does not and `path` is set, restoring the entry creates the
+   * folder again.
    *
    * @generated from field: bool is_there = 2;
    */
@@ -867,7 +874,7 @@ export type TrashOrigin = Message<"holdfast.master.v1.TrashOrigin"> & {
   trashedBy?: Profile | undefined;
 
   /**
-   * Set if the entry is in somebody else's trash. Only they can delete it permanently.
+   * Set if the entry is in another user's trash. Only that user can delete it permanently.
    *
    * @generated from field: holdfast.model.v1.Profile owner = 4;
    */
@@ -893,14 +900,14 @@ export type ListTrashResponse = Message<"holdfast.master.v1.ListTrashResponse"> 
   entries: Entry[];
 
   /**
-   * For the next page; empty at the end.
+   * The cursor for the next page; empty on the last page.
    *
    * @generated from field: bytes cursor = 2;
    */
   cursor: Uint8Array;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -953,14 +960,15 @@ export type FoundEntry = Message<"holdfast.master.v1.FoundEntry"> & {
   entry?: Entry | undefined;
 
   /**
-   * The folder that it is in, from the top of what the caller may see: "/" or "/Trips/2026".
+   * The path of the entry's folder as the caller sees it, such as "/" or "/Trips/2026".
    *
    * @generated from field: string folder_path = 2;
    */
   folderPath: string;
 
   /**
-   * Of a file whose text has the words that were searched for: about 200 characters around them. Gateways add it.
+   * If the search matched the text inside the file, about 200 characters around the matching words. The gateway adds
+   * the excerpt.
    *
    * @generated from field: repeated holdfast.master.v1.ExcerptPart excerpt = 740;
    */
@@ -986,7 +994,7 @@ export type ExcerptPart = Message<"holdfast.master.v1.ExcerptPart"> & {
   text: string;
 
   /**
-   * It was searched for.
+   * Whether this part of the excerpt matches the search.
    *
    * @generated from field: bool is_match = 2;
    */
@@ -1001,7 +1009,8 @@ export const ExcerptPartSchema: GenMessage<ExcerptPart> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_entries, 17);
 
 /**
- * Copies a file's current version, or a folder with all below it. Errors: notFound, nameTaken, wouldCycle, quotaExceeded, precondition.
+ * Copies a file's current version, or a folder with all its contents. Errors: notFound, nameTaken, wouldCycle,
+ * quotaExceeded, precondition.
  *
  * @generated from message holdfast.master.v1.CopyEntry
  */
@@ -1033,42 +1042,42 @@ export type CopyEntry = Message<"holdfast.master.v1.CopyEntry"> & {
   targetName: string;
 
   /**
-   * REPLACE counts as FAIL for folders.
+   * What to do if the name is already in use. For folders, REPLACE is treated as FAIL.
    *
    * @generated from field: holdfast.events.v1.ConflictPolicy conflict = 5;
    */
   conflict: ConflictPolicy;
 
   /**
-   * Instead of `entry_id`; see `ResolvePathRequest.path`.
+   * An alternative to `entry_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string path = 101;
    */
   path?: string | undefined;
 
   /**
-   * Instead of `target_parent_id`; see `ResolvePathRequest.path`.
+   * An alternative to `target_parent_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string target_parent_path = 102;
    */
   targetParentPath?: string | undefined;
 
   /**
-   * Folders of `target_parent_path` that are missing are made in the same step.
+   * Create any missing folders in `target_parent_path` as part of the same command.
    *
    * @generated from field: optional bool create_parents = 103;
    */
   createParents?: boolean | undefined;
 
   /**
-   * Errors: VERSION_CONFLICT unless the entry has this ETag (`Entry.tag`).
+   * If set, the command fails with versionConflict unless the entry has this ETag (`Entry.tag`).
    *
    * @generated from field: optional string if_tag = 104;
    */
   ifTag?: string | undefined;
 
   /**
-   * About the file that is replaced; see `CommitFile.if_version_id`.
+   * A condition on the file that is replaced; see `CommitFile.if_version_id`.
    *
    * @generated from field: optional uint64 if_version_id = 105;
    */
@@ -1089,21 +1098,22 @@ export type CopyEntry = Message<"holdfast.master.v1.CopyEntry"> & {
   birthAtMs?: bigint | undefined;
 
   /**
-   * The modification time that it gets in its new place.
+   * The modification time to give the entry at its destination.
    *
    * @generated from field: optional uint64 modified_at_ms = 502;
    */
   modifiedAtMs?: bigint | undefined;
 
   /**
-   * If the name is taken, and one of the two is a folder, what has the name goes to the trash in the same step.
+   * If the name is already in use and either entry is a folder, move the existing entry to the trash as part of the
+   * same command.
    *
    * @generated from field: optional bool overwrites = 503;
    */
   overwrites?: boolean | undefined;
 
   /**
-   * A folder is copied without what is in it.
+   * Copy a folder without its contents.
    *
    * @generated from field: optional bool is_shallow = 504;
    */
@@ -1118,8 +1128,9 @@ export const CopyEntrySchema: GenMessage<CopyEntry> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_entries, 18);
 
 /**
- * Sets attributes of a file or folder, all or none; absent ones stay. The ETag of a file stays too. Errors: notFound, denied,
- * invalidArgument, versionConflict, quotaExceeded (too many or too large properties), precondition. Outcome: entry_id.
+ * Atomically sets attributes of a file or folder. Absent attributes are unchanged, and so is a file's ETag. Errors:
+ * notFound, denied, invalidArgument, versionConflict, quotaExceeded (the properties are too many or too large),
+ * precondition. Outcome: entry_id.
  *
  * @generated from message holdfast.master.v1.SetAttributes
  */
@@ -1137,35 +1148,35 @@ export type SetAttributes = Message<"holdfast.master.v1.SetAttributes"> & {
   entryId: bigint;
 
   /**
-   * Instead of `entry_id`; see `ResolvePathRequest.path`.
+   * An alternative to `entry_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string path = 3;
    */
   path?: string | undefined;
 
   /**
-   * Errors: VERSION_CONFLICT unless the entry has this ETag (`Entry.tag`).
+   * If set, the command fails with versionConflict unless the entry has this ETag (`Entry.tag`).
    *
    * @generated from field: optional string if_tag = 4;
    */
   ifTag?: string | undefined;
 
   /**
-   * In ms since 1970, at most the end of 9999.
+   * The modification time, in ms since 1970. It must not be later than the year 9999.
    *
    * @generated from field: optional uint64 modified_at_ms = 5;
    */
   modifiedAtMs?: bigint | undefined;
 
   /**
-   * Likewise; see holdfast.model.v1.Entry.
+   * The creation time, in the same format; see holdfast.model.v1.Entry.
    *
    * @generated from field: optional uint64 birth_at_ms = 6;
    */
   birthAtMs?: bigint | undefined;
 
   /**
-   * Of a file; see holdfast.model.v1.Entry.
+   * Only for a file; see holdfast.model.v1.Entry.
    *
    * @generated from field: optional string client_checksums = 7;
    */
@@ -1258,21 +1269,21 @@ export type GetCopyRequest = Message<"holdfast.master.v1.GetCopyRequest"> & {
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
   withinFolderId: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -1333,21 +1344,21 @@ export const SortKey = {
   NAME: 1,
 
   /**
-   * The time of modification; in the trash, that of deletion.
+   * Sorts by modification time. The trash is sorted by the time of deletion.
    *
    * @generated from enum value: SORT_KEY_DATE = 2;
    */
   DATE: 2,
 
   /**
-   * Of a folder: all files in it.
+   * Sorts by size. The size of a folder is the total size of the files in it.
    *
    * @generated from enum value: SORT_KEY_SIZE = 3;
    */
   SIZE: 3,
 
   /**
-   * Such as "picture" or "video"; then by name.
+   * Sorts by file type, such as "picture" or "video", and then by name.
    *
    * @generated from enum value: SORT_KEY_KIND = 4;
    */

@@ -82,15 +82,16 @@ export const IssueCertificateResponseSchema: GenMessage<IssueCertificateResponse
   messageDesc(file_holdfast_master_v1_join, 1);
 
 /**
- * Issues certificates. Only the leader does (others: notLeader).
+ * Issues certificates. Only the leader does so; other masters respond with notLeader.
  *
  * @generated from service holdfast.master.v1.JoinService
  */
 export const JoinService: GenService<{
   /**
-   * Issues a first certificate for a join token or the join secret, or renews an existing one. Can be repeated safely.
-   * The token is used up only by the node's first heartbeat. Errors: denied (with the reason), precondition (the node
-   * was removed, or the cluster does not use TLS), invalidArgument (invalid key or proof).
+   * Issues a first certificate in exchange for a join token or the join secret, or renews an existing certificate. It
+   * is safe to retry, because the token is only used up by the node's first heartbeat. Errors: denied (with the
+   * reason), precondition (the node was removed, or the cluster does not use TLS), invalidArgument (invalid key or
+   * proof).
    *
    * @generated from rpc holdfast.master.v1.JoinService.IssueCertificate
    */

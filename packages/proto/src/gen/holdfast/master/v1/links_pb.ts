@@ -51,7 +51,7 @@ export type CreateLink = Message<"holdfast.master.v1.CreateLink"> & {
   sealedToken: Uint8Array;
 
   /**
-   * PHC string; empty = none.
+   * The password hash, as a PHC string; empty if there is no password.
    *
    * @generated from field: string password_hash = 5;
    */
@@ -73,7 +73,8 @@ export type CreateLink = Message<"holdfast.master.v1.CreateLink"> & {
   uploadBytesMax: bigint;
 
   /**
-   * The hash of the app password that asks; absent for a session. The link stops when that password is revoked.
+   * The hash of the app password that sent the request; absent for a session. The link stops working when that app
+   * password is revoked.
    *
    * @generated from field: optional bytes app_password_sha256 = 120;
    */
@@ -119,7 +120,7 @@ export type UpdateLink = Message<"holdfast.master.v1.UpdateLink"> & {
   uploadBytesMax?: bigint | undefined;
 
   /**
-   * Replaces a link for viewing by an upload-only one with the same address and settings. Outcome: link_id.
+   * Replaces a view link with an upload-only link that has the same URL and settings. Outcome: link_id.
    *
    * @generated from field: optional bool becomes_upload_only = 560;
    */
@@ -134,7 +135,7 @@ export const UpdateLinkSchema: GenMessage<UpdateLink> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 1);
 
 /**
- * Ends a link of an entry that the caller manages. Errors: notFound, denied.
+ * Revokes a link to an entry that the caller manages. Errors: notFound, denied.
  *
  * @generated from message holdfast.master.v1.RemoveLink
  */
@@ -153,7 +154,7 @@ export const RemoveLinkSchema: GenMessage<RemoveLink> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 2);
 
 /**
- * Makes the caller the creator of a link, which starts a stopped link again. Errors: notFound, denied.
+ * Makes the caller the creator of a link. If the link was stopped, it works again. Errors: notFound, denied.
  *
  * @generated from message holdfast.master.v1.TakeOverLink
  */
@@ -179,7 +180,7 @@ export const TakeOverLinkSchema: GenMessage<TakeOverLink> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 3);
 
 /**
- * The same for an administrator, whom the gateway has checked. Errors: notFound.
+ * Revokes any link. The gateway has checked that the caller is an administrator. Errors: notFound.
  *
  * @generated from message holdfast.master.v1.RemoveAnyLink
  */
@@ -198,7 +199,7 @@ export const RemoveAnyLinkSchema: GenMessage<RemoveAnyLink> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 4);
 
 /**
- * For an administrator, whom the gateway has checked. Errors: invalidArgument.
+ * Replaces the link policy. The gateway has checked that the caller is an administrator. Errors: invalidArgument.
  *
  * @generated from message holdfast.master.v1.SetLinkPolicy
  */
@@ -217,13 +218,14 @@ export const SetLinkPolicySchema: GenMessage<SetLinkPolicy> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 5);
 
 /**
- * Notes a visit of the link principal, unless that would tell nothing new. Errors: notFound (also if no place is left).
+ * Records a visit by the request's link principal, unless it would add no new information. Errors: notFound (also if
+ * the link's visitor limit has been reached).
  *
  * @generated from message holdfast.master.v1.RecordLinkVisit
  */
 export type RecordLinkVisit = Message<"holdfast.master.v1.RecordLinkVisit"> & {
   /**
-   * They are about to download or upload, which takes a place if the link has a limit.
+   * Whether the visitor is about to download or upload. If the link has a visitor limit, this takes one of its slots.
    *
    * @generated from field: bool is_transfer = 1;
    */
@@ -240,7 +242,7 @@ export type RecordLinkVisit = Message<"holdfast.master.v1.RecordLinkVisit"> & {
   client: string;
 
   /**
-   * Stands for `ip` and `client`, up to 2^48; 0 = the address is unknown.
+   * A number up to 2^48 that identifies the combination of `ip` and `client`; 0 if the IP address is unknown.
    *
    * @generated from field: uint64 origin_id = 4;
    */
@@ -255,7 +257,7 @@ export const RecordLinkVisitSchema: GenMessage<RecordLinkVisit> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 6);
 
 /**
- * Stores a link's token as encrypted with the newest key. Does nothing if the link is gone.
+ * Stores a link's token after it has been re-encrypted with the newest key. Does nothing if the link no longer exists.
  *
  * @generated from message holdfast.master.v1.ResealLink
  */
@@ -279,7 +281,7 @@ export const ResealLinkSchema: GenMessage<ResealLink> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 7);
 
 /**
- * A link without its address, and the token from which a gateway makes that.
+ * A link without its URL, together with the encrypted token from which a gateway builds the URL.
  *
  * @generated from message holdfast.master.v1.SealedLink
  */
@@ -324,7 +326,8 @@ export type ResolveLinkRequest = Message<"holdfast.master.v1.ResolveLinkRequest"
   visitorId: bigint;
 
   /**
-   * If a visitor with this RecordLinkVisit.origin_id has a place, the request is theirs; 0 = it is not.
+   * If a visitor with this RecordLinkVisit.origin_id holds a slot, the request is treated as coming from that visitor.
+   * 0 turns this off.
    *
    * @generated from field: uint64 resuming_origin_id = 3;
    */
@@ -348,21 +351,21 @@ export type ResolveLinkResponse = Message<"holdfast.master.v1.ResolveLinkRespons
   linkId: bigint;
 
   /**
-   * As in the request, or the one who resumes.
+   * The visitor_id from the request, or the id of the visitor who was found through resuming_origin_id.
    *
    * @generated from field: uint64 visitor_id = 2;
    */
   visitorId: bigint;
 
   /**
-   * PHC string; empty = none.
+   * The password hash, as a PHC string; empty if there is no password.
    *
    * @generated from field: string password_hash = 3;
    */
   passwordHash: string;
 
   /**
-   * Rises with every change of the password.
+   * Increases each time the link's password is changed.
    *
    * @generated from field: uint32 password_revision = 4;
    */
@@ -374,7 +377,8 @@ export type ResolveLinkResponse = Message<"holdfast.master.v1.ResolveLinkRespons
   hasVisitorLimit: boolean;
 
   /**
-   * RecordLinkVisit would change nothing: without and with `is_transfer`.
+   * Whether RecordLinkVisit without `is_transfer` would change nothing. The next field says the same for a visit with
+   * `is_transfer`.
    *
    * @generated from field: bool is_visit_recorded = 6;
    */
@@ -386,7 +390,7 @@ export type ResolveLinkResponse = Message<"holdfast.master.v1.ResolveLinkRespons
   isTransferRecorded: boolean;
 
   /**
-   * These: see holdfast.sharing.v1.VisitResponse.
+   * For the following fields, see holdfast.sharing.v1.VisitResponse.
    *
    * @generated from field: bool is_upload_only = 8;
    */
@@ -423,7 +427,7 @@ export type ResolveLinkResponse = Message<"holdfast.master.v1.ResolveLinkRespons
   uploadBytesLeft: bigint;
 
   /**
-   * The account that created the link. All of its links have one share of a gateway's resources.
+   * The account that created the link. All links of an account count as one client for a gateway's resource limits.
    *
    * @generated from field: uint64 sharer_id = 105;
    */
@@ -537,14 +541,14 @@ export const ListLinksResponseSchema: GenMessage<ListLinksResponse> = /*@__PURE_
  */
 export type ReviewAccessRequest = Message<"holdfast.master.v1.ReviewAccessRequest"> & {
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 1;
    */
   principal?: Principal | undefined;
 
   /**
-   * These three: see holdfast.sharing.v1.ReviewAccessRequest.
+   * For this field and the next two, see holdfast.sharing.v1.ReviewAccessRequest.
    *
    * @generated from field: uint64 entry_id = 2;
    */
@@ -569,13 +573,14 @@ export const ReviewAccessRequestSchema: GenMessage<ReviewAccessRequest> = /*@__P
   messageDesc(file_holdfast_master_v1_links, 15);
 
 /**
- * What a former manager leaves behind on an entry and below it. Each list has at most 200 items.
+ * The links and shares that former managers have left on an entry and its contents. Each list has at most 200 items.
  *
  * @generated from message holdfast.master.v1.ReviewAccessResponse
  */
 export type ReviewAccessResponse = Message<"holdfast.master.v1.ReviewAccessResponse"> & {
   /**
-   * Stopped links and, if a grantee was named, also all other links, whose URLs a manager can see. They have no `address`.
+   * The stopped links. If the request names a grantee, the list also includes all other links, because a manager could
+   * see their URLs. `address` is not set.
    *
    * @generated from field: repeated holdfast.model.v1.Link links = 1;
    */
@@ -596,7 +601,7 @@ export type ReviewAccessResponse = Message<"holdfast.master.v1.ReviewAccessRespo
   remainingShares: Share[];
 
   /**
-   * A list was cut off. Ask again after dealing with its items.
+   * Whether a list was truncated. If so, deal with the listed items and ask again.
    *
    * @generated from field: bool has_more = 4;
    */
@@ -630,7 +635,7 @@ export type ListAllLinksRequest = Message<"holdfast.master.v1.ListAllLinksReques
   cursor: Uint8Array;
 
   /**
-   * If set, only the link with this token.
+   * If set, only the link with this token is returned.
    *
    * @generated from field: bytes token_sha256 = 4;
    */
@@ -681,21 +686,22 @@ export const ListAllLinksResponseSchema: GenMessage<ListAllLinksResponse> = /*@_
  */
 export type FindShareRequest = Message<"holdfast.master.v1.FindShareRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * 31 bits that follow from the entry, and the grantee or the link's token. For clients that need a small id.
+   * A 31-bit number that is derived from the entry and from the grantee or the link's token. It is for clients that
+   * need a small id.
    *
    * @generated from field: uint32 share_number = 2;
    */
   shareNumber: number;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -719,7 +725,7 @@ export type FindShareResponse = Message<"holdfast.master.v1.FindShareResponse"> 
   entryId: bigint;
 
   /**
-   * One of the two is 0.
+   * Either this field or link_id is set, and the other is 0.
    *
    * @generated from field: uint64 grantee_id = 2;
    */

@@ -19,8 +19,9 @@ export const file_holdfast_master_v1_locks: GenFile = /*@__PURE__*/
   fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbG9ja3MucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSLcAQoJTG9ja0VudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKBHBhdGgYAiABKAlIAIgBARINCgV0b2tlbhgDIAEoCRIRCglpc19zaGFyZWQYBCABKAgSDwoHaXNfZGVlcBgFIAEoCBIRCglvd25lcl94bWwYBiABKAkSFwoPdGltZW91dF9zZWNvbmRzGAcgASgNEhsKE2FwcF9wYXNzd29yZF9zaGEyNTYYCCABKAwSFwoJY2xpZW50X2lkGPQDIAEoBEgBiAEBQgcKBV9wYXRoQgwKCl9jbGllbnRfaWQiVAoLUmVmcmVzaExvY2sSEAoIZW50cnlfaWQYASABKAQSEQoEcGF0aBgCIAEoCUgAiAEBEhcKD3RpbWVvdXRfc2Vjb25kcxgDIAEoDUIHCgVfcGF0aCJKCgtVbmxvY2tFbnRyeRIQCghlbnRyeV9pZBgBIAEoBBIRCgRwYXRoGAIgASgJSACIAQESDQoFdG9rZW4YAyABKAlCBwoFX3BhdGgiHgoKQnJlYWtMb2NrcxIQCghlbnRyeV9pZBgBIAEoBCJYChFMaXN0TG9ja2VkUmVxdWVzdBIRCglmb2xkZXJfaWQYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJaChJMaXN0TG9ja2VkUmVzcG9uc2USLwoHZW50cmllcxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Gb3VuZEVudHJ5EhMKC3RvdGFsX2NvdW50GAIgASgNYgZwcm90bzM", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal]);
 
 /**
- * Takes a lock. If only the last name of the path is missing, it makes an empty file. Errors: locked, notFound, denied,
- * quotaExceeded, invalidArgument, precondition (too many locks). Outcome: entry_id, lock; version_id if it made the file.
+ * Acquires a lock. If the last segment of the path does not exist, an empty file is created. Errors: locked, notFound,
+ * denied, quotaExceeded, invalidArgument, precondition (too many locks). Outcome: entry_id, lock, and version_id if a
+ * file was created.
  *
  * @generated from message holdfast.master.v1.LockEntry
  */
@@ -31,7 +32,7 @@ export type LockEntry = Message<"holdfast.master.v1.LockEntry"> & {
   entryId: bigint;
 
   /**
-   * Instead of `entry_id`; see `ResolvePathRequest.path`.
+   * An alternative to `entry_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string path = 2;
    */
@@ -64,21 +65,21 @@ export type LockEntry = Message<"holdfast.master.v1.LockEntry"> & {
   ownerXml: string;
 
   /**
-   * As the client asks; 0 = as long as possible.
+   * The timeout that the client requested; 0 = as long as possible.
    *
    * @generated from field: uint32 timeout_seconds = 7;
    */
   timeoutSeconds: number;
 
   /**
-   * The lock ends with this app password. Empty for a session.
+   * The lock is removed when this app password is revoked. Empty for a session.
    *
    * @generated from field: bytes app_password_sha256 = 8;
    */
   appPasswordSha256: Uint8Array;
 
   /**
-   * For the empty file; see `CommitFile.client_id`.
+   * Used if an empty file is created; see `CommitFile.client_id`.
    *
    * @generated from field: optional uint64 client_id = 500;
    */
@@ -93,8 +94,8 @@ export const LockEntrySchema: GenMessage<LockEntry> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_locks, 0);
 
 /**
- * Extends the lock that covers an entry and whose token the request presents. Errors: precondition (there is none), locked
- * (it has lapsed, and another is in its way), notFound, denied. Outcome: lock.
+ * Extends a lock on an entry. The request must include the lock's token. Errors: precondition (there is no such lock),
+ * locked (the lock has expired, and another lock now conflicts with it), notFound, denied. Outcome: lock.
  *
  * @generated from message holdfast.master.v1.RefreshLock
  */
@@ -125,7 +126,8 @@ export const RefreshLockSchema: GenMessage<RefreshLock> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_locks, 1);
 
 /**
- * Ends a lock that covers an entry. Errors: precondition (none has the token), denied (it is another account's), notFound.
+ * Releases a lock on an entry. Errors: precondition (no lock has this token), denied (the lock belongs to another
+ * account), notFound.
  *
  * @generated from message holdfast.master.v1.UnlockEntry
  */
@@ -156,8 +158,8 @@ export const UnlockEntrySchema: GenMessage<UnlockEntry> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_locks, 2);
 
 /**
- * Ends the locks that cover an entry, without their tokens: one's own, and those on what one owns or manages. Errors: denied
- * (one of them is neither), notFound. Outcome: entry_id.
+ * Removes the locks on an entry without their tokens. Callers may break their own locks, and any lock on an entry that
+ * they own or manage. Errors: denied (the caller may not break one of the locks), notFound. Outcome: entry_id.
  *
  * @generated from message holdfast.master.v1.BreakLocks
  */
@@ -187,7 +189,7 @@ export type ListLockedRequest = Message<"holdfast.master.v1.ListLockedRequest"> 
   folderId: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -208,7 +210,7 @@ export const ListLockedRequestSchema: GenMessage<ListLockedRequest> = /*@__PURE_
  */
 export type ListLockedResponse = Message<"holdfast.master.v1.ListLockedResponse"> & {
   /**
-   * The first 200.
+   * The first 200 locked entries.
    *
    * @generated from field: repeated holdfast.master.v1.FoundEntry entries = 1;
    */

@@ -73,7 +73,8 @@ export type SetMailServer = Message<"holdfast.master.v1.SetMailServer"> & {
   server?: MailServer | undefined;
 
   /**
-   * Set when a gateway re-encrypts the password. The command then does nothing if another password is stored by now.
+   * Set when a gateway re-encrypts the password. The command then does nothing if the stored password has changed in
+   * the meantime.
    *
    * @generated from field: optional bytes former_sealed_password = 2;
    */
@@ -92,7 +93,7 @@ export const SetMailServerSchema: GenMessage<SetMailServer> = /*@__PURE__*/
  */
 export type GetMailServerRequest = Message<"holdfast.master.v1.GetMailServerRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */

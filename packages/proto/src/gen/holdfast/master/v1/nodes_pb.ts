@@ -2,7 +2,7 @@
 // @generated from file holdfast/master/v1/nodes.proto (package holdfast.master.v1, syntax proto3)
 /* eslint-disable */
 
-// How chunkservers report to the leader and receive its orders.
+// The protocol with which chunkservers report to the leader and receive its commands.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -88,7 +88,7 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   zone: string;
 
   /**
-   * The highest term that it has seen. It refuses leaders with a lower one.
+   * The highest term that the node has seen. It refuses leaders with a lower term.
    *
    * @generated from field: uint64 term = 10;
    */
@@ -128,7 +128,7 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   diskState: string;
 
   /**
-   * Less than 15 % of its disks, or of its configured capacity, is free.
+   * Whether less than 15% of the node's disk space, or of its configured capacity, is free.
    *
    * @generated from field: bool is_low_on_space = 260;
    */
@@ -157,7 +157,7 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   trimmed: HeldChunk[];
 
   /**
-   * Replicas that were found damaged and moved aside.
+   * Replicas that were found to be damaged and have been moved to quarantine.
    *
    * @generated from field: repeated holdfast.master.v1.HeldChunk corrupt = 19;
    */
@@ -221,8 +221,8 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   activeFetchCount: number;
 
   /**
-   * Replicas that were reported as added on an earlier stream, whose leader may not have processed them. They exist, but
-   * were not verified again.
+   * Replicas that were reported as added on an earlier stream, to a leader that may not have processed them. The
+   * replicas exist, but have not been verified again.
    *
    * @generated from field: repeated holdfast.master.v1.HeldChunk still_held = 29;
    */
@@ -238,7 +238,7 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   bucketDigests: Uint8Array;
 
   /**
-   * The time of its machine's clock; 0 in earlier versions.
+   * The current time on the sender's machine; 0 in earlier versions.
    *
    * @generated from field: uint64 clock_ms = 31;
    */
@@ -361,7 +361,8 @@ export const LatencyReportSchema: GenMessage<LatencyReport> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 2);
 
 /**
- * Asked by a node that a drill has cut off, to learn whether the drill has ended. Does not count as a heartbeat.
+ * Sent by a node that a drill has disconnected, to find out whether the drill has ended. It does not count as a
+ * heartbeat.
  *
  * @generated from message holdfast.master.v1.PollDrillsRequest
  */
@@ -576,7 +577,7 @@ export const HeartbeatResponseSchema: GenMessage<HeartbeatResponse> = /*@__PURE_
   messageDesc(file_holdfast_master_v1_nodes, 8);
 
 /**
- * Tells a node to verify all its replicas now. One that is doing so already goes on.
+ * Tells a node to verify all its replicas now. If the node is already doing so, it continues.
  *
  * @generated from message holdfast.master.v1.ScrubNow
  */
@@ -612,7 +613,7 @@ export const RefusedNodesSchema: GenMessage<RefusedNodes> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 10);
 
 /**
- * All drills that should run on this node now. Others must end. Repeating the command has no effect.
+ * All drills that should be running on this node. The node ends any other drills. The command is idempotent.
  *
  * @generated from message holdfast.master.v1.RunDrills
  */
@@ -623,7 +624,7 @@ export type RunDrills = Message<"holdfast.master.v1.RunDrills"> & {
   drills: DrillOrder[];
 
   /**
-   * The receiver. Other nodes refuse the command.
+   * The node that the command is for. Any other node refuses it.
    *
    * @generated from field: uint32 node_id = 2;
    */
@@ -688,7 +689,7 @@ export const DrillOrderSchema: GenMessage<DrillOrder> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 12);
 
 /**
- * The node belongs to the cluster.
+ * Tells a node that it has been accepted into the cluster.
  *
  * @generated from message holdfast.master.v1.Welcome
  */
@@ -699,7 +700,7 @@ export type Welcome = Message<"holdfast.master.v1.Welcome"> & {
   nodeId: number;
 
   /**
-   * The node stores it in its data folder when it joins.
+   * The node stores this id in its data folder when it joins.
    *
    * @generated from field: string cluster_id = 2;
    */
@@ -713,7 +714,7 @@ export type Welcome = Message<"holdfast.master.v1.Welcome"> & {
   term: bigint;
 
   /**
-   * The node's name in the cluster: its own, or that of the node that it replaced.
+   * The node's name in the cluster. This is its own name, or the name of the node that it replaced.
    *
    * @generated from field: string name = 4;
    */
@@ -735,13 +736,13 @@ export const WelcomeSchema: GenMessage<Welcome> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 13);
 
 /**
- * Sent when masters came, went or moved.
+ * Sent when a master has been added or removed, or has changed its address.
  *
  * @generated from message holdfast.master.v1.MasterAddresses
  */
 export type MasterAddresses = Message<"holdfast.master.v1.MasterAddresses"> & {
   /**
-   * host:port of all of them.
+   * The host:port of every master.
    *
    * @generated from field: repeated string addresses = 1;
    */
@@ -756,7 +757,8 @@ export const MasterAddressesSchema: GenMessage<MasterAddresses> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 14);
 
 /**
- * How long nodes keep trimmed replicas by the preset in force. Sent after the welcome and when it changes.
+ * How long the node must keep trimmed replicas, according to the current preset. Sent after Welcome and whenever the
+ * value changes.
  *
  * @generated from message holdfast.master.v1.TrashRetention
  */
@@ -839,7 +841,7 @@ export type ReplicateChunk = Message<"holdfast.master.v1.ReplicateChunk"> & {
   lengthBytes: number;
 
   /**
-   * SHA-256 of the data. The node must not keep other data.
+   * The SHA-256 of the data. The node must discard data that does not match it.
    *
    * @generated from field: bytes sha256 = 4;
    */
@@ -860,14 +862,14 @@ export type ReplicateChunk = Message<"holdfast.master.v1.ReplicateChunk"> & {
   sources: ReplicaSource[];
 
   /**
-   * Limit for all fetches of this node together; 0 = none.
+   * The rate limit for all of this node's fetches together; 0 = no limit.
    *
    * @generated from field: uint64 bytes_per_second_max = 7;
    */
   bytesPerSecondMax: bigint;
 
   /**
-   * The receiver. Other nodes refuse the command.
+   * The node that the command is for. Any other node refuses it.
    *
    * @generated from field: uint32 node_id = 8;
    */
@@ -924,7 +926,7 @@ export type TrimChunk = Message<"holdfast.master.v1.TrimChunk"> & {
   generation: number;
 
   /**
-   * The receiver. Other nodes refuse the command.
+   * The node that the command is for. Any other node refuses it.
    *
    * @generated from field: uint32 node_id = 3;
    */
@@ -946,13 +948,13 @@ export const TrimChunkSchema: GenMessage<TrimChunk> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 20);
 
 /**
- * The node can't take part in this cluster.
+ * Tells a node that it is not allowed in this cluster.
  *
  * @generated from message holdfast.master.v1.Refused
  */
 export type Refused = Message<"holdfast.master.v1.Refused"> & {
   /**
-   * A message for people.
+   * A human-readable explanation.
    *
    * @generated from field: string reason = 1;
    */
@@ -980,8 +982,8 @@ export const RefusedSchema: GenMessage<Refused> = /*@__PURE__*/
  */
 export const FleetService: GenService<{
   /**
-   * The node sends a report at once and then every second. The leader sends commands. A follower sends one redirect and
-   * ends the stream.
+   * The node sends a report immediately and then once a second, and the leader sends commands. A follower sends one
+   * redirect and ends the stream.
    *
    * @generated from rpc holdfast.master.v1.FleetService.Heartbeat
    */
@@ -991,7 +993,7 @@ export const FleetService: GenService<{
     output: typeof HeartbeatResponseSchema;
   },
   /**
-   * For a node that a drill has cut off. Errors: notLeader, notFound.
+   * Returns the running drills to a node that a drill has disconnected from the leader. Errors: notLeader, notFound.
    *
    * @generated from rpc holdfast.master.v1.FleetService.PollDrills
    */

@@ -21,8 +21,8 @@ export const file_holdfast_master_v1_personal_lists: GenFile = /*@__PURE__*/
   fileDesc("Cidob2xkZmFzdC9tYXN0ZXIvdjEvcGVyc29uYWxfbGlzdHMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJACgdTZXRTdGFyEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQSEgoKaXNfc3RhcnJlZBgDIAEoCCJ0ChJMaXN0U3RhcnJlZFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbBIUCgtpc19pZHNfb25seRiwBCABKAgidQoTTGlzdFN0YXJyZWRSZXNwb25zZRIvCgdlbnRyaWVzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkZvdW5kRW50cnkSGQoRdHJhc2hlZF9lbnRyeV9pZHMYAiADKAQSEgoJZW50cnlfaWRzGLAEIAMoBCIyCg1SZWNvcmRPcGVuaW5nEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQiXQoRTGlzdFJlY2VudFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJDChJMaXN0UmVjZW50UmVzcG9uc2USLQoFZmlsZXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuUmVjZW50RmlsZSJpCgpSZWNlbnRGaWxlEicKBWVudHJ5GAEgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSEwoLZm9sZGVyX3BhdGgYAiABKAkSDQoFYXRfbXMYAyABKAQSDgoGcmVhc29uGAQgASgJYgZwcm90bzM", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
- * Stars an entry for the account that asks, or removes the star. Errors: notFound, invalidArgument (the top folder),
- * precondition (too many stars).
+ * Adds or removes the caller's star on an entry. Errors: notFound, invalidArgument (the root folder), precondition (too
+ * many stars).
  *
  * @generated from message holdfast.master.v1.SetStar
  */
@@ -59,21 +59,21 @@ export const SetStarSchema: GenMessage<SetStar> = /*@__PURE__*/
  */
 export type ListStarredRequest = Message<"holdfast.master.v1.ListStarredRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
   principal?: Principal | undefined;
 
   /**
-   * Answer with `entry_ids` instead of the entries.
+   * Return `entry_ids` instead of the entries.
    *
    * @generated from field: bool is_ids_only = 560;
    */
@@ -104,7 +104,7 @@ export type ListStarredResponse = Message<"holdfast.master.v1.ListStarredRespons
   trashedEntryIds: bigint[];
 
   /**
-   * Only for gateways: it also names what the caller can't see any more.
+   * For gateways only, because it includes entries that the caller can no longer see.
    *
    * @generated from field: repeated uint64 entry_ids = 560;
    */
@@ -119,8 +119,8 @@ export const ListStarredResponseSchema: GenMessage<ListStarredResponse> = /*@__P
   messageDesc(file_holdfast_master_v1_personal_lists, 2);
 
 /**
- * Puts a file into the recent files of the account that asks. Does nothing if it was just opened. Errors: notFound,
- * invalidArgument (a folder).
+ * Adds a file to the caller's recent files. Does nothing if the caller has just opened the same file. Errors: notFound,
+ * invalidArgument (the entry is a folder).
  *
  * @generated from message holdfast.master.v1.RecordOpening
  */
@@ -152,14 +152,14 @@ export const RecordOpeningSchema: GenMessage<RecordOpening> = /*@__PURE__*/
  */
 export type ListRecentRequest = Message<"holdfast.master.v1.ListRecentRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -193,7 +193,7 @@ export const ListRecentResponseSchema: GenMessage<ListRecentResponse> = /*@__PUR
   messageDesc(file_holdfast_master_v1_personal_lists, 5);
 
 /**
- * A file, with what an account did with it last.
+ * A file, and the account's most recent action on it.
  *
  * @generated from message holdfast.master.v1.RecentFile
  */
@@ -211,7 +211,7 @@ export type RecentFile = Message<"holdfast.master.v1.RecentFile"> & {
   folderPath: string;
 
   /**
-   * When, in ms since 1970.
+   * The time of the action, in ms since 1970.
    *
    * @generated from field: uint64 at_ms = 3;
    */

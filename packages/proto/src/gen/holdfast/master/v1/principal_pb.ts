@@ -2,7 +2,7 @@
 // @generated from file holdfast/master/v1/principal.proto (package holdfast.master.v1, syntax proto3)
 /* eslint-disable */
 
-// Who sends a command or a query.
+// Identifies the sender of a command or a query.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,16 +15,16 @@ export const file_holdfast_master_v1_principal: GenFile = /*@__PURE__*/
   fileDesc("CiJob2xkZmFzdC9tYXN0ZXIvdjEvcHJpbmNpcGFsLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEifwoJUHJpbmNpcGFsEjcKB2FjY291bnQYASABKAsyJC5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjb3VudFByaW5jaXBhbEgAEjEKBGxpbmsYAiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlua1ByaW5jaXBhbEgAQgYKBGtpbmQisgEKEEFjY291bnRQcmluY2lwYWwSDwoHdXNlcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSHAoPYXBwX3Bhc3N3b3JkX2lkGAMgASgESACIAQESFAoLbG9ja190b2tlbnMYiAQgAygJEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAYgBAUISChBfYXBwX3Bhc3N3b3JkX2lkQhMKEV9tYXlfbG9ja19vYmplY3RzIp4BCg1MaW5rUHJpbmNpcGFsEhAKCGVudHJ5X2lkGAEgASgEEhYKDmlzX3VwbG9hZF9vbmx5GAIgASgIEg8KB2xpbmtfaWQYAyABKAQSEgoKdmlzaXRvcl9pZBgEIAEoBBIZChFwYXNzd29yZF9yZXZpc2lvbhgFIAEoDRITCgtzZW5kZXJfbmFtZRgGIAEoCRIOCgZjbGllbnQYbiABKAliBnByb3RvMw");
 
 /**
- * Who asks. The gateway has authenticated them; the masters judge what they may do.
+ * The sender of a request. The gateway has authenticated the sender, and the masters decide what the sender may do.
  *
- * Masters take nothing else as the sender: they ignore `user_id`, `within_folder_id` and `app_password_id` in requests
- * about files. A request about files that has a `user_id` field but no principal is denied.
+ * The masters identify the sender only by this message. They ignore `user_id`, `within_folder_id` and `app_password_id`
+ * in requests about files. Such a request is denied if it has a `user_id` field but no principal.
  *
  * @generated from message holdfast.master.v1.Principal
  */
 export type Principal = Message<"holdfast.master.v1.Principal"> & {
   /**
-   * Neither: the cluster itself, which may do everything.
+   * If neither field is set, the sender is the cluster itself, which may do anything.
    *
    * @generated from oneof holdfast.master.v1.Principal.kind
    */
@@ -51,7 +51,7 @@ export const PrincipalSchema: GenMessage<Principal> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_principal, 0);
 
 /**
- * A person, or a program with one of their app passwords.
+ * A user, or a client that uses one of the user's app passwords.
  *
  * @generated from message holdfast.master.v1.AccountPrincipal
  */
@@ -62,22 +62,23 @@ export type AccountPrincipal = Message<"holdfast.master.v1.AccountPrincipal"> & 
   userId: bigint;
 
   /**
-   * The only folder that an app password reaches; 0 = all of the account's files.
+   * The folder to which an app password is limited; 0 = all of the account's files.
    *
    * @generated from field: uint64 folder_id = 2;
    */
   folderId: bigint;
 
   /**
-   * Set for a restricted app password, one that may not delete permanently: a number from 1 to 2^48 that identifies it.
-   * What it stores pushes out only versions that it stored itself, and never the last of an hour.
+   * Set for a restricted app password, which may not delete permanently: a number from 1 to 2^48 that identifies it.
+   * When such a password stores a file, only older versions that it stored itself can be deleted automatically, and the
+   * last version of each hour is always kept.
    *
    * @generated from field: optional uint64 app_password_id = 3;
    */
   appPasswordId?: bigint | undefined;
 
   /**
-   * The lock tokens that the request presents. Those of other accounts' locks have no effect.
+   * The lock tokens that the request includes. Tokens for other accounts' locks have no effect.
    *
    * @generated from field: repeated string lock_tokens = 520;
    */
@@ -99,7 +100,7 @@ export const AccountPrincipalSchema: GenMessage<AccountPrincipal> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_principal, 1);
 
 /**
- * Somebody without an account who has a link to an entry (ADR 47).
+ * A visitor who uses a public link to an entry (ADR 47).
  *
  * @generated from message holdfast.master.v1.LinkPrincipal
  */
@@ -110,7 +111,7 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
   entryId: bigint;
 
   /**
-   * They may only add to the folder; otherwise they may only read.
+   * If true, the visitor may only add files to the folder. Otherwise the visitor may only read.
    *
    * @generated from field: bool is_upload_only = 2;
    */
@@ -124,28 +125,28 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
   linkId: bigint;
 
   /**
-   * From 1 to 2^48; tells the visitors of a link apart.
+   * A number from 1 to 2^48 that distinguishes the visitors of a link.
    *
    * @generated from field: uint64 visitor_id = 4;
    */
   visitorId: bigint;
 
   /**
-   * See ResolveLinkResponse. With an earlier one the visit is over.
+   * See ResolveLinkResponse. If the revision is out of date, the visit has ended.
    *
    * @generated from field: uint32 password_revision = 5;
    */
   passwordRevision: number;
 
   /**
-   * What the visitor calls themselves; can be empty.
+   * The name that the visitor entered; can be empty.
    *
    * @generated from field: string sender_name = 6;
    */
   senderName: string;
 
   /**
-   * Whose share of the leader's time the request uses (`ClientId`). It is not stored. Empty from gateways of 0.1.0.
+   * The `ClientId` that is charged for the leader's time. It is not stored. Gateways of version 0.1.0 leave it empty.
    *
    * @generated from field: string client = 110;
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/master/v1/queries.proto (package holdfast.master.v1, syntax proto3)
 /* eslint-disable */
 
-// The service that answers reads. Its messages are in the files of their areas.
+// The service that answers queries. Its request and response messages are defined in the file for each feature.
 
 import type { GenFile, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -52,15 +52,15 @@ export const file_holdfast_master_v1_queries: GenFile = /*@__PURE__*/
   fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvcXVlcmllcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxMtk2CgxRdWVyeVNlcnZpY2USVQoIR2V0RW50cnkSIy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0RW50cnlSZXF1ZXN0GiQuaG9sZGZhc3QubWFzdGVyLnYxLkdldEVudHJ5UmVzcG9uc2USXgoLUmVzb2x2ZVBhdGgSJi5ob2xkZmFzdC5tYXN0ZXIudjEuUmVzb2x2ZVBhdGhSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLlJlc29sdmVQYXRoUmVzcG9uc2USWwoKTGlzdEZvbGRlchIlLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0Rm9sZGVyUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0Rm9sZGVyUmVzcG9uc2USXgoLTGlzdEJ1Y2tldHMSJi5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdEJ1Y2tldHNSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RCdWNrZXRzUmVzcG9uc2USWAoJR2V0QnVja2V0EiQuaG9sZGZhc3QubWFzdGVyLnYxLkdldEJ1Y2tldFJlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0QnVja2V0UmVzcG9uc2USWAoJR2V0T2JqZWN0EiQuaG9sZGZhc3QubWFzdGVyLnYxLkdldE9iamVjdFJlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0T2JqZWN0UmVzcG9uc2USXgoLTGlzdE9iamVjdHMSJi5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdE9iamVjdHNSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RPYmplY3RzUmVzcG9uc2UScwoSTGlzdE9iamVjdFZlcnNpb25zEi0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RPYmplY3RWZXJzaW9uc1JlcXVlc3QaLi5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdE9iamVjdFZlcnNpb25zUmVzcG9uc2USWAoJTGlzdFRyYXNoEiQuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RUcmFzaFJlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFRyYXNoUmVzcG9uc2USUgoHR2V0VHJlZRIiLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRUcmVlUmVxdWVzdBojLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRUcmVlUmVzcG9uc2USWwoKR2V0QXJjaGl2ZRIlLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRBcmNoaXZlUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRBcmNoaXZlUmVzcG9uc2USVQoIR2V0VXNhZ2USIy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0VXNhZ2VSZXF1ZXN0GiQuaG9sZGZhc3QubWFzdGVyLnYxLkdldFVzYWdlUmVzcG9uc2USXgoLTGlzdExhcmdlc3QSJi5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdExhcmdlc3RSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RMYXJnZXN0UmVzcG9uc2USYQoMTGlzdE1ldGFkYXRhEicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RNZXRhZGF0YVJlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdE1ldGFkYXRhUmVzcG9uc2UScAoRR2V0VXNhZ2VCcmVha2Rvd24SLC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0VXNhZ2VCcmVha2Rvd25SZXF1ZXN0Gi0uaG9sZGZhc3QubWFzdGVyLnYxLkdldFVzYWdlQnJlYWtkb3duUmVzcG9uc2USagoPR2V0RmlsZVJlcGxpY2FzEiouaG9sZGZhc3QubWFzdGVyLnYxLkdldEZpbGVSZXBsaWNhc1JlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0RmlsZVJlcGxpY2FzUmVzcG9uc2USXgoLTGlzdFN0YXJyZWQSJi5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFN0YXJyZWRSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RTdGFycmVkUmVzcG9uc2USWwoKTGlzdFJlY2VudBIlLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0UmVjZW50UmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0UmVjZW50UmVzcG9uc2USYQoMTGlzdFZlcnNpb25zEicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RWZXJzaW9uc1JlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFZlcnNpb25zUmVzcG9uc2USUgoHR2V0Q29weRIiLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDb3B5UmVxdWVzdBojLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDb3B5UmVzcG9uc2USTwoGU2VhcmNoEiEuaG9sZGZhc3QubWFzdGVyLnYxLlNlYXJjaFJlcXVlc3QaIi5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhcmNoUmVzcG9uc2USWAoJSnVkZ2VIaXRzEiQuaG9sZGZhc3QubWFzdGVyLnYxLkp1ZGdlSGl0c1JlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuSnVkZ2VIaXRzUmVzcG9uc2USbQoQTGlzdEZpbGVWZXJzaW9ucxIrLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0RmlsZVZlcnNpb25zUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0RmlsZVZlcnNpb25zUmVzcG9uc2USZAoNR2V0RmlsZUxheW91dBIoLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRGaWxlTGF5b3V0UmVxdWVzdBopLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRGaWxlTGF5b3V0UmVzcG9uc2USagoPTGlzdFNwYXJzZVBhY2tzEiouaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RTcGFyc2VQYWNrc1JlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFNwYXJzZVBhY2tzUmVzcG9uc2USagoPRmluZERhbWFnZWRQYWNrEiouaG9sZGZhc3QubWFzdGVyLnYxLkZpbmREYW1hZ2VkUGFja1JlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuRmluZERhbWFnZWRQYWNrUmVzcG9uc2USWAoJR2V0VXBsb2FkEiQuaG9sZGZhc3QubWFzdGVyLnYxLkdldFVwbG9hZFJlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0VXBsb2FkUmVzcG9uc2UScwoSR2V0TXVsdGlwYXJ0VXBsb2FkEi0uaG9sZGZhc3QubWFzdGVyLnYxLkdldE11bHRpcGFydFVwbG9hZFJlcXVlc3QaLi5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0TXVsdGlwYXJ0VXBsb2FkUmVzcG9uc2USeQoUTGlzdE11bHRpcGFydFVwbG9hZHMSLy5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdE11bHRpcGFydFVwbG9hZHNSZXF1ZXN0GjAuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RNdWx0aXBhcnRVcGxvYWRzUmVzcG9uc2USXgoLTGlzdFVwbG9hZHMSJi5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFVwbG9hZHNSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RVcGxvYWRzUmVzcG9uc2USUgoHR2V0VXNlchIiLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRVc2VyUmVxdWVzdBojLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRVc2VyUmVzcG9uc2USWAoJTGlzdFVzZXJzEiQuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RVc2Vyc1JlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFVzZXJzUmVzcG9uc2USWwoKTGlzdEdyb3VwcxIlLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0R3JvdXBzUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0R3JvdXBzUmVzcG9uc2USbQoQTGlzdEdyb3VwTWVtYmVycxIrLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0R3JvdXBNZW1iZXJzUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0R3JvdXBNZW1iZXJzUmVzcG9uc2USagoPTGlzdFRlYW1Gb2xkZXJzEiouaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RUZWFtRm9sZGVyc1JlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFRlYW1Gb2xkZXJzUmVzcG9uc2UScwoSTGlzdFRyYW5zZmVyT2ZmZXJzEi0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RUcmFuc2Zlck9mZmVyc1JlcXVlc3QaLi5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFRyYW5zZmVyT2ZmZXJzUmVzcG9uc2USbQoQR2V0QWNjb3VudFNoYXJlcxIrLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRBY2NvdW50U2hhcmVzUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRBY2NvdW50U2hhcmVzUmVzcG9uc2USWwoKR2V0U2Vzc2lvbhIlLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRTZXNzaW9uUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRTZXNzaW9uUmVzcG9uc2USYQoMTGlzdFNlc3Npb25zEicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RTZXNzaW9uc1JlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFNlc3Npb25zUmVzcG9uc2USYQoMTGlzdFBhc3NrZXlzEicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RQYXNza2V5c1JlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFBhc3NrZXlzUmVzcG9uc2USZwoOR2V0U2VhbGluZ0tleXMSKS5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0U2VhbGluZ0tleXNSZXF1ZXN0GiouaG9sZGZhc3QubWFzdGVyLnYxLkdldFNlYWxpbmdLZXlzUmVzcG9uc2USZwoOR2V0QXBwUGFzc3dvcmQSKS5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0QXBwUGFzc3dvcmRSZXF1ZXN0GiouaG9sZGZhc3QubWFzdGVyLnYxLkdldEFwcFBhc3N3b3JkUmVzcG9uc2USbQoQTGlzdEFwcFBhc3N3b3JkcxIrLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0QXBwUGFzc3dvcmRzUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0QXBwUGFzc3dvcmRzUmVzcG9uc2USZAoNTGlzdFN1c3BlbmRlZBIoLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0U3VzcGVuZGVkUmVxdWVzdBopLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0U3VzcGVuZGVkUmVzcG9uc2USZAoNTGlzdEFsbFMzS2V5cxIoLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0QWxsUzNLZXlzUmVxdWVzdBopLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0QWxsUzNLZXlzUmVzcG9uc2UScwoSTGlzdEFjY291bnRIaXN0b3J5Ei0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RBY2NvdW50SGlzdG9yeVJlcXVlc3QaLi5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdEFjY291bnRIaXN0b3J5UmVzcG9uc2USWAoJR2V0U2lnbkluEiQuaG9sZGZhc3QubWFzdGVyLnYxLkdldFNpZ25JblJlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0U2lnbkluUmVzcG9uc2USbQoQR2V0QXV0aGVudGljYXRvchIrLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRBdXRoZW50aWNhdG9yUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRBdXRoZW50aWNhdG9yUmVzcG9uc2USbQoQTGlzdEtlcHRNZXNzYWdlcxIrLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0S2VwdE1lc3NhZ2VzUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0S2VwdE1lc3NhZ2VzUmVzcG9uc2USZAoNR2V0TWFpbFNlcnZlchIoLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRNYWlsU2VydmVyUmVxdWVzdBopLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRNYWlsU2VydmVyUmVzcG9uc2USbQoQR2V0Q2x1c3RlclN0YXR1cxIrLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVzcG9uc2USWwoKTGlzdEV2ZW50cxIlLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0RXZlbnRzUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0RXZlbnRzUmVzcG9uc2USagoPR2V0TWFzdGVyU3RhdHVzEiouaG9sZGZhc3QubWFzdGVyLnYxLkdldE1hc3RlclN0YXR1c1JlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0TWFzdGVyU3RhdHVzUmVzcG9uc2USZwoOR2V0U3RhdGVIYXNoZXMSKS5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0U3RhdGVIYXNoZXNSZXF1ZXN0GiouaG9sZGZhc3QubWFzdGVyLnYxLkdldFN0YXRlSGFzaGVzUmVzcG9uc2USXgoLUmVzb2x2ZUxpbmsSJi5ob2xkZmFzdC5tYXN0ZXIudjEuUmVzb2x2ZUxpbmtSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLlJlc29sdmVMaW5rUmVzcG9uc2USUgoHR2V0TGluaxIiLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRMaW5rUmVxdWVzdBojLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRMaW5rUmVzcG9uc2USWAoJTGlzdExpbmtzEiQuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RMaW5rc1JlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdExpbmtzUmVzcG9uc2USYQoMTGlzdEFsbExpbmtzEicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RBbGxMaW5rc1JlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdEFsbExpbmtzUmVzcG9uc2USYQoMUmV2aWV3QWNjZXNzEicuaG9sZGZhc3QubWFzdGVyLnYxLlJldmlld0FjY2Vzc1JlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuUmV2aWV3QWNjZXNzUmVzcG9uc2USWwoKTGlzdFNoYXJlcxIlLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0U2hhcmVzUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0U2hhcmVzUmVzcG9uc2USbQoQTGlzdFNoYXJlZFdpdGhNZRIrLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0U2hhcmVkV2l0aE1lUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0U2hhcmVkV2l0aE1lUmVzcG9uc2USZwoOTGlzdFNoYXJlZEJ5TWUSKS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdFNoYXJlZEJ5TWVSZXF1ZXN0GiouaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RTaGFyZWRCeU1lUmVzcG9uc2USYQoMRmluZEdyYW50ZWVzEicuaG9sZGZhc3QubWFzdGVyLnYxLkZpbmRHcmFudGVlc1JlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuRmluZEdyYW50ZWVzUmVzcG9uc2USWAoJRmluZFNoYXJlEiQuaG9sZGZhc3QubWFzdGVyLnYxLkZpbmRTaGFyZVJlcXVlc3QaJS5ob2xkZmFzdC5tYXN0ZXIudjEuRmluZFNoYXJlUmVzcG9uc2USXgoLUHJldmlld01vdmUSJi5ob2xkZmFzdC5tYXN0ZXIudjEuUHJldmlld01vdmVSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLlByZXZpZXdNb3ZlUmVzcG9uc2USYQoMTGlzdEFjdGl2aXR5EicuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RBY3Rpdml0eVJlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdEFjdGl2aXR5UmVzcG9uc2UScAoRTGlzdE5vdGlmaWNhdGlvbnMSLC5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdE5vdGlmaWNhdGlvbnNSZXF1ZXN0Gi0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3ROb3RpZmljYXRpb25zUmVzcG9uc2USZAoNTGlzdER1ZUVtYWlscxIoLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0RHVlRW1haWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0RHVlRW1haWxzUmVzcG9uc2USZwoOTGlzdEhlbGRTaGFyZXMSKS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdEhlbGRTaGFyZXNSZXF1ZXN0GiouaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RIZWxkU2hhcmVzUmVzcG9uc2USWwoKTGlzdExvY2tlZBIlLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0TG9ja2VkUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0TG9ja2VkUmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_activity, file_holdfast_master_v1_app_passwords, file_holdfast_master_v1_archives, file_holdfast_master_v1_content, file_holdfast_master_v1_entries, file_holdfast_master_v1_links, file_holdfast_master_v1_locks, file_holdfast_master_v1_mail, file_holdfast_master_v1_personal_lists, file_holdfast_master_v1_s3, file_holdfast_master_v1_search, file_holdfast_master_v1_shares, file_holdfast_master_v1_sign_in, file_holdfast_master_v1_status, file_holdfast_master_v1_teams, file_holdfast_master_v1_uploads, file_holdfast_master_v1_usage, file_holdfast_master_v1_users, file_holdfast_master_v1_versions]);
 
 /**
- * Answers reads, which are linearizable by default. With at_least_index, a follower may answer as soon as it has
- * applied that index. With within_folder_id, only this folder and what is in it can be seen, as if it were the user's
- * root folder; everything else is notFound.
+ * Answers queries. Reads are linearizable by default. If a request has at_least_index, a follower may respond as soon
+ * as it has applied that log index. If a request has within_folder_id, that folder is treated as the user's root
+ * folder, and everything outside it is notFound.
  *
  * @generated from service holdfast.master.v1.QueryService
  */
 export const QueryService: GenService<{
   /**
-   * Errors: notFound.
+   * Returns an entry by its id. Errors: notFound.
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetEntry
    */
@@ -110,7 +110,7 @@ export const QueryService: GenService<{
     output: typeof GetBucketResponseSchema;
   },
   /**
-   * Returns an object's metadata, and where its bytes are. Errors: notFound.
+   * Returns an object's metadata and the location of its data. Errors: notFound.
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetObject
    */
@@ -130,7 +130,8 @@ export const QueryService: GenService<{
     output: typeof ListObjectsResponseSchema;
   },
   /**
-   * As ListObjects, with all versions and delete markers of each key, newest first. Errors: notFound, invalidArgument.
+   * Like ListObjects, but returns all versions and delete markers of each key, newest first. Errors: notFound,
+   * invalidArgument.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListObjectVersions
    */
@@ -200,7 +201,7 @@ export const QueryService: GenService<{
     output: typeof ListMetadataResponseSchema;
   },
   /**
-   * Returns what kinds of files and which older versions use an account's space. Errors: denied.
+   * Returns how much of an account's storage is used by each file type and by older versions. Errors: denied.
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetUsageBreakdown
    */
@@ -230,7 +231,7 @@ export const QueryService: GenService<{
     output: typeof ListStarredResponseSchema;
   },
   /**
-   * Returns the files that an account has uploaded, changed or opened last.
+   * Returns the files that an account most recently uploaded, changed or opened.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListRecent
    */
@@ -250,7 +251,8 @@ export const QueryService: GenService<{
     output: typeof ListVersionsResponseSchema;
   },
   /**
-   * Tells how far the copy of a folder is, by the id of the new folder. Errors: notFound, precondition (it ended incomplete).
+   * Returns the progress of copying a folder, given the id of the new folder. Errors: notFound, precondition (copying
+   * stopped before it was complete).
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetCopy
    */
@@ -260,7 +262,7 @@ export const QueryService: GenService<{
     output: typeof GetCopyResponseSchema;
   },
   /**
-   * Finds files and folders by name, without those in the trash. Errors: invalidArgument.
+   * Finds files and folders by name. The trash is not searched. Errors: invalidArgument.
    *
    * @generated from rpc holdfast.master.v1.QueryService.Search
    */
@@ -270,7 +272,7 @@ export const QueryService: GenService<{
     output: typeof SearchResponseSchema;
   },
   /**
-   * Says which of the files that a gateway's search index proposes the caller may be shown. Errors: invalidArgument.
+   * Filters the hits from a gateway's search index down to the files that the caller may see. Errors: invalidArgument.
    *
    * @generated from rpc holdfast.master.v1.QueryService.JudgeHits
    */
@@ -280,7 +282,8 @@ export const QueryService: GenService<{
     output: typeof JudgeHitsResponseSchema;
   },
   /**
-   * For the search index of gateways: the files of all owners, with those in the trash. Errors: invalidArgument.
+   * Lists the files of all owners, including files in the trash, for the gateways' search indexes. Errors:
+   * invalidArgument.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListFileVersions
    */
@@ -300,8 +303,8 @@ export const QueryService: GenService<{
     output: typeof GetFileLayoutResponseSchema;
   },
   /**
-   * What is still held in packs that are mostly dead, as much as fits into one new pack. While a node is low on
-   * space, in one of its packs with any dead bytes.
+   * Returns extents to compact: the data still in use in packs that consist mostly of deleted files, up to the size of
+   * one new pack. While a node is low on space, returns the extents of one of its packs that contains any deleted data.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListSparsePacks
    */
@@ -311,7 +314,7 @@ export const QueryService: GenService<{
     output: typeof ListSparsePacksResponseSchema;
   },
   /**
-   * The next pack whose replicas are all damaged, so that its intact files can be salvaged.
+   * Returns the next pack whose replicas are all damaged, so that its intact files can be salvaged.
    *
    * @generated from rpc holdfast.master.v1.QueryService.FindDamagedPack
    */
@@ -321,7 +324,7 @@ export const QueryService: GenService<{
     output: typeof FindDamagedPackResponseSchema;
   },
   /**
-   * Errors: notFound.
+   * Returns an unfinished upload. Errors: notFound.
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetUpload
    */
@@ -381,7 +384,7 @@ export const QueryService: GenService<{
     output: typeof ListUsersResponseSchema;
   },
   /**
-   * These five: see holdfast.sharing.v1.TeamService and TeamAdminService.
+   * For this method and the next four, see holdfast.sharing.v1.TeamService and TeamAdminService.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListGroups
    */
@@ -441,7 +444,7 @@ export const QueryService: GenService<{
     output: typeof ListSessionsResponseSchema;
   },
   /**
-   * Returns an account's passkeys, or the one with the given credential id.
+   * Returns an account's passkeys, or only the passkey with the given credential id.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListPasskeys
    */
@@ -451,8 +454,8 @@ export const QueryService: GenService<{
     output: typeof ListPasskeysResponseSchema;
   },
   /**
-   * Returns the keys with which gateways encrypt what must be readable later. Errors: precondition (the cluster has
-   * neither an authority nor a join secret, from which they are derived).
+   * Returns the keys with which gateways encrypt secrets that they need to decrypt later. Errors: precondition (the
+   * cluster has neither a certificate authority nor a join secret from which to derive the keys).
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetSealingKeys
    */
@@ -480,7 +483,7 @@ export const QueryService: GenService<{
     output: typeof ListAppPasswordsResponseSchema;
   },
   /**
-   * Lists what a restore has suspended and the caller can confirm.
+   * Lists the credentials and shares that were suspended after a restore and that the caller can confirm.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListSuspended
    */
@@ -490,7 +493,7 @@ export const QueryService: GenService<{
     output: typeof ListSuspendedResponseSchema;
   },
   /**
-   * Returns the S3 keys of all accounts, so that a gateway can encrypt their secrets anew.
+   * Returns the S3 keys of all accounts, so that a gateway can re-encrypt their secrets.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListAllS3Keys
    */
@@ -500,7 +503,7 @@ export const QueryService: GenService<{
     output: typeof ListAllS3KeysResponseSchema;
   },
   /**
-   * Returns what happened to an account lately, newest first.
+   * Returns an account's recent security events, newest first.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListAccountHistory
    */
@@ -510,7 +513,7 @@ export const QueryService: GenService<{
     output: typeof ListAccountHistoryResponseSchema;
   },
   /**
-   * Finds a half-finished sign-in by the hash of its ticket. Errors: notFound.
+   * Finds a pending sign-in by the hash of its ticket. Errors: notFound.
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetSignIn
    */
@@ -530,7 +533,7 @@ export const QueryService: GenService<{
     output: typeof GetAuthenticatorResponseSchema;
   },
   /**
-   * Returns the messages that could not leave the cluster.
+   * Returns the messages that could not be sent.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListKeptMessages
    */
@@ -570,7 +573,7 @@ export const QueryService: GenService<{
     output: typeof ListEventsResponseSchema;
   },
   /**
-   * Returns the state of the master that is asked.
+   * Returns the state of the master that receives the call.
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetMasterStatus
    */
@@ -590,7 +593,7 @@ export const QueryService: GenService<{
     output: typeof GetStateHashesResponseSchema;
   },
   /**
-   * Finds the link of a visitor's request by the hash of its token. Errors: notFound (also if it does not work for them).
+   * Finds a link by the hash of its token. Errors: notFound (also if the link does not work for this visitor).
    *
    * @generated from rpc holdfast.master.v1.QueryService.ResolveLink
    */
@@ -600,7 +603,7 @@ export const QueryService: GenService<{
     output: typeof ResolveLinkResponseSchema;
   },
   /**
-   * These three: see holdfast.sharing.v1.LinkService and LinkAdminService.
+   * For this method and the next two, see holdfast.sharing.v1.LinkService and LinkAdminService.
    *
    * @generated from rpc holdfast.master.v1.QueryService.GetLink
    */
@@ -636,7 +639,7 @@ export const QueryService: GenService<{
     output: typeof ReviewAccessResponseSchema;
   },
   /**
-   * These five: see holdfast.sharing.v1.ShareService.
+   * For this method and the following methods about shares, see holdfast.sharing.v1.ShareService.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListShares
    */
@@ -670,7 +673,7 @@ export const QueryService: GenService<{
     output: typeof FindGranteesResponseSchema;
   },
   /**
-   * The share or the link that has a number, among those that the caller may change. Errors: NOT_FOUND.
+   * Finds a share or a link by its number, among the shares and links that the caller may change. Errors: notFound.
    *
    * @generated from rpc holdfast.master.v1.QueryService.FindShare
    */
@@ -708,7 +711,7 @@ export const QueryService: GenService<{
     output: typeof ListNotificationsResponseSchema;
   },
   /**
-   * For gateways: the next e-mails with notifications. One may be sent only after ClaimEmails.
+   * Returns the notification e-mails that are due. A gateway must claim an e-mail with ClaimEmails before sending it.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListDueEmails
    */
@@ -718,7 +721,7 @@ export const QueryService: GenService<{
     output: typeof ListDueEmailsResponseSchema;
   },
   /**
-   * What a gateway needs to filter the change feed for an account.
+   * Returns the shares and groups that a gateway needs in order to filter the change feed for an account.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListHeldShares
    */
@@ -728,7 +731,7 @@ export const QueryService: GenService<{
     output: typeof ListHeldSharesResponseSchema;
   },
   /**
-   * The locked entries below a folder. Errors: notFound.
+   * Returns the locked entries below a folder. Errors: notFound.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListLocked
    */

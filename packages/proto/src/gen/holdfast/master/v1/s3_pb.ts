@@ -57,8 +57,8 @@ export const EnableObjectLockSchema: GenMessage<EnableObjectLock> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_s3, 0);
 
 /**
- * As StoreUploadPiece, for a part of a multipart upload. Its bytes are in one of `chunks`, `inline_content` and `shared`.
- * Errors: also precondition, if the chunks of `shared` can't be shared.
+ * Like StoreUploadPiece, but for a part of a multipart upload. The data is in exactly one of `chunks`, `inline_content`
+ * and `shared`. Additional error: precondition (the chunks in `shared` cannot be shared).
  *
  * @generated from message holdfast.master.v1.StoreMultipartSegment
  */
@@ -103,7 +103,8 @@ export type StoreMultipartSegment = Message<"holdfast.master.v1.StoreMultipartSe
   chunks: WrittenChunk[];
 
   /**
-   * All of a very small part 1, which can only be the whole object, and its SHA-256.
+   * The entire content of part 1 if it is very small, in which case it must be the only part. The next field is its
+   * SHA-256.
    *
    * @generated from field: bytes inline_content = 8;
    */
@@ -120,7 +121,7 @@ export type StoreMultipartSegment = Message<"holdfast.master.v1.StoreMultipartSe
   shared?: SharedChunks | undefined;
 
   /**
-   * Set for the last segment: those of the whole part.
+   * This field and the checksum describe the whole part. They are set only for the last segment.
    *
    * @generated from field: optional string etag = 11;
    */
@@ -140,7 +141,8 @@ export const StoreMultipartSegmentSchema: GenMessage<StoreMultipartSegment> = /*
   messageDesc(file_holdfast_master_v1_s3, 1);
 
 /**
- * Joins parts to an object, and deletes the others. Errors: those of ObjectWrite, notFound, precondition.
+ * Joins the listed parts into an object, and deletes all other parts. Errors: notFound, precondition, and the errors of
+ * ObjectWrite.
  *
  * @generated from message holdfast.master.v1.CompleteMultipartUpload
  */
@@ -163,14 +165,14 @@ export type CompleteMultipartUpload = Message<"holdfast.master.v1.CompleteMultip
   object?: ObjectWrite | undefined;
 
   /**
-   * Their numbers and write ids.
+   * The number and write id of each part.
    *
    * @generated from field: repeated holdfast.master.v1.StoredPiece parts = 4;
    */
   parts: StoredPiece[];
 
   /**
-   * As in the metadata of `object`. It is kept with the outcome, for a repeat.
+   * The same checksum as in the metadata of `object`. It is stored with the outcome, so that a retry can return it.
    *
    * @generated from field: holdfast.model.v1.ObjectChecksum checksum = 5;
    */
@@ -194,7 +196,7 @@ export type GetMultipartUploadRequest = Message<"holdfast.master.v1.GetMultipart
   upload?: MultipartUploadName | undefined;
 
   /**
-   * Only parts with higher numbers, and only so many.
+   * Return only parts with a higher number. The next field limits how many are returned.
    *
    * @generated from field: uint32 after_number = 2;
    */
@@ -206,7 +208,7 @@ export type GetMultipartUploadRequest = Message<"holdfast.master.v1.GetMultipart
   limit: number;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -232,7 +234,7 @@ export type GetMultipartUploadResponse = Message<"holdfast.master.v1.GetMultipar
   object?: ObjectWrite | undefined;
 
   /**
-   * By ascending number.
+   * In ascending order of their numbers.
    *
    * @generated from field: repeated holdfast.model.v1.UploadedPart parts = 2;
    */
@@ -251,7 +253,7 @@ export const GetMultipartUploadResponseSchema: GenMessage<GetMultipartUploadResp
  */
 export type ListMultipartUploadsRequest = Message<"holdfast.master.v1.ListMultipartUploadsRequest"> & {
   /**
-   * These five are as in ListObjectsRequest.
+   * For this field and the next four, see ListObjectsRequest.
    *
    * @generated from field: string bucket = 1;
    */
@@ -278,14 +280,14 @@ export type ListMultipartUploadsRequest = Message<"holdfast.master.v1.ListMultip
   limit: number;
 
   /**
-   * If set, also the uploads of the key `after` with higher ids.
+   * If set, also return the uploads for the key `after` that have a higher id than this.
    *
    * @generated from field: string after_upload_id = 6;
    */
   afterUploadId: string;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -314,7 +316,7 @@ export type ListMultipartUploadsResponse = Message<"holdfast.master.v1.ListMulti
   commonPrefixes: string[];
 
   /**
-   * Set if there is more: the last key or common prefix of this page.
+   * Set if there are more pages: the last key or common prefix on this page.
    *
    * @generated from field: optional string next_after = 3;
    */
@@ -333,7 +335,7 @@ export const ListMultipartUploadsResponseSchema: GenMessage<ListMultipartUploads
  */
 export type ListBucketsRequest = Message<"holdfast.master.v1.ListBucketsRequest"> & {
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -374,7 +376,7 @@ export type GetBucketRequest = Message<"holdfast.master.v1.GetBucketRequest"> & 
   bucket: string;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -403,7 +405,7 @@ export type GetBucketResponse = Message<"holdfast.master.v1.GetBucketResponse"> 
   settings?: BucketSettings | undefined;
 
   /**
-   * Absent if it was never set, for this folder or one above it.
+   * Absent if versioning has never been configured for this folder or any folder above it.
    *
    * @generated from field: holdfast.model.v1.Versioning versioning = 660;
    */
@@ -432,21 +434,21 @@ export type GetObjectRequest = Message<"holdfast.master.v1.GetObjectRequest"> & 
   key: string;
 
   /**
-   * Whether the bytes will be read.
+   * Whether to return `layout`, which the caller needs in order to read the data.
    *
    * @generated from field: bool with_layout = 3;
    */
   withLayout: boolean;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
   principal?: Principal | undefined;
 
   /**
-   * As S3 writes it: digits, or "null". Absent = the current version.
+   * An S3 version id: digits, or "null". If absent, the current version is used.
    *
    * @generated from field: optional string version_id = 660;
    */
@@ -472,7 +474,7 @@ export const GetObjectRequestSchema: GenMessage<GetObjectRequest> = /*@__PURE__*
  */
 export type GetObjectResponse = Message<"holdfast.master.v1.GetObjectResponse"> & {
   /**
-   * Without quotes.
+   * The ETag, without quotes.
    *
    * @generated from field: string etag = 1;
    */
@@ -498,28 +500,28 @@ export type GetObjectResponse = Message<"holdfast.master.v1.GetObjectResponse"> 
   metadata: Uint8Array;
 
   /**
-   * Absent for a folder, and without with_layout.
+   * Absent for a folder, or if with_layout was not set.
    *
    * @generated from field: holdfast.master.v1.GetFileLayoutResponse layout = 5;
    */
   layout?: GetFileLayoutResponse | undefined;
 
   /**
-   * The modification time of a file that came another way than S3, in ms since 1970.
+   * The modification time of a file that was not uploaded through S3, in ms since 1970.
    *
    * @generated from field: optional uint64 modified_at_ms = 639;
    */
   modifiedAtMs?: bigint | undefined;
 
   /**
-   * Only in a bucket whose versioning was ever set.
+   * Set only if versioning has ever been configured for the bucket.
    *
    * @generated from field: optional string version_id = 660;
    */
   versionId?: string | undefined;
 
   /**
-   * It is a delete marker, which has only a version id and a time.
+   * Whether this is a delete marker, which has only a version id and a time.
    *
    * @generated from field: optional bool is_delete_marker = 661;
    */
@@ -569,14 +571,14 @@ export type ListObjectsRequest = Message<"holdfast.master.v1.ListObjectsRequest"
   after: string;
 
   /**
-   * Keys and common prefixes together, at most 1,000.
+   * The maximum number of keys and common prefixes in total, up to 1,000.
    *
    * @generated from field: uint32 limit = 5;
    */
   limit: number;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -619,21 +621,22 @@ export type ListObjectVersionsRequest = Message<"holdfast.master.v1.ListObjectVe
   after: string;
 
   /**
-   * Versions, delete markers and common prefixes together, at most 1,000.
+   * The maximum number of versions, delete markers and common prefixes in total, up to 1,000.
    *
    * @generated from field: uint32 limit = 5;
    */
   limit: number;
 
   /**
-   * If set, the page begins with what the key `after` has below this version, which may be deleted by now.
+   * If set, the page starts with the versions of the key `after` that are older than this version. The version itself
+   * may have been deleted.
    *
    * @generated from field: optional string after_version_id = 6;
    */
   afterVersionId?: string | undefined;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -662,7 +665,7 @@ export type ListObjectVersionsResponse = Message<"holdfast.master.v1.ListObjectV
   commonPrefixes: string[];
 
   /**
-   * Set if there is more: `after` and `after_version_id` for the next page.
+   * If there are more pages, this field and the next are the `after` and `after_version_id` for the next page.
    *
    * @generated from field: optional string next_after = 3;
    */
@@ -710,7 +713,7 @@ export type ListObjectsResponse = Message<"holdfast.master.v1.ListObjectsRespons
   commonPrefixes: string[];
 
   /**
-   * Set if there is more: `after` for the next page.
+   * If there are more pages, the `after` for the next page.
    *
    * @generated from field: optional string next_after = 3;
    */
@@ -724,7 +727,8 @@ export type ListObjectsResponse = Message<"holdfast.master.v1.ListObjectsRespons
   ownerId: bigint;
 
   /**
-   * Set instead of all else if a large folder is not in the order of keys yet. Send IndexKeys, and ask again.
+   * If a large folder has not been indexed by key yet, only this field is set. Send IndexKeys for the folder, and then
+   * repeat the query.
    *
    * @generated from field: optional uint64 unindexed_folder_id = 5;
    */

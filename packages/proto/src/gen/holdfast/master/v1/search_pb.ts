@@ -45,21 +45,21 @@ export type SearchRequest = Message<"holdfast.master.v1.SearchRequest"> & {
   userId: bigint;
 
   /**
-   * Only what is below this folder; 0 = no limit.
+   * Search only below this folder; 0 = search everywhere.
    *
    * @generated from field: uint64 within_folder_id = 5;
    */
   withinFolderId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 6;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -86,7 +86,7 @@ export type SearchRequest = Message<"holdfast.master.v1.SearchRequest"> & {
   allowsTypos: boolean;
 
   /**
-   * Instead of `limit`, `order` and the cursors.
+   * If set, replaces `limit`, `order` and the cursors.
    *
    * @generated from field: holdfast.master.v1.NewestPage newest = 560;
    */
@@ -101,7 +101,8 @@ export const SearchRequestSchema: GenMessage<SearchRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_search, 0);
 
 /**
- * A page of the matches that were modified last, folders among files. They are not counted, which makes it quick.
+ * Requests a page of the most recently modified matches, with files and folders mixed. This is fast, because the
+ * matches are not counted.
  *
  * @generated from message holdfast.master.v1.NewestPage
  */
@@ -114,14 +115,15 @@ export type NewestPage = Message<"holdfast.master.v1.NewestPage"> & {
   limit: number;
 
   /**
-   * Only what is below this folder, at any depth; 0 = no limit.
+   * Search only below this folder, at any depth; 0 = search everywhere.
    *
    * @generated from field: uint64 below_folder_id = 2;
    */
   belowFolderId: bigint;
 
   /**
-   * The time of modification and the id of the previous page's last entry; the id 0 = from the beginning.
+   * This field and the next are the modification time and id of the last entry on the previous page. The id 0 requests
+   * the first page.
    *
    * @generated from field: uint64 after_modified_at_ms = 3;
    */
@@ -141,7 +143,7 @@ export const NewestPageSchema: GenMessage<NewestPage> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_search, 1);
 
 /**
- * Conditions that a match must meet, all of them. Those that are left out hold for everything.
+ * Conditions that a match must meet. All given conditions must hold, and absent conditions are ignored.
  *
  * @generated from message holdfast.master.v1.SearchFilter
  */
@@ -155,28 +157,28 @@ export type SearchFilter = Message<"holdfast.master.v1.SearchFilter"> & {
   kinds: string[];
 
   /**
-   * Modified at this time or later, in ms since 1970.
+   * Matches entries that were modified at or after this time, in ms since 1970.
    *
    * @generated from field: optional uint64 modified_from_ms = 2;
    */
   modifiedFromMs?: bigint | undefined;
 
   /**
-   * Modified earlier than this.
+   * Matches entries that were modified before this time.
    *
    * @generated from field: optional uint64 modified_before_ms = 3;
    */
   modifiedBeforeMs?: bigint | undefined;
 
   /**
-   * This size or more. With a condition on the size, only files match.
+   * Matches files of at least this size. Folders never match a condition on the size.
    *
    * @generated from field: optional uint64 size_from_bytes = 4;
    */
   sizeFromBytes?: bigint | undefined;
 
   /**
-   * Less than this size.
+   * Matches files that are smaller than this size.
    *
    * @generated from field: optional uint64 size_below_bytes = 5;
    */
@@ -222,21 +224,22 @@ export type SearchResponse = Message<"holdfast.master.v1.SearchResponse"> & {
   totalCount?: number | undefined;
 
   /**
-   * Masters that don't set this ignore `filter`.
+   * Whether this master supports `filter`. Older masters ignore the filter.
    *
    * @generated from field: bool knows_filters = 352;
    */
   knowsFilters: boolean;
 
   /**
-   * Masters that don't set this ignore `newest`.
+   * Whether this master supports `newest`. Older masters ignore that field.
    *
    * @generated from field: bool knows_newest = 560;
    */
   knowsNewest: boolean;
 
   /**
-   * With an order: for each entry, the `order_cursor` of a page that ends with it. They compare as bytes.
+   * If the request has an order: for each entry, the `order_cursor` of a page that ends with that entry. The keys can
+   * be compared as bytes.
    *
    * @generated from field: repeated bytes sort_keys = 740;
    */
@@ -255,28 +258,28 @@ export const SearchResponseSchema: GenMessage<SearchResponse> = /*@__PURE__*/
  */
 export type JudgeHitsRequest = Message<"holdfast.master.v1.JudgeHitsRequest"> & {
   /**
-   * The hits, the best first; at most 20,000.
+   * The hits, most relevant first; at most 20,000.
    *
    * @generated from field: repeated uint64 entry_ids = 1;
    */
   entryIds: bigint[];
 
   /**
-   * For each hit, the version that was indexed. It passes only if that is the current one.
+   * For each hit, the version that was indexed. A hit is only returned if that is still the current version.
    *
    * @generated from field: repeated uint64 version_ids = 2;
    */
   versionIds: bigint[];
 
   /**
-   * Files that `Search` finds by this text are left out.
+   * Files whose names `Search` would match with this text are skipped.
    *
    * @generated from field: string except_text = 3;
    */
   exceptText: string;
 
   /**
-   * If it is not empty, only files that `Search` finds by this text pass.
+   * If not empty, only files whose names `Search` would match with this text are returned.
    *
    * @generated from field: string name_text = 4;
    */
@@ -288,7 +291,7 @@ export type JudgeHitsRequest = Message<"holdfast.master.v1.JudgeHitsRequest"> & 
   filter?: SearchFilter | undefined;
 
   /**
-   * Absent = as they were given.
+   * If absent, the hits keep the order of `entry_ids`.
    *
    * @generated from field: holdfast.master.v1.ListOrder order = 6;
    */
@@ -307,7 +310,7 @@ export type JudgeHitsRequest = Message<"holdfast.master.v1.JudgeHitsRequest"> & 
   limit: number;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -331,7 +334,7 @@ export type JudgeHitsResponse = Message<"holdfast.master.v1.JudgeHitsResponse"> 
   entries: FoundEntry[];
 
   /**
-   * These three: see SearchResponse.
+   * For this field and the next two, see SearchResponse.
    *
    * @generated from field: repeated bytes sort_keys = 2;
    */
@@ -367,7 +370,7 @@ export type ListFileVersionsRequest = Message<"holdfast.master.v1.ListFileVersio
   afterEntryId: bigint;
 
   /**
-   * Instead of a page: those of these files that still exist; at most 1,000.
+   * If set, the response contains these files (if they still exist) instead of a page. At most 1,000.
    *
    * @generated from field: repeated uint64 entry_ids = 2;
    */
@@ -391,7 +394,7 @@ export type ListFileVersionsResponse = Message<"holdfast.master.v1.ListFileVersi
   files: FileVersion[];
 
   /**
-   * For the next page; 0 on the last.
+   * The after_entry_id for the next page; 0 on the last page.
    *
    * @generated from field: uint64 after_entry_id = 2;
    */

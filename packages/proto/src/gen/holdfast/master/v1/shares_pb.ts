@@ -19,8 +19,8 @@ export const file_holdfast_master_v1_shares: GenFile = /*@__PURE__*/
   fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc2hhcmVzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiJgoQRW5kQWNjb3VudFNoYXJlcxISCgphY2NvdW50X2lkGAEgASgEIncKF0dldEFjY291bnRTaGFyZXNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhIKCmFjY291bnRfaWQYAiABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJNChhHZXRBY2NvdW50U2hhcmVzUmVzcG9uc2USMQoGc2hhcmVzGAEgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRTaGFyZXMiyQEKDUFjY291bnRTaGFyZXMSEwoLZW50cnlfY291bnQYASABKA0SEwoLc2hhcmVfY291bnQYAiABKA0SEgoKbGlua19jb3VudBgDIAEoDRIsCghncmFudGVlcxgEIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSFQoNZ3JhbnRlZV9jb3VudBgFIAEoDRI1ChFzb2xlX3RlYW1fZm9sZGVycxgGIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUigQEKCVNldFNoYXJlcxIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhMKC2dyYW50ZWVfaWRzGAMgAygEEhUKDWdyYW50ZWVfbmFtZXMYBCADKAkSJQoEcm9sZRgFIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUiWgoLUmVtb3ZlU2hhcmUSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBISCgpncmFudGVlX2lkGAMgASgEEhQKDGdyYW50ZWVfbmFtZRgEIAEoCSJGCg5TZXRTaGFyZUhpZGRlbhIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhEKCWlzX2hpZGRlbhgDIAEoCCL0AQoFU2hhcmUSKwoHZ3JhbnRlZRgBIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSJQoEcm9sZRgCIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSFAoMaXNfaW5oZXJpdGVkGAMgASgIEhAKCGVudHJ5X2lkGAQgASgEEhIKCmVudHJ5X25hbWUYBSABKAkSLQoJc2hhcmVkX2J5GAYgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIUCgxzaGFyZWRfYXRfbXMYByABKAQSFgoOaXNfc2hhcmVyX2dvbmUYeCABKAgibwoRTGlzdFNoYXJlc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSEAoIZW50cnlfaWQYAiABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCLIAQoSTGlzdFNoYXJlc1Jlc3BvbnNlEikKBW93bmVyGAEgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgZzaGFyZXMYAiADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuU2hhcmUSJQoEcm9sZRgDIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSHwoRaGFzX2NhcnJpZWRfbGlua3MY4AggASgISACIAQFCFAoSX2hhc19jYXJyaWVkX2xpbmtzIrsBCg1SZWNlaXZlZFNoYXJlEicKBWVudHJ5GAEgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSKQoFb3duZXIYAiABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEi0KCXNoYXJlZF9ieRgDIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSFAoMc2hhcmVkX2F0X21zGAQgASgEEhEKCWlzX2hpZGRlbhgFIAEoCCJjChdMaXN0U2hhcmVkV2l0aE1lUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIk0KGExpc3RTaGFyZWRXaXRoTWVSZXNwb25zZRIxCgZzaGFyZXMYASADKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuUmVjZWl2ZWRTaGFyZSKfAQoLU2hhcmVkRW50cnkSJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRITCgtmb2xkZXJfcGF0aBgCIAEoCRIpCgZzaGFyZXMYAyADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuU2hhcmUSEwoLc2hhcmVfY291bnQYBCABKA0SEgoKbGlua19jb3VudBgFIAEoDSKAAQoVTGlzdFNoYXJlZEJ5TWVSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEg0KBWxpbWl0GAIgASgNEg4KBmN1cnNvchgDIAEoDBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIloKFkxpc3RTaGFyZWRCeU1lUmVzcG9uc2USMAoHZW50cmllcxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZWRFbnRyeRIOCgZjdXJzb3IYAiABKAwibQoTRmluZEdyYW50ZWVzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIMCgR0ZXh0GAIgASgJEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiRAoURmluZEdyYW50ZWVzUmVzcG9uc2USLAoIZ3JhbnRlZXMYASADKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlIrIDCgpNb3ZlRWZmZWN0EisKB2dhaW5pbmcYASADKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhUKDWdhaW5pbmdfY291bnQYAiABKA0SKgoGbG9zaW5nGAMgAygLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIUCgxsb3NpbmdfY291bnQYBCABKA0SFwoPaXNfZ2FpbmluZ19saW5rGAUgASgIEhYKDmlzX2xvc2luZ19saW5rGAYgASgIEi0KCW5ld19vd25lchgHIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSMAoMZm9ybWVyX293bmVyGAggASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIYCgtpc190cmFuc2ZlchgJIAEoCEgAiAEBEh0KEGlzX3BhcnRseV9jb3BpZWQYCiABKAhIAYgBARIbCg5jYXJyaWVzX2FjY2VzcxgLIAEoCEgCiAEBQg4KDF9pc190cmFuc2ZlckITChFfaXNfcGFydGx5X2NvcGllZEIRCg9fY2Fycmllc19hY2Nlc3MiiwEKElByZXZpZXdNb3ZlUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIRCgllbnRyeV9pZHMYAiADKAQSGAoQdGFyZ2V0X3BhcmVudF9pZBgDIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIkUKE1ByZXZpZXdNb3ZlUmVzcG9uc2USLgoGZWZmZWN0GAEgASgLMh4uaG9sZGZhc3QubWFzdGVyLnYxLk1vdmVFZmZlY3QioQEKCUhlbGRTaGFyZRIQCghlbnRyeV9pZBgBIAEoBBIlCgRyb2xlGAIgASgOMhcuaG9sZGZhc3QubW9kZWwudjEuUm9sZRIQCghzaW5jZV9tcxgDIAEoBBIMCgRuYW1lGAQgASgJEhIKCnNob3duX25hbWUYBSABKAkSFAoMYW5jZXN0b3JfaWRzGAYgAygEEhEKCG93bmVyX2lkGOQFIAEoBCJhChVMaXN0SGVsZFNoYXJlc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJpChZMaXN0SGVsZFNoYXJlc1Jlc3BvbnNlEi0KBnNoYXJlcxgBIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkU2hhcmUSEQoJZ3JvdXBfaWRzGAIgAygEEg0KBWluZGV4GAMgASgEYgZwcm90bzM", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
- * Ends one batch of the shares and links of an account's own files. Errors: notFound. Outcome: purged_count, which is 0
- * when none was left.
+ * Revokes one batch of the shares and links of an account's own files. Errors: notFound. Outcome: purged_count, which
+ * is 0 when none are left.
  *
  * @generated from message holdfast.master.v1.EndAccountShares
  */
@@ -43,7 +43,7 @@ export const EndAccountSharesSchema: GenMessage<EndAccountShares> = /*@__PURE__*
  */
 export type GetAccountSharesRequest = Message<"holdfast.master.v1.GetAccountSharesRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -55,7 +55,7 @@ export type GetAccountSharesRequest = Message<"holdfast.master.v1.GetAccountShar
   accountId: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -87,13 +87,14 @@ export const GetAccountSharesResponseSchema: GenMessage<GetAccountSharesResponse
   messageDesc(file_holdfast_master_v1_shares, 2);
 
 /**
- * What others would miss without an account. It names none of its files.
+ * Summarises the access that other people would lose if an account were deleted. It does not name any of the account's
+ * files.
  *
  * @generated from message holdfast.master.v1.AccountShares
  */
 export type AccountShares = Message<"holdfast.master.v1.AccountShares"> & {
   /**
-   * Its own files and folders that have shares or links, also in the trash.
+   * The number of the account's own files and folders that have shares or links, including items in the trash.
    *
    * @generated from field: uint32 entry_count = 1;
    */
@@ -122,7 +123,7 @@ export type AccountShares = Message<"holdfast.master.v1.AccountShares"> & {
   granteeCount: number;
 
   /**
-   * The team folders that nobody else manages.
+   * The team folders of which the account is the only manager.
    *
    * @generated from field: repeated holdfast.model.v1.Profile sole_team_folders = 6;
    */
@@ -261,14 +262,14 @@ export type Share = Message<"holdfast.master.v1.Share"> & {
   role: Role;
 
   /**
-   * It is a share of a folder above the entry.
+   * Whether the share is inherited from a folder above the entry.
    *
    * @generated from field: bool is_inherited = 3;
    */
   isInherited: boolean;
 
   /**
-   * What was shared; 0 and empty if the caller can't see that folder.
+   * The id of the shared entry; the next field is its name. They are 0 and empty if the caller cannot see that folder.
    *
    * @generated from field: uint64 entry_id = 4;
    */
@@ -280,7 +281,7 @@ export type Share = Message<"holdfast.master.v1.Share"> & {
   entryName: string;
 
   /**
-   * Absent if that account was removed.
+   * Absent if the account has been deleted.
    *
    * @generated from field: holdfast.model.v1.Profile shared_by = 6;
    */
@@ -294,7 +295,7 @@ export type Share = Message<"holdfast.master.v1.Share"> & {
   sharedAtMs: bigint;
 
   /**
-   * The person who added the share may no longer share the entry. Only owners and managers are told.
+   * Whether the user who added the share may no longer share the entry. Set only for owners and managers.
    *
    * @generated from field: bool is_sharer_gone = 120;
    */
@@ -313,7 +314,7 @@ export const ShareSchema: GenMessage<Share> = /*@__PURE__*/
  */
 export type ListSharesRequest = Message<"holdfast.master.v1.ListSharesRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -325,7 +326,7 @@ export type ListSharesRequest = Message<"holdfast.master.v1.ListSharesRequest"> 
   entryId: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -380,7 +381,7 @@ export const ListSharesResponseSchema: GenMessage<ListSharesResponse> = /*@__PUR
  */
 export type ReceivedShare = Message<"holdfast.master.v1.ReceivedShare"> & {
   /**
-   * With its name there.
+   * The entry, with the name that it has in "Shared with me".
    *
    * @generated from field: holdfast.model.v1.Entry entry = 1;
    */
@@ -394,7 +395,7 @@ export type ReceivedShare = Message<"holdfast.master.v1.ReceivedShare"> & {
   owner?: Profile | undefined;
 
   /**
-   * Absent if that account was removed.
+   * Absent if the account has been deleted.
    *
    * @generated from field: holdfast.model.v1.Profile shared_by = 3;
    */
@@ -408,7 +409,7 @@ export type ReceivedShare = Message<"holdfast.master.v1.ReceivedShare"> & {
   sharedAtMs: bigint;
 
   /**
-   * It has no path then.
+   * Whether the user has hidden the share. A hidden share has no path.
    *
    * @generated from field: bool is_hidden = 5;
    */
@@ -427,14 +428,14 @@ export const ReceivedShareSchema: GenMessage<ReceivedShare> = /*@__PURE__*/
  */
 export type ListSharedWithMeRequest = Message<"holdfast.master.v1.ListSharedWithMeRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -466,7 +467,7 @@ export const ListSharedWithMeResponseSchema: GenMessage<ListSharedWithMeResponse
   messageDesc(file_holdfast_master_v1_shares, 12);
 
 /**
- * An entry of the caller's that has shares or links.
+ * An entry that the caller owns and that has shares or links.
  *
  * @generated from message holdfast.master.v1.SharedEntry
  */
@@ -484,7 +485,7 @@ export type SharedEntry = Message<"holdfast.master.v1.SharedEntry"> & {
   folderPath: string;
 
   /**
-   * The first five of the entry's own.
+   * The first five shares of the entry itself, without inherited shares.
    *
    * @generated from field: repeated holdfast.master.v1.Share shares = 3;
    */
@@ -515,7 +516,7 @@ export const SharedEntrySchema: GenMessage<SharedEntry> = /*@__PURE__*/
  */
 export type ListSharedByMeRequest = Message<"holdfast.master.v1.ListSharedByMeRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -532,7 +533,7 @@ export type ListSharedByMeRequest = Message<"holdfast.master.v1.ListSharedByMeRe
   cursor: Uint8Array;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -575,7 +576,7 @@ export const ListSharedByMeResponseSchema: GenMessage<ListSharedByMeResponse> = 
  */
 export type FindGranteesRequest = Message<"holdfast.master.v1.FindGranteesRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -587,7 +588,7 @@ export type FindGranteesRequest = Message<"holdfast.master.v1.FindGranteesReques
   text: string;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -619,13 +620,13 @@ export const FindGranteesResponseSchema: GenMessage<FindGranteesResponse> = /*@_
   messageDesc(file_holdfast_master_v1_shares, 17);
 
 /**
- * What a move would change about access. Each list has at most 20 of its count.
+ * Describes how a move would change who has access. Each list has at most 20 items, and its count field has the total.
  *
  * @generated from message holdfast.master.v1.MoveEffect
  */
 export type MoveEffect = Message<"holdfast.master.v1.MoveEffect"> & {
   /**
-   * They can reach at least one of the entries afterwards, and could not before.
+   * The people and groups who would gain access to at least one of the entries.
    *
    * @generated from field: repeated holdfast.model.v1.Profile gaining = 1;
    */
@@ -647,7 +648,7 @@ export type MoveEffect = Message<"holdfast.master.v1.MoveEffect"> & {
   losingCount: number;
 
   /**
-   * A link to the target, or to a folder above it, would show them.
+   * Whether the entries would become visible through a link to the target folder or to a folder above it.
    *
    * @generated from field: bool is_gaining_link = 5;
    */
@@ -672,14 +673,14 @@ export type MoveEffect = Message<"holdfast.master.v1.MoveEffect"> & {
   formerOwner?: Profile | undefined;
 
   /**
-   * Entries change their owner, and keep their ids, versions, shares and links.
+   * Whether the entries are transferred to the new owner, keeping their ids, versions, shares and links.
    *
    * @generated from field: optional bool is_transfer = 9;
    */
   isTransfer?: boolean | undefined;
 
   /**
-   * With `is_transfer`: others among the entries are copied, because the caller may not give them away.
+   * With `is_transfer`: whether some of the entries are copied instead, because the caller may not transfer them.
    *
    * @generated from field: optional bool is_partly_copied = 10;
    */
@@ -707,7 +708,7 @@ export const MoveEffectSchema: GenMessage<MoveEffect> = /*@__PURE__*/
  */
 export type PreviewMoveRequest = Message<"holdfast.master.v1.PreviewMoveRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -724,7 +725,7 @@ export type PreviewMoveRequest = Message<"holdfast.master.v1.PreviewMoveRequest"
   targetParentId: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -756,8 +757,8 @@ export const PreviewMoveResponseSchema: GenMessage<PreviewMoveResponse> = /*@__P
   messageDesc(file_holdfast_master_v1_shares, 20);
 
 /**
- * An entry that is shared with an account, directly or through a group. Only for gateways: it names what the account
- * may not see.
+ * An entry that is shared with an account, directly or through a group. For gateways only, because it includes
+ * information that the account may not see.
  *
  * @generated from message holdfast.master.v1.HeldShare
  */
@@ -773,14 +774,14 @@ export type HeldShare = Message<"holdfast.master.v1.HeldShare"> & {
   role: Role;
 
   /**
-   * Leader time since which the account has it.
+   * The leader time at which the account received the share.
    *
    * @generated from field: uint64 since_ms = 3;
    */
   sinceMs: bigint;
 
   /**
-   * The entry's own.
+   * The entry's own name.
    *
    * @generated from field: string name = 4;
    */
@@ -794,14 +795,14 @@ export type HeldShare = Message<"holdfast.master.v1.HeldShare"> & {
   shownName: string;
 
   /**
-   * The folders above it.
+   * The ids of the entry's ancestors.
    *
    * @generated from field: repeated uint64 ancestor_ids = 6;
    */
   ancestorIds: bigint[];
 
   /**
-   * The account or the team folder to which it belongs.
+   * The account or team folder that owns the entry.
    *
    * @generated from field: uint64 owner_id = 740;
    */
@@ -820,14 +821,14 @@ export const HeldShareSchema: GenMessage<HeldShare> = /*@__PURE__*/
  */
 export type ListHeldSharesRequest = Message<"holdfast.master.v1.ListHeldSharesRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -858,7 +859,7 @@ export type ListHeldSharesResponse = Message<"holdfast.master.v1.ListHeldSharesR
   groupIds: bigint[];
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 3;
    */

@@ -19,7 +19,7 @@ export const file_holdfast_master_v1_sign_in: GenFile = /*@__PURE__*/
   fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvc2lnbl9pbi5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIj4KDkZvcmdldEF0dGVtcHRzEiwKBGtleXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleSLZAgoMU3RhcnRTZXNzaW9uEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEg8KB2NoYW5uZWwYAyABKAkSEwoLbGlmZXRpbWVfbXMYBCABKAQSDgoGY2xpZW50GAUgASgJEjsKE3N1Y2Nlc3NmdWxfYXR0ZW1wdHMYBiADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleRIPCgdhZGRyZXNzGAcgASgJEj0KEHByb3ZpZGVyX3Nlc3Npb24YCCABKAsyIy5ob2xkZmFzdC5ldmVudHMudjEuUHJvdmlkZXJTZXNzaW9uEjEKB3Bhc3NrZXkYCSABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuUGFzc2tleVByb29mEhoKDXBhc3N3b3JkX2hhc2gYCiABKAlIAIgBAUIQCg5fcGFzc3dvcmRfaGFzaCI9Cg1Db3VudEF0dGVtcHRzEiwKBGtleXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleSIwCgpBdHRlbXB0S2V5EgwKBGtpbmQYASABKAkSFAoMdmFsdWVfc2hhMjU2GAIgASgMInQKDkNvbmZpcm1TZXNzaW9uEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEjsKE3N1Y2Nlc3NmdWxfYXR0ZW1wdHMYAyADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleSKZAQoLQmVnaW5TaWduSW4SFQoNdGlja2V0X3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEg8KB2NoYW5uZWwYAyABKAkSEwoLbGlmZXRpbWVfbXMYBCABKAQSDgoGY2xpZW50GAUgASgJEhoKDXBhc3N3b3JkX2hhc2gYBiABKAlIAIgBAUIQCg5fcGFzc3dvcmRfaGFzaCJBCglJc3N1ZUNvZGUSFQoNdGlja2V0X3NoYTI1NhgBIAEoDBILCgN3YXkYAiABKAkSEAoIY29kZV9tYWMYAyABKAwi7gEKDkNvbnRpbnVlU2lnbkluEhUKDXRpY2tldF9zaGEyNTYYASABKAwSEAoIY29kZV9tYWMYAiABKAwSFAoMdG9rZW5fc2hhMjU2GAMgASgMEjsKE3N1Y2Nlc3NmdWxfYXR0ZW1wdHMYBCADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleRIPCgdhZGRyZXNzGAUgASgJEh8KEmF1dGhlbnRpY2F0b3Jfc3RlcBgGIAEoBEgAiAEBEhcKD3JlY292ZXJ5X3NoYTI1NhgHIAEoDEIVChNfYXV0aGVudGljYXRvcl9zdGVwIlcKE1Jlc2VhbEF1dGhlbnRpY2F0b3ISDwoHdXNlcl9pZBgBIAEoBBIaChJmb3JtZXJfc2VhbGVkX3NlZWQYAiABKAwSEwoLc2VhbGVkX3NlZWQYAyABKAwiYwoQU2V0QXV0aGVudGljYXRvchIPCgd1c2VyX2lkGAEgASgEEhMKC3NlYWxlZF9zZWVkGAIgASgMEhEKCWxhc3Rfc3RlcBgDIAEoBBIWCg5yZWNvdmVyeV9jb2RlcxgEIAMoDCImChNSZW1vdmVBdXRoZW50aWNhdG9yEg8KB3VzZXJfaWQYASABKAQiYQoLU2V0Q29kZVdheXMSDwoHdXNlcl9pZBgBIAEoBBINCgVwaG9uZRgCIAEoCRIQCghjaGFubmVscxgDIAMoCRIgChhpc19hdXRoZW50aWNhdG9yX3JlbW92ZWQYBCABKAgiUgoPQ29ubmVjdElkZW50aXR5Eg8KB3VzZXJfaWQYASABKAQSLgoIaWRlbnRpdHkYAiABKAsyHC5ob2xkZmFzdC5tYXN0ZXIudjEuSWRlbnRpdHkiiwEKEkRpc2Nvbm5lY3RJZGVudGl0eRIPCgd1c2VyX2lkGAEgASgEEi4KCGlkZW50aXR5GAIgASgLMhwuaG9sZGZhc3QubWFzdGVyLnYxLklkZW50aXR5Eh4KEWtlZXBfdG9rZW5fc2hhMjU2GAMgASgMSACIAQFCFAoSX2tlZXBfdG9rZW5fc2hhMjU2Il8KE0VuZFByb3ZpZGVyU2Vzc2lvbnMSLgoIaWRlbnRpdHkYASABKAsyHC5ob2xkZmFzdC5tYXN0ZXIudjEuSWRlbnRpdHkSGAoQcHJvdmlkZXJfc2Vzc2lvbhgCIAEoCSKKAQoKQWRkUGFzc2tleRIPCgd1c2VyX2lkGAEgASgEEhUKDWNyZWRlbnRpYWxfaWQYAiABKAwSEgoKcHVibGljX2tleRgDIAEoDBIPCgdjb3VudGVyGAQgASgEEg0KBXJwX2lkGAUgASgJEgwKBG5hbWUYBiABKAkSEgoKdHJhbnNwb3J0cxgHIAMoCSI3Cg1SZW1vdmVQYXNza2V5Eg8KB3VzZXJfaWQYASABKAQSFQoNY3JlZGVudGlhbF9pZBgCIAEoDCJPCgxQYXNza2V5UHJvb2YSFQoNY3JlZGVudGlhbF9pZBgBIAEoDBIPCgdjb3VudGVyGAIgASgEEhcKD2NoYWxsZW5nZV9hdF9tcxgDIAEoBCIzCgpFbmRTZXNzaW9uEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEIukBCgdTZXNzaW9uEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEg8KB2NoYW5uZWwYAyABKAkSFQoNc3RhcnRlZF9hdF9tcxgEIAEoBBIVCg1leHBpcmVzX2F0X21zGAUgASgEEg4KBmNsaWVudBgGIAEoCRIPCgdhZGRyZXNzGAcgASgJEhgKEGNvbmZpcm1lZF9hZ2VfbXMYCCABKAQSDgoGaXNzdWVyGAkgASgJEhcKD2xhc3RfdXNlZF9hdF9tcxgKIAEoBBIUCgxsYXN0X2FkZHJlc3MYCyABKAkiQQoRR2V0U2Vzc2lvblJlcXVlc3QSFAoMdG9rZW5fc2hhMjU2GAEgASgMEhYKDmF0X2xlYXN0X2luZGV4GAIgASgEInkKEkdldFNlc3Npb25SZXNwb25zZRIsCgdzZXNzaW9uGAEgASgLMhsuaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb24SJgoEdXNlchgCIAEoCzIYLmhvbGRmYXN0Lm1hc3Rlci52MS5Vc2VyEg0KBWluZGV4GAMgASgEIj4KE0xpc3RTZXNzaW9uc1JlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBCJUChRMaXN0U2Vzc2lvbnNSZXNwb25zZRItCghzZXNzaW9ucxgBIAMoCzIbLmhvbGRmYXN0Lm1hc3Rlci52MS5TZXNzaW9uEg0KBWluZGV4GAIgASgEIlUKE0xpc3RQYXNza2V5c1JlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhYKDmF0X2xlYXN0X2luZGV4GAMgASgEIkUKFExpc3RQYXNza2V5c1Jlc3BvbnNlEi0KCHBhc3NrZXlzGAEgAygLMhsuaG9sZGZhc3QubWFzdGVyLnYxLlBhc3NrZXkitwEKB1Bhc3NrZXkSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhIKCnB1YmxpY19rZXkYAyABKAwSDwoHY291bnRlchgEIAEoBBINCgVycF9pZBgFIAEoCRIMCgRuYW1lGAYgASgJEhIKCnRyYW5zcG9ydHMYByADKAkSFQoNY3JlYXRlZF9hdF9tcxgIIAEoBBIXCg9sYXN0X3VzZWRfYXRfbXMYCSABKAQiFwoVR2V0U2VhbGluZ0tleXNSZXF1ZXN0IiYKFkdldFNlYWxpbmdLZXlzUmVzcG9uc2USDAoEa2V5cxgBIAMoDCJBChBHZXRTaWduSW5SZXF1ZXN0EhUKDXRpY2tldF9zaGEyNTYYASABKAwSFgoOYXRfbGVhc3RfaW5kZXgYAiABKAQiYQoRR2V0U2lnbkluUmVzcG9uc2USJgoEdXNlchgBIAEoCzIYLmhvbGRmYXN0Lm1hc3Rlci52MS5Vc2VyEg8KB2NoYW5uZWwYAiABKAkSEwoLbGlmZXRpbWVfbXMYAyABKAQiQgoXR2V0QXV0aGVudGljYXRvclJlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBCJMChhHZXRBdXRoZW50aWNhdG9yUmVzcG9uc2USEwoLc2VhbGVkX3NlZWQYASABKAwSGwoTcmVjb3ZlcnlfY29kZXNfbGVmdBgCIAEoDWIGcHJvdG8z", [file_holdfast_events_v1_events, file_holdfast_master_v1_users]);
 
 /**
- * Attempts that CountAttempts has counted were successful.
+ * Clears the attempts that CountAttempts counted, because they were successful.
  *
  * @generated from message holdfast.master.v1.ForgetAttempts
  */
@@ -38,7 +38,7 @@ export const ForgetAttemptsSchema: GenMessage<ForgetAttempts> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 0);
 
 /**
- * Errors: notFound, denied (account disabled).
+ * Starts a session. Errors: notFound, denied (the account is disabled).
  *
  * @generated from message holdfast.master.v1.StartSession
  */
@@ -75,7 +75,7 @@ export type StartSession = Message<"holdfast.master.v1.StartSession"> & {
   client: string;
 
   /**
-   * Attempts that led to this session and are no longer counted.
+   * The attempts that led to this session. They no longer count against the limits.
    *
    * @generated from field: repeated holdfast.master.v1.AttemptKey successful_attempts = 6;
    */
@@ -96,15 +96,16 @@ export type StartSession = Message<"holdfast.master.v1.StartSession"> & {
   providerSession?: ProviderSession | undefined;
 
   /**
-   * Set if the person signed in with a passkey. Errors: denied if it is not the account's or was used with this challenge.
+   * Set if the user signed in with a passkey. The command fails with denied if the passkey belongs to another account
+   * or has already been used with this challenge.
    *
    * @generated from field: holdfast.master.v1.PasskeyProof passkey = 9;
    */
   passkey?: PasskeyProof | undefined;
 
   /**
-   * The account's password hash when the gateway checked who somebody is. Errors: denied if it is another one by now, so
-   * that a new password also ends what has just begun.
+   * The account's password hash at the time when the gateway authenticated the user. The command fails with denied if
+   * the hash has changed since then, so that changing the password also stops sign-ins that are in progress.
    *
    * @generated from field: optional string password_hash = 10;
    */
@@ -119,14 +120,15 @@ export const StartSessionSchema: GenMessage<StartSession> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 1);
 
 /**
- * Counts an attempt at something that can be guessed, before it is checked. If one of the keys has reached its limit,
- * nothing is counted and the outcome says how long to wait. Errors: invalidArgument. Outcome: wait_ms.
+ * Counts an attempt to enter a secret that could be guessed, before the secret is checked. If any of the keys has
+ * reached its limit, nothing is counted and the outcome says how long to wait. Errors: invalidArgument. Outcome:
+ * wait_ms.
  *
  * @generated from message holdfast.master.v1.CountAttempts
  */
 export type CountAttempts = Message<"holdfast.master.v1.CountAttempts"> & {
   /**
-   * 1 to 4.
+   * Between 1 and 4 keys.
    *
    * @generated from field: repeated holdfast.master.v1.AttemptKey keys = 1;
    */
@@ -154,7 +156,7 @@ export type AttemptKey = Message<"holdfast.master.v1.AttemptKey"> & {
   kind: string;
 
   /**
-   * SHA-256 of the e-mail address, of the device's token, of the IP address, or of the receiver.
+   * The SHA-256 of the e-mail address, the device's token, the IP address or the message's recipient.
    *
    * @generated from field: bytes value_sha256 = 2;
    */
@@ -169,7 +171,7 @@ export const AttemptKeySchema: GenMessage<AttemptKey> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 3);
 
 /**
- * The user has given the password again. Errors: notFound.
+ * Records that the user has confirmed their password in a session. Errors: notFound.
  *
  * @generated from message holdfast.master.v1.ConfirmSession
  */
@@ -187,7 +189,7 @@ export type ConfirmSession = Message<"holdfast.master.v1.ConfirmSession"> & {
   userId: bigint;
 
   /**
-   * Attempts that led to this and are no longer counted.
+   * The attempts that led to this confirmation. They no longer count against the limits.
    *
    * @generated from field: repeated holdfast.master.v1.AttemptKey successful_attempts = 3;
    */
@@ -202,8 +204,8 @@ export const ConfirmSessionSchema: GenMessage<ConfirmSession> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 4);
 
 /**
- * Begins a sign-in that needs a second proof; the password was right. Errors: notFound, denied (account disabled),
- * invalidArgument.
+ * Begins a sign-in that requires two-factor authentication, after the correct password was entered. Errors: notFound,
+ * denied (the account is disabled), invalidArgument.
  *
  * @generated from message holdfast.master.v1.BeginSignIn
  */
@@ -221,7 +223,7 @@ export type BeginSignIn = Message<"holdfast.master.v1.BeginSignIn"> & {
   userId: bigint;
 
   /**
-   * See StartSession; these three are for the session that follows.
+   * This field and the next two describe the session that will be started; see StartSession.
    *
    * @generated from field: string channel = 3;
    */
@@ -253,8 +255,9 @@ export const BeginSignInSchema: GenMessage<BeginSignIn> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 5);
 
 /**
- * Sent before a one-time code is, so that it works when it arrives. Errors: notFound (the sign-in is over), precondition
- * (too early for another one), invalidArgument. Outcome: wait_ms until another one can be sent by the same factor.
+ * Registers a one-time code. The gateway sends this command before it sends the code, so that the code is valid when it
+ * arrives. Errors: notFound (the sign-in has ended), precondition (too soon after the last code), invalidArgument.
+ * Outcome: wait_ms, the time until another code can be sent with the same method.
  *
  * @generated from message holdfast.master.v1.IssueCode
  */
@@ -272,7 +275,8 @@ export type IssueCode = Message<"holdfast.master.v1.IssueCode"> & {
   way: string;
 
   /**
-   * 32 bytes: keyed hash of ticket and digits. The key is not in the log, because six digits are quickly guessed.
+   * A 32-byte keyed hash of the ticket and the code. The key is not in the log, because a six-digit code is easy to
+   * brute-force.
    *
    * @generated from field: bytes code_mac = 3;
    */
@@ -287,8 +291,8 @@ export const IssueCodeSchema: GenMessage<IssueCode> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 6);
 
 /**
- * Proves who is signing in. A right proof starts a session. Errors: notFound (the sign-in is over), precondition (another
- * code is needed). Outcome: user_id after a right proof, tries_left after a wrong one.
+ * Submits a two-factor code, and starts a session if the code is correct. Errors: notFound (the sign-in has ended),
+ * precondition (a new code is required). Outcome: user_id if the code was correct, and tries_left if it was wrong.
  *
  * @generated from message holdfast.master.v1.ContinueSignIn
  */
@@ -306,7 +310,7 @@ export type ContinueSignIn = Message<"holdfast.master.v1.ContinueSignIn"> & {
   codeMac: Uint8Array;
 
   /**
-   * Of the new session.
+   * The hash of the new session's token.
    *
    * @generated from field: bytes token_sha256 = 3;
    */
@@ -327,7 +331,7 @@ export type ContinueSignIn = Message<"holdfast.master.v1.ContinueSignIn"> & {
   address: string;
 
   /**
-   * For the code of an authenticator app: its step, as the gateway found it; 0 = the code was wrong.
+   * For a code from an authenticator app, the time step that the gateway matched it to; 0 if the code was wrong.
    *
    * @generated from field: optional uint64 authenticator_step = 6;
    */
@@ -349,7 +353,8 @@ export const ContinueSignInSchema: GenMessage<ContinueSignIn> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 7);
 
 /**
- * Stores the seed of an authenticator app encrypted with a newer key. Does nothing if the app was replaced meanwhile.
+ * Stores the seed of an authenticator app after it has been re-encrypted with a newer key. Does nothing if the app has
+ * been replaced in the meantime.
  *
  * @generated from message holdfast.master.v1.ResealAuthenticator
  */
@@ -360,7 +365,7 @@ export type ResealAuthenticator = Message<"holdfast.master.v1.ResealAuthenticato
   userId: bigint;
 
   /**
-   * As it is stored now.
+   * The encrypted seed that is currently stored.
    *
    * @generated from field: bytes former_sealed_seed = 2;
    */
@@ -391,7 +396,7 @@ export type SetAuthenticator = Message<"holdfast.master.v1.SetAuthenticator"> & 
   userId: bigint;
 
   /**
-   * See holdfast.events.v1.AuthenticatorSet, also for the next ones.
+   * For this field and the following fields, see holdfast.events.v1.AuthenticatorSet.
    *
    * @generated from field: bytes sealed_seed = 2;
    */
@@ -416,7 +421,7 @@ export const SetAuthenticatorSchema: GenMessage<SetAuthenticator> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_sign_in, 9);
 
 /**
- * Succeeds if there is none.
+ * Removes an account's authenticator app. Succeeds even if the account has none.
  *
  * @generated from message holdfast.master.v1.RemoveAuthenticator
  */
@@ -460,7 +465,7 @@ export type SetCodeWays = Message<"holdfast.master.v1.SetCodeWays"> & {
   channels: string[];
 
   /**
-   * The phone with the authenticator app is lost.
+   * Removes the authenticator app, for a user who has lost their phone.
    *
    * @generated from field: bool is_authenticator_removed = 4;
    */
@@ -475,8 +480,8 @@ export const SetCodeWaysSchema: GenMessage<SetCodeWays> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 11);
 
 /**
- * Lets an account be used with an identity at an OpenID Connect provider. Errors: notFound, precondition (the identity
- * belongs to another account, or the account has too many), invalidArgument.
+ * Connects an account to an identity at an OpenID Connect provider. Errors: notFound, precondition (the identity
+ * belongs to another account, or the account has too many identities), invalidArgument.
  *
  * @generated from message holdfast.master.v1.ConnectIdentity
  */
@@ -500,7 +505,8 @@ export const ConnectIdentitySchema: GenMessage<ConnectIdentity> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 12);
 
 /**
- * Also ends the sessions that were started with its provider. Disconnecting an unknown identity succeeds.
+ * Disconnects an identity from an account, and signs out the sessions that were started through its provider. Succeeds
+ * even if the identity is unknown.
  *
  * @generated from message holdfast.master.v1.DisconnectIdentity
  */
@@ -516,7 +522,7 @@ export type DisconnectIdentity = Message<"holdfast.master.v1.DisconnectIdentity"
   identity?: Identity | undefined;
 
   /**
-   * Hash of the token of a session that goes on: that of whoever disconnects it.
+   * The token hash of the caller's own session, which stays signed in.
    *
    * @generated from field: optional bytes keep_token_sha256 = 3;
    */
@@ -531,20 +537,20 @@ export const DisconnectIdentitySchema: GenMessage<DisconnectIdentity> = /*@__PUR
   messageDesc(file_holdfast_master_v1_sign_in, 13);
 
 /**
- * The provider has signed somebody out. Ends the sessions that were started with it.
+ * Signs out the sessions that were started through a provider, because the provider has signed the user out.
  *
  * @generated from message holdfast.master.v1.EndProviderSessions
  */
 export type EndProviderSessions = Message<"holdfast.master.v1.EndProviderSessions"> & {
   /**
-   * The subject can be empty if the session is named.
+   * The subject can be empty if provider_session is set.
    *
    * @generated from field: holdfast.master.v1.Identity identity = 1;
    */
   identity?: Identity | undefined;
 
   /**
-   * Id of the session at the provider; empty = all that were started there.
+   * The id of the session at the provider. If empty, all of the user's sessions from that provider are signed out.
    *
    * @generated from field: string provider_session = 2;
    */
@@ -559,7 +565,8 @@ export const EndProviderSessionsSchema: GenMessage<EndProviderSessions> = /*@__P
   messageDesc(file_holdfast_master_v1_sign_in, 14);
 
 /**
- * Errors: notFound, precondition (the passkey is known already, or there are too many), invalidArgument.
+ * Adds a passkey to an account. Errors: notFound, precondition (the passkey is already registered, or the account has
+ * too many), invalidArgument.
  *
  * @generated from message holdfast.master.v1.AddPasskey
  */
@@ -610,7 +617,7 @@ export const AddPasskeySchema: GenMessage<AddPasskey> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 15);
 
 /**
- * Errors: notFound.
+ * Removes a passkey from an account. Errors: notFound.
  *
  * @generated from message holdfast.master.v1.RemovePasskey
  */
@@ -650,7 +657,7 @@ export type PasskeyProof = Message<"holdfast.master.v1.PasskeyProof"> & {
   counter: bigint;
 
   /**
-   * When the signed challenge was made.
+   * When the signed challenge was created.
    *
    * @generated from field: uint64 challenge_at_ms = 3;
    */
@@ -665,7 +672,7 @@ export const PasskeyProofSchema: GenMessage<PasskeyProof> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 17);
 
 /**
- * Ending an unknown session succeeds.
+ * Signs out a session. Succeeds even if the session is unknown.
  *
  * @generated from message holdfast.master.v1.EndSession
  */
@@ -744,7 +751,7 @@ export type Session = Message<"holdfast.master.v1.Session"> & {
   address: string;
 
   /**
-   * Time since the user last gave the password in this session.
+   * The time since the user last entered their password in this session.
    *
    * @generated from field: uint64 confirmed_age_ms = 8;
    */
@@ -758,14 +765,15 @@ export type Session = Message<"holdfast.master.v1.Session"> & {
   issuer: string;
 
   /**
-   * When a use was recorded last; at first the sign-in. Uses from the same address are recorded once an hour.
+   * The time of the last recorded use, which is initially the sign-in. Uses from the same IP address are recorded once
+   * an hour.
    *
    * @generated from field: uint64 last_used_at_ms = 10;
    */
   lastUsedAtMs: bigint;
 
   /**
-   * IP address of that use; empty if unknown.
+   * The IP address at the last recorded use; empty if unknown.
    *
    * @generated from field: string last_address = 11;
    */
@@ -791,7 +799,7 @@ export type GetSessionRequest = Message<"holdfast.master.v1.GetSessionRequest"> 
   tokenSha256: Uint8Array;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -822,7 +830,7 @@ export type GetSessionResponse = Message<"holdfast.master.v1.GetSessionResponse"
   user?: User | undefined;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -846,7 +854,7 @@ export type ListSessionsRequest = Message<"holdfast.master.v1.ListSessionsReques
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -872,7 +880,7 @@ export type ListSessionsResponse = Message<"holdfast.master.v1.ListSessionsRespo
   sessions: Session[];
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -896,14 +904,14 @@ export type ListPasskeysRequest = Message<"holdfast.master.v1.ListPasskeysReques
   userId: bigint;
 
   /**
-   * If set, return only this one, whoever owns it.
+   * If set, only this passkey is returned, regardless of which account owns it.
    *
    * @generated from field: bytes credential_id = 2;
    */
   credentialId: Uint8Array;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
@@ -1015,7 +1023,7 @@ export const GetSealingKeysRequestSchema: GenMessage<GetSealingKeysRequest> = /*
  */
 export type GetSealingKeysResponse = Message<"holdfast.master.v1.GetSealingKeysResponse"> & {
   /**
-   * 32 bytes each, never in the log. The first one encrypts; the others only decrypt.
+   * Each key has 32 bytes and is never stored in the log. The first key encrypts; the others only decrypt.
    *
    * @generated from field: repeated bytes keys = 1;
    */
@@ -1039,7 +1047,7 @@ export type GetSignInRequest = Message<"holdfast.master.v1.GetSignInRequest"> & 
   ticketSha256: Uint8Array;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -1058,7 +1066,7 @@ export const GetSignInRequestSchema: GenMessage<GetSignInRequest> = /*@__PURE__*
  */
 export type GetSignInResponse = Message<"holdfast.master.v1.GetSignInResponse"> & {
   /**
-   * Its account.
+   * The account that is signing in.
    *
    * @generated from field: holdfast.master.v1.User user = 1;
    */
@@ -1094,7 +1102,7 @@ export type GetAuthenticatorRequest = Message<"holdfast.master.v1.GetAuthenticat
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */

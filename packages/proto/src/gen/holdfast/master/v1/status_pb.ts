@@ -43,7 +43,7 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
   masters: Master[];
 
   /**
-   * Without removed nodes.
+   * All nodes except those that have been removed.
    *
    * @generated from field: repeated holdfast.model.v1.Node nodes = 2;
    */
@@ -79,14 +79,14 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
   chunkSizeBytes: number;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 8;
    */
   index: bigint;
 
   /**
-   * Replicas that must be durable before a write succeeds.
+   * The number of replicas that must be durable before a write succeeds.
    *
    * @generated from field: uint32 write_copies_min = 9;
    */
@@ -105,14 +105,16 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
   cautions: string[];
 
   /**
-   * Bytes of deleted files that packs still contain, over all replicas. Absent while a new leader counts them.
+   * The bytes of deleted files that packs still contain, summed over all replicas. Absent while a new leader is
+   * counting them.
    *
    * @generated from field: optional uint64 dead_pack_bytes = 260;
    */
   deadPackBytes?: bigint | undefined;
 
   /**
-   * Files that were staged before this question and are still only on the masters. The answer waits up to a second for them.
+   * The number of files that were staged before this request and are still stored only on the masters. The response
+   * waits up to a second for them to be moved to the nodes.
    *
    * @generated from field: uint32 staged_file_count = 580;
    */
@@ -161,35 +163,35 @@ export type RepairStatus = Message<"holdfast.master.v1.RepairStatus"> & {
   bytesPerSecond: bigint;
 
   /**
-   * An estimate; 0 = unknown or nothing to do.
+   * The estimated time remaining; 0 if it is unknown or there is nothing to do.
    *
    * @generated from field: uint64 remaining_ms = 4;
    */
   remainingMs: bigint;
 
   /**
-   * Why nothing is copied although chunks are waiting; empty when repair is running.
+   * The reason why nothing is being copied although chunks are waiting. Empty while repair is running.
    *
    * @generated from field: string stopped_reason = 5;
    */
   stoppedReason: string;
 
   /**
-   * Size of the replicas that are missing, without the parts that nodes have fetched already.
+   * The size of the missing replicas, minus the parts that nodes have already fetched.
    *
    * @generated from field: uint64 left_bytes = 300;
    */
   leftBytes: bigint;
 
   /**
-   * Copied since this repair began, or since the last change of leader.
+   * The bytes copied since this repair began, or since the last change of leader.
    *
    * @generated from field: uint64 done_bytes = 301;
    */
   doneBytes: bigint;
 
   /**
-   * A sentence: what repair waits for, or what keeps it from being faster. Can be empty.
+   * A sentence that explains what repair is waiting for or what limits its speed. Can be empty.
    *
    * @generated from field: string limit = 302;
    */
@@ -252,7 +254,8 @@ export type ChunkHealth = Message<"holdfast.master.v1.ChunkHealth"> & {
   corrupt: bigint;
 
   /**
-   * Element n is the number of chunks with n replicas. The last is for the wanted number or more.
+   * Element n is the number of chunks with n replicas. The last element counts the chunks with at least the wanted
+   * number.
    *
    * @generated from field: repeated uint64 by_replicas = 300;
    */
@@ -271,7 +274,7 @@ export const ChunkHealthSchema: GenMessage<ChunkHealth> = /*@__PURE__*/
  */
 export type FileCounts = Message<"holdfast.master.v1.FileCounts"> & {
   /**
-   * Including the trash.
+   * The number of files, including files in the trash.
    *
    * @generated from field: uint64 total = 1;
    */
@@ -309,21 +312,23 @@ export type ListEventsRequest = Message<"holdfast.master.v1.ListEventsRequest"> 
   limit: number;
 
   /**
-   * Only nodes, commands, settings and accounts: on a busy cluster nearly all others are about files and their replicas.
+   * Return only events about nodes, commands, settings and accounts. On a busy cluster, nearly all other events are
+   * about files and their replicas.
    *
    * @generated from field: bool is_cluster_only = 3;
    */
   isClusterOnly: boolean;
 
   /**
-   * Only what came after this index; needs is_cluster_only. 0 = all that is kept.
+   * Return only events after this log index; 0 = all stored events. Requires is_cluster_only.
    *
    * @generated from field: uint64 after_index = 4;
    */
   afterIndex: bigint;
 
   /**
-   * Each of the following implies is_cluster_only. Only events of these kinds; see LoggedEvent.kind.
+   * Return only events of these kinds; see LoggedEvent.kind. This filter and the following filters imply
+   * is_cluster_only.
    *
    * @generated from field: repeated string kinds = 310;
    */
@@ -344,7 +349,7 @@ export type ListEventsRequest = Message<"holdfast.master.v1.ListEventsRequest"> 
   node: string;
 
   /**
-   * Only events that contain all these words, whatever their case.
+   * Only events that contain all of these words, ignoring case.
    *
    * @generated from field: string text = 313;
    */
@@ -385,7 +390,7 @@ export const ListEventsResponseSchema: GenMessage<ListEventsResponse> = /*@__PUR
   messageDesc(file_holdfast_master_v1_status, 6);
 
 /**
- * An event, described for people.
+ * A human-readable description of an event.
  *
  * @generated from message holdfast.master.v1.LoggedEvent
  */
@@ -424,21 +429,21 @@ export type LoggedEvent = Message<"holdfast.master.v1.LoggedEvent"> & {
   summary: string;
 
   /**
-   * The drill that it is about, or that caused it; 0 = none.
+   * The drill that the event describes or was caused by; 0 = none.
    *
    * @generated from field: uint64 drill_id = 6;
    */
   drillId: bigint;
 
   /**
-   * "failure", "election", "repair", "change" or "account". Empty for the events that is_cluster_only leaves out.
+   * "failure", "election", "repair", "change" or "account". Empty for the events that is_cluster_only excludes.
    *
    * @generated from field: string kind = 7;
    */
   kind: string;
 
   /**
-   * "info", "ok" (something is well again), "warning" or "critical".
+   * "info", "ok" (a problem has been resolved), "warning" or "critical".
    *
    * @generated from field: string severity = 8;
    */
@@ -491,7 +496,7 @@ export type GetMasterStatusResponse = Message<"holdfast.master.v1.GetMasterStatu
   leaderId: number;
 
   /**
-   * It leads, and has applied the first entry of its term.
+   * Whether this master is the leader and has applied the first entry of its term.
    *
    * @generated from field: bool is_ready_leader = 3;
    */
@@ -512,7 +517,7 @@ export type GetMasterStatusResponse = Message<"holdfast.master.v1.GetMasterStatu
   stateHash: Uint8Array;
 
   /**
-   * The time of its machine's clock; 0 in earlier versions.
+   * The current time on the sender's machine; 0 in earlier versions.
    *
    * @generated from field: uint64 clock_ms = 6;
    */
@@ -544,14 +549,14 @@ export const GetStateHashesRequestSchema: GenMessage<GetStateHashesRequest> = /*
  */
 export type GetStateHashesResponse = Message<"holdfast.master.v1.GetStateHashesResponse"> & {
   /**
-   * In ascending order, at most 64. All masters use the same indexes, but may lack some.
+   * In ascending order, at most 64. All masters use the same log indexes, but a master may not have a hash for each.
    *
    * @generated from field: repeated holdfast.master.v1.StateHash hashes = 1;
    */
   hashes: StateHash[];
 
   /**
-   * Likewise, but with the sum of the checksums of the stored rows (6 bytes) as state_hash. None from earlier versions.
+   * Like `hashes`, but state_hash is the sum of the checksums of the stored rows (6 bytes). Empty in earlier versions.
    *
    * @generated from field: repeated holdfast.master.v1.StateHash digests = 2;
    */

@@ -91,8 +91,8 @@ export const ChangeGroupMembersSchema: GenMessage<ChangeGroupMembers> = /*@__PUR
   messageDesc(file_holdfast_master_v1_teams, 2);
 
 /**
- * Removes one batch of a group's members, and the group with the last of them. Errors: notFound. Outcome: purged_count,
- * which is 0 when the group is gone.
+ * Removes one batch of a group's members, and deletes the group when no members are left. Errors: notFound. Outcome:
+ * purged_count, which is 0 once the group has been deleted.
  *
  * @generated from message holdfast.master.v1.RemoveGroup
  */
@@ -111,8 +111,8 @@ export const RemoveGroupSchema: GenMessage<RemoveGroup> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_teams, 3);
 
 /**
- * Makes a person a member of exactly these groups of the sign-in provider. Names that are not valid, that administrators
- * have given to a group, or that exceed a limit are left out. Errors: notFound.
+ * Sets the single sign-on groups that a user belongs to. A name is skipped if it is invalid, belongs to a group that an
+ * administrator created, or would exceed a limit. Errors: notFound.
  *
  * @generated from message holdfast.master.v1.SetProviderGroups
  */
@@ -268,7 +268,7 @@ export const RemoveTeamFolderSchema: GenMessage<RemoveTeamFolder> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_teams, 8);
 
 /**
- * See holdfast.sharing.v1.TeamService.OfferTransfer. Outcome: name, if it was transferred at once.
+ * See holdfast.sharing.v1.TeamService.OfferTransfer. Outcome: name, if the entry was transferred immediately.
  *
  * @generated from message holdfast.master.v1.OfferTransfer
  */
@@ -377,14 +377,14 @@ export type Group = Message<"holdfast.master.v1.Group"> & {
   memberCount: number;
 
   /**
-   * The sign-in provider says who is in it.
+   * Whether the single sign-on provider manages the group's members.
    *
    * @generated from field: bool is_from_provider = 4;
    */
   isFromProvider: boolean;
 
   /**
-   * Files and folders that are shared with it.
+   * The number of files and folders that are shared with the group.
    *
    * @generated from field: uint32 share_count = 5;
    */
@@ -403,7 +403,7 @@ export const GroupSchema: GenMessage<Group> = /*@__PURE__*/
  */
 export type ListGroupsRequest = Message<"holdfast.master.v1.ListGroupsRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -417,7 +417,7 @@ export type ListGroupsRequest = Message<"holdfast.master.v1.ListGroupsRequest"> 
   memberId: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -453,7 +453,7 @@ export const ListGroupsResponseSchema: GenMessage<ListGroupsResponse> = /*@__PUR
  */
 export type ListGroupMembersRequest = Message<"holdfast.master.v1.ListGroupMembersRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -465,7 +465,7 @@ export type ListGroupMembersRequest = Message<"holdfast.master.v1.ListGroupMembe
   groupId: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -497,13 +497,13 @@ export const ListGroupMembersResponseSchema: GenMessage<ListGroupMembersResponse
   messageDesc(file_holdfast_master_v1_teams, 16);
 
 /**
- * A folder that belongs to no person. Its members are its shares.
+ * A folder that is not owned by any user. Its members are the people and groups with whom it is shared.
  *
  * @generated from message holdfast.master.v1.TeamFolder
  */
 export type TeamFolder = Message<"holdfast.master.v1.TeamFolder"> & {
   /**
-   * The id under which it owns its files.
+   * The owner id of the team folder's files.
    *
    * @generated from field: uint64 team_id = 1;
    */
@@ -529,7 +529,7 @@ export type TeamFolder = Message<"holdfast.master.v1.TeamFolder"> & {
   quotaBytes: bigint;
 
   /**
-   * Files, their older versions and the trash.
+   * The space used by files, their older versions and the trash.
    *
    * @generated from field: uint64 used_bytes = 5;
    */
@@ -543,7 +543,7 @@ export type TeamFolder = Message<"holdfast.master.v1.TeamFolder"> & {
   trashBytes: bigint;
 
   /**
-   * Files and folders, with those in the trash, and the limit in force.
+   * The number of files and folders, including those in the trash. The next field is the current limit.
    *
    * @generated from field: uint64 entry_count = 7;
    */
@@ -555,29 +555,29 @@ export type TeamFolder = Message<"holdfast.master.v1.TeamFolder"> & {
   entriesMax: bigint;
 
   /**
-   * People and groups.
+   * The number of people and groups that are members.
    *
    * @generated from field: uint32 member_count = 9;
    */
   memberCount: number;
 
   /**
-   * The first 20 people and groups that manage it, without disabled accounts and groups of only such. Empty: an
-   * administrator can appoint one.
+   * The first 20 people and groups that manage the team folder. Disabled accounts, and groups that contain only
+   * disabled accounts, are omitted. If the list is empty, an administrator can assign a manager.
    *
    * @generated from field: repeated holdfast.model.v1.Profile managers = 10;
    */
   managers: Profile[];
 
   /**
-   * The caller's; unspecified for an administrator who is no member.
+   * The caller's role. Unspecified for an administrator who is not a member.
    *
    * @generated from field: holdfast.model.v1.Role role = 11;
    */
   role: Role;
 
   /**
-   * The last time that an administrator appointed a manager because none was left.
+   * The last time that an administrator assigned a manager because the team folder had none.
    *
    * @generated from field: holdfast.master.v1.Appointment appointment = 12;
    */
@@ -596,7 +596,7 @@ export const TeamFolderSchema: GenMessage<TeamFolder> = /*@__PURE__*/
  */
 export type Appointment = Message<"holdfast.master.v1.Appointment"> & {
   /**
-   * Each is absent if it was removed.
+   * This field and the next are each absent if the account or group has been deleted.
    *
    * @generated from field: holdfast.model.v1.Profile manager = 1;
    */
@@ -627,21 +627,22 @@ export const AppointmentSchema: GenMessage<Appointment> = /*@__PURE__*/
  */
 export type ListTeamFoldersRequest = Message<"holdfast.master.v1.ListTeamFoldersRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Also those of which the caller is no member. The gateway has checked that this is an administrator.
+   * Include team folders of which the caller is not a member. The gateway has checked that the caller is an
+   * administrator.
    *
    * @generated from field: bool is_all = 2;
    */
   isAll: boolean;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -673,7 +674,7 @@ export const ListTeamFoldersResponseSchema: GenMessage<ListTeamFoldersResponse> 
   messageDesc(file_holdfast_master_v1_teams, 20);
 
 /**
- * A file or folder that waits for its new owner to accept it.
+ * A file or folder that has been offered to a new owner, who has not accepted it yet.
  *
  * @generated from message holdfast.master.v1.TransferOffer
  */
@@ -689,7 +690,7 @@ export type TransferOffer = Message<"holdfast.master.v1.TransferOffer"> & {
   name: string;
 
   /**
-   * With older versions: what it takes of the receiver's quota.
+   * The size including older versions, which is the amount that will count against the receiver's quota.
    *
    * @generated from field: uint64 size_bytes = 3;
    */
@@ -713,7 +714,7 @@ export type TransferOffer = Message<"holdfast.master.v1.TransferOffer"> & {
   receiver?: Profile | undefined;
 
   /**
-   * What offered_by keeps.
+   * The role that offered_by keeps after the transfer.
    *
    * @generated from field: holdfast.model.v1.Role kept_role = 7;
    */
@@ -727,7 +728,7 @@ export type TransferOffer = Message<"holdfast.master.v1.TransferOffer"> & {
   expiresAtMs: bigint;
 
   /**
-   * The caller can accept it. Otherwise it is theirs, and they can withdraw it.
+   * True if the caller can accept the offer. False if the caller made the offer and can withdraw it.
    *
    * @generated from field: bool is_incoming = 9;
    */
@@ -746,14 +747,14 @@ export const TransferOfferSchema: GenMessage<TransferOffer> = /*@__PURE__*/
  */
 export type ListTransferOffersRequest = Message<"holdfast.master.v1.ListTransferOffersRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */

@@ -69,43 +69,43 @@ export type StartUpload = Message<"holdfast.master.v1.StartUpload"> & {
   partSizeBytes: number;
 
   /**
-   * What to do if the name is taken.
+   * What to do if the name is already in use.
    *
    * @generated from field: holdfast.events.v1.ConflictPolicy conflict = 7;
    */
   conflict: ConflictPolicy;
 
   /**
-   * Original modification time, in ms since 1970, at most the end of 9999; 0 = none.
+   * The original modification time, in ms since 1970 and no later than the year 9999; 0 = none.
    *
    * @generated from field: uint64 modified_at_ms = 8;
    */
   modifiedAtMs: bigint;
 
   /**
-   * If set, the file of this name is replaced only if this is its version, whatever `conflict` says; 0 = any version.
-   * Otherwise versionConflict.
+   * If set, the existing file is only replaced if this is its current version, regardless of `conflict`; 0 matches any
+   * version. If the version does not match, the request fails with versionConflict.
    *
    * @generated from field: optional uint64 if_version_id = 35;
    */
   ifVersionId?: bigint | undefined;
 
   /**
-   * Instead of `parent_id`; see `ResolvePathRequest.path`.
+   * An alternative to `parent_id`; see `ResolvePathRequest.path`.
    *
    * @generated from field: optional string parent_path = 102;
    */
   parentPath?: string | undefined;
 
   /**
-   * Folders of `parent_path` that are missing are made in the same step.
+   * Create any missing folders in `parent_path` as part of the same command.
    *
    * @generated from field: optional bool create_parents = 103;
    */
   createParents?: boolean | undefined;
 
   /**
-   * Instead of the folder: the upload waits in the bucket, and `CommitUpload.whole_file` names the key.
+   * The S3 bucket, instead of the folder. `CommitUpload.whole_file` later provides the key.
    *
    * @generated from field: holdfast.model.v1.ObjectWrite object = 610;
    */
@@ -139,7 +139,7 @@ export type StoreUploadPart = Message<"holdfast.master.v1.StoreUploadPart"> & {
   userId: bigint;
 
   /**
-   * Counted from 0.
+   * Numbered from 0.
    *
    * @generated from field: uint32 part = 3;
    */
@@ -211,22 +211,22 @@ export type CommitUpload = Message<"holdfast.master.v1.CommitUpload"> & {
   clientChecksums?: string | undefined;
 
   /**
-   * Set if the upload carries a file that came in one request: where that file goes, without its content. Each attempt
-   * has another upload id, so this identifies the request.
+   * Set if the upload holds a file that the gateway received in a single request. It describes the file's destination,
+   * without the content. Each attempt uses a different upload id, so this field is what identifies a retry.
    *
    * @generated from field: holdfast.master.v1.CommitFile whole_file = 230;
    */
   wholeFile?: CommitFile | undefined;
 
   /**
-   * If given, the SHA-256 of every part in order. The commit is refused if other parts are stored.
+   * Optionally, the SHA-256 of every part, in order. The commit is refused if the stored parts do not match.
    *
    * @generated from field: repeated bytes part_sha256s = 231;
    */
   partSha256s: Uint8Array[];
 
   /**
-   * The gateway has computed `sha256` from the stored bytes. Otherwise the file is stored without one.
+   * Whether the gateway computed `sha256` from the stored bytes. If not, the file is stored without a SHA-256.
    *
    * @generated from field: optional bool is_sha256_verified = 232;
    */
@@ -255,8 +255,8 @@ export const CommitUploadSchema: GenMessage<CommitUpload> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_uploads, 2);
 
 /**
- * Starts an upload that its client names, and fills with pieces of any number and size (ADR 60). Errors: nameTaken (the
- * caller has an upload of this name), denied, invalidArgument, tooLarge, quotaExceeded.
+ * Starts an upload that the client names itself and fills with any number of pieces of any size (ADR 60). Errors:
+ * nameTaken (the caller already has an upload with this name), denied, invalidArgument, tooLarge, quotaExceeded.
  *
  * @generated from message holdfast.master.v1.StartNamedUpload
  */
@@ -276,7 +276,7 @@ export type StartNamedUpload = Message<"holdfast.master.v1.StartNamedUpload"> & 
   userId: bigint;
 
   /**
-   * Follows the rules for the name of a file.
+   * The client's name for the upload. The rules for file names apply.
    *
    * @generated from field: string client_name = 3;
    */
@@ -290,7 +290,8 @@ export type StartNamedUpload = Message<"holdfast.master.v1.StartNamedUpload"> & 
   sizeBytes: bigint;
 
   /**
-   * Where the file will probably go, without content. It serves to refuse early; only the commit decides.
+   * The file's expected destination, without content. It only allows the upload to be refused early; the commit
+   * determines the actual destination.
    *
    * @generated from field: holdfast.master.v1.CommitFile planned_file = 5;
    */
@@ -305,9 +306,9 @@ export const StartNamedUploadSchema: GenMessage<StartNamedUpload> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_uploads, 3);
 
 /**
- * Stores a segment of a piece. The last segment completes the piece, which then replaces an earlier one of its number.
- * Errors: notFound (upload), invalidArgument, precondition (the chunks' grant, or another write of this piece has
- * overtaken this one), tooLarge, quotaExceeded.
+ * Stores a segment of a piece. The last segment completes the piece, which then replaces any earlier piece with the
+ * same number. Errors: notFound (upload), invalidArgument, precondition (the chunks' grant is invalid, or a newer write
+ * of this piece has started), tooLarge, quotaExceeded.
  *
  * @generated from message holdfast.master.v1.StoreUploadPiece
  */
@@ -332,14 +333,14 @@ export type StoreUploadPiece = Message<"holdfast.master.v1.StoreUploadPiece"> & 
   number: bigint;
 
   /**
-   * Random and below 2^53, but not 0; the same for all segments of one attempt to store the piece.
+   * A random non-zero number below 2^53. It is the same for all segments of one attempt to store the piece.
    *
    * @generated from field: uint64 write_id = 4;
    */
   writeId: bigint;
 
   /**
-   * Counted from 0. All others must be stored before the last one.
+   * The segment's position, starting at 0. The last segment must be stored after all the others.
    *
    * @generated from field: uint32 segment = 5;
    */
@@ -358,7 +359,7 @@ export type StoreUploadPiece = Message<"holdfast.master.v1.StoreUploadPiece"> & 
   lengthBytes: number;
 
   /**
-   * Set for the last segment: what the client calls the piece, 1 to 64 characters.
+   * The client's name for the piece, 1 to 64 characters. Set only for the last segment.
    *
    * @generated from field: optional string piece_name = 8;
    */
@@ -373,7 +374,7 @@ export const StoreUploadPieceSchema: GenMessage<StoreUploadPiece> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_uploads, 4);
 
 /**
- * Errors: notFound (upload or piece).
+ * Deletes a piece of a named upload. Errors: notFound (upload or piece).
  *
  * @generated from message holdfast.master.v1.DeleteUploadPiece
  */
@@ -404,9 +405,9 @@ export const DeleteUploadPieceSchema: GenMessage<DeleteUploadPiece> = /*@__PURE_
   messageDesc(file_holdfast_master_v1_uploads, 5);
 
 /**
- * Turns pieces of a named upload into a file, and deletes the others. Errors: notFound (upload or folder), precondition
- * (a piece is missing or was replaced), invalidArgument (sizes), and those of CommitFile. Outcome: entry_id, version_id,
- * name.
+ * Joins the listed pieces of a named upload into a file, and deletes all other pieces. Errors: notFound (upload or
+ * folder), precondition (a piece is missing or was replaced), invalidArgument (sizes), and the errors of CommitFile.
+ * Outcome: entry_id, version_id, name.
  *
  * @generated from message holdfast.master.v1.CommitNamedUpload
  */
@@ -424,14 +425,14 @@ export type CommitNamedUpload = Message<"holdfast.master.v1.CommitNamedUpload"> 
   userId: bigint;
 
   /**
-   * Where the file goes, with its size and attributes, but without content.
+   * The file's destination, size and attributes, without its content.
    *
    * @generated from field: holdfast.master.v1.CommitFile file = 3;
    */
   file?: CommitFile | undefined;
 
   /**
-   * By ascending number.
+   * In ascending order of their numbers.
    *
    * @generated from field: repeated holdfast.master.v1.StoredPiece pieces = 4;
    */
@@ -464,7 +465,7 @@ export type StoredPiece = Message<"holdfast.master.v1.StoredPiece"> & {
   writeId: bigint;
 
   /**
-   * What the client calls it.
+   * The client's name for the piece.
    *
    * @generated from field: string name = 3;
    */
@@ -484,7 +485,7 @@ export const StoredPieceSchema: GenMessage<StoredPiece> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_uploads, 7);
 
 /**
- * Aborting an unknown upload succeeds.
+ * Cancels an upload. Succeeds even if the upload is unknown.
  *
  * @generated from message holdfast.master.v1.AbortUpload
  */
@@ -526,42 +527,42 @@ export type GetUploadRequest = Message<"holdfast.master.v1.GetUploadRequest"> & 
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
   withinFolderId: bigint;
 
   /**
-   * Also return where the parts' bytes are.
+   * Also return the location of the parts' data.
    *
    * @generated from field: optional bool with_layout = 230;
    */
   withLayout?: boolean | undefined;
 
   /**
-   * Instead of `upload_id`; see StartNamedUpload.
+   * An alternative to `upload_id`; see StartNamedUpload.
    *
    * @generated from field: optional string client_name = 540;
    */
   clientName?: string | undefined;
 
   /**
-   * Of a named upload: also return its pieces.
+   * For a named upload, also return its pieces.
    *
    * @generated from field: optional bool with_pieces = 541;
    */
   withPieces?: boolean | undefined;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -618,28 +619,28 @@ export type GetUploadResponse = Message<"holdfast.master.v1.GetUploadResponse"> 
   expiresAtMs: bigint;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 7;
    */
   index: bigint;
 
   /**
-   * With with_layout: the chunks of the stored parts in order, without an entry.
+   * The chunks of the stored parts, in order. Set only if with_layout was requested, and has no entry.
    *
    * @generated from field: holdfast.master.v1.GetFileLayoutResponse layout = 230;
    */
   layout?: GetFileLayoutResponse | undefined;
 
   /**
-   * Of a named upload, which has no `parts`.
+   * The id of a named upload. A named upload has no `parts`.
    *
    * @generated from field: optional string upload_id = 540;
    */
   uploadId?: string | undefined;
 
   /**
-   * With with_pieces: by ascending number. `layout` has their chunks.
+   * The pieces in ascending order of their numbers, if with_pieces was requested. Their chunks are in `layout`.
    *
    * @generated from field: repeated holdfast.master.v1.StoredPiece pieces = 541;
    */
@@ -665,14 +666,14 @@ export type ListUploadsRequest = Message<"holdfast.master.v1.ListUploadsRequest"
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
   atLeastIndex: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 within_folder_id = 3;
    */
@@ -693,7 +694,7 @@ export type ListUploadsRequest = Message<"holdfast.master.v1.ListUploadsRequest"
   cursor: Uint8Array;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -717,7 +718,7 @@ export type ListUploadsResponse = Message<"holdfast.master.v1.ListUploadsRespons
   uploads: UnfinishedUpload[];
 
   /**
-   * Empty on the last page. A page before it can be short or empty.
+   * The cursor for the next page; empty on the last page. Earlier pages can have few or no items.
    *
    * @generated from field: bytes cursor = 2;
    */
@@ -746,7 +747,7 @@ export type UnfinishedUpload = Message<"holdfast.master.v1.UnfinishedUpload"> & 
   name: string;
 
   /**
-   * Of the folder that the file goes into; empty if that was deleted permanently.
+   * The path of the destination folder. Empty if that folder has been deleted permanently.
    *
    * @generated from field: string folder_path = 3;
    */
@@ -760,7 +761,7 @@ export type UnfinishedUpload = Message<"holdfast.master.v1.UnfinishedUpload"> & 
   sizeBytes: bigint;
 
   /**
-   * In its durable parts.
+   * The total size of the parts that have been stored durably.
    *
    * @generated from field: uint64 stored_bytes = 5;
    */
@@ -774,28 +775,29 @@ export type UnfinishedUpload = Message<"holdfast.master.v1.UnfinishedUpload"> & 
   startedAtMs: bigint;
 
   /**
-   * Leader time at which it is deleted.
+   * The leader time at which the upload is deleted.
    *
    * @generated from field: uint64 expires_at_ms = 7;
    */
   expiresAtMs: bigint;
 
   /**
-   * Set if a sync app has named the upload. Until it says where the file goes, `name` is this and `folder_path` is empty.
+   * Set if a sync app named the upload. Until the app specifies a destination, `name` has the same value and
+   * `folder_path` is empty.
    *
    * @generated from field: optional string client_name = 540;
    */
   clientName?: string | undefined;
 
   /**
-   * Set if a visitor sends it through this link. Whoever manages the link can cancel the upload.
+   * Set if a visitor is uploading through this link. Anybody who manages the link can cancel the upload.
    *
    * @generated from field: optional uint64 link_id = 115;
    */
   linkId?: bigint | undefined;
 
   /**
-   * The name that this visitor gave, if the link's recent visits have it.
+   * The name that the visitor entered, if it is still among the link's recent visits.
    *
    * @generated from field: optional string sender_name = 116;
    */
@@ -814,7 +816,7 @@ export const UnfinishedUploadSchema: GenMessage<UnfinishedUpload> = /*@__PURE__*
  */
 export type StoredPart = Message<"holdfast.master.v1.StoredPart"> & {
   /**
-   * Counted from 0.
+   * Numbered from 0.
    *
    * @generated from field: uint32 part = 1;
    */

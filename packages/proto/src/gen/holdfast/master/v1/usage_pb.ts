@@ -30,43 +30,44 @@ export type GetUsageRequest = Message<"holdfast.master.v1.GetUsageRequest"> & {
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
   atLeastIndex: bigint;
 
   /**
-   * A file that is on its way, with its size but no content. The query fails if the quota would refuse it. Masters of
-   * earlier releases ignore this, and refuse the commit.
+   * A file that is about to be uploaded, with its size but without content. The query fails if the file would exceed
+   * the quota. Masters of earlier releases ignore this field and refuse the commit instead.
    *
    * @generated from field: holdfast.master.v1.CommitFile planned_file = 3;
    */
   plannedFile?: CommitFile | undefined;
 
   /**
-   * The request id of that commit. The retry of one that succeeded needs no room.
+   * The request id with which planned_file will be committed. Retrying a successful commit requires no additional
+   * space.
    *
    * @generated from field: string planned_request_id = 4;
    */
   plannedRequestId: string;
 
   /**
-   * As in the ExecuteRequest of that commit.
+   * The within_folder_id of the commit's ExecuteRequest.
    *
    * @generated from field: uint64 planned_within_folder_id = 240;
    */
   plannedWithinFolderId: bigint;
 
   /**
-   * Likewise.
+   * The app_password_id of the commit's ExecuteRequest.
    *
    * @generated from field: optional uint64 planned_app_password_id = 241;
    */
   plannedAppPasswordId?: bigint | undefined;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -115,14 +116,14 @@ export type GetUsageResponse = Message<"holdfast.master.v1.GetUsageResponse"> & 
   freeBytes: bigint;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 5;
    */
   index: bigint;
 
   /**
-   * Maximum for the three sums together; 0 = none.
+   * The storage quota, which applies to the total of the three sums; 0 = no limit.
    *
    * @generated from field: uint64 quota_bytes = 6;
    */
@@ -149,13 +150,13 @@ export const GetUsageResponseSchema: GenMessage<GetUsageResponse> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_usage, 1);
 
 /**
- * What an account has of the things that are limited by number, and the limits in force.
+ * An account's usage of limited resources other than storage, and its current limits.
  *
  * @generated from message holdfast.master.v1.AccountLimits
  */
 export type AccountLimits = Message<"holdfast.master.v1.AccountLimits"> & {
   /**
-   * Files and folders, with those in the trash.
+   * The number of files and folders, including those in the trash.
    *
    * @generated from field: uint64 entry_count = 1;
    */
@@ -167,7 +168,7 @@ export type AccountLimits = Message<"holdfast.master.v1.AccountLimits"> & {
   entriesMax: bigint;
 
   /**
-   * Unfinished uploads.
+   * The number of unfinished uploads.
    *
    * @generated from field: uint64 upload_count = 3;
    */
@@ -179,7 +180,8 @@ export type AccountLimits = Message<"holdfast.master.v1.AccountLimits"> & {
   uploadsMax: bigint;
 
   /**
-   * What the masters store for these files and folders: dead properties, S3 metadata, older versions, shares and more.
+   * The size of the metadata that the masters store for these files and folders, such as dead properties, S3 metadata,
+   * older versions and shares.
    *
    * @generated from field: uint64 metadata_bytes = 5;
    */
@@ -208,7 +210,7 @@ export type Usage = Message<"holdfast.master.v1.Usage"> & {
   fileCount: bigint;
 
   /**
-   * Each file counts once, however many replicas there are.
+   * The total size of the files. Replicas are not counted.
    *
    * @generated from field: uint64 bytes = 2;
    */
@@ -244,14 +246,14 @@ export type ListLargestRequest = Message<"holdfast.master.v1.ListLargestRequest"
   limit: number;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 4;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -266,7 +268,7 @@ export const ListLargestRequestSchema: GenMessage<ListLargestRequest> = /*@__PUR
   messageDesc(file_holdfast_master_v1_usage, 4);
 
 /**
- * Largest first. Without entries in the trash and files below 64 KiB.
+ * Sorted largest first. Omits entries in the trash and files below 64 KiB.
  *
  * @generated from message holdfast.master.v1.ListLargestResponse
  */
@@ -277,7 +279,7 @@ export type ListLargestResponse = Message<"holdfast.master.v1.ListLargestRespons
   entries: LargeEntry[];
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -298,14 +300,14 @@ export const ListLargestResponseSchema: GenMessage<ListLargestResponse> = /*@__P
  */
 export type GetUsageBreakdownRequest = Message<"holdfast.master.v1.GetUsageBreakdownRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -349,7 +351,7 @@ export const GetUsageBreakdownResponseSchema: GenMessage<GetUsageBreakdownRespon
   messageDesc(file_holdfast_master_v1_usage, 7);
 
 /**
- * The current versions of the files whose names end alike.
+ * The space used by the current versions of all files with the same extension.
  *
  * @generated from message holdfast.master.v1.ExtensionUsage
  */
@@ -375,20 +377,20 @@ export const ExtensionUsageSchema: GenMessage<ExtensionUsage> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_usage, 8);
 
 /**
- * What PurgeOlderVersions would delete outside the trash.
+ * The versions outside the trash that PurgeOlderVersions would delete.
  *
  * @generated from message holdfast.master.v1.OlderVersions
  */
 export type OlderVersions = Message<"holdfast.master.v1.OlderVersions"> & {
   /**
-   * They were replaced more than so many days ago.
+   * The versions were replaced more than this many days ago.
    *
    * @generated from field: uint32 age_days = 1;
    */
   ageDays: number;
 
   /**
-   * The same as a time, for PurgeOlderVersions.
+   * The same limit as a timestamp, to pass to PurgeOlderVersions.
    *
    * @generated from field: uint64 replaced_before_ms = 2;
    */
@@ -400,14 +402,14 @@ export type OlderVersions = Message<"holdfast.master.v1.OlderVersions"> & {
   versionCount: number;
 
   /**
-   * What the quota would get back.
+   * The amount of quota that deleting the versions would free up.
    *
    * @generated from field: uint64 bytes = 4;
    */
   bytes: bigint;
 
   /**
-   * There are too many to count, so both figures are lower bounds.
+   * Whether there were too many versions to count, so that the count and the size are lower bounds.
    *
    * @generated from field: bool is_partial = 5;
    */
@@ -447,14 +449,14 @@ export type ListMetadataRequest = Message<"holdfast.master.v1.ListMetadataReques
   onlyWithProperties: boolean;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 4;
    */
   atLeastIndex: bigint;
 
   /**
-   * Who asks.
+   * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -469,7 +471,7 @@ export const ListMetadataRequestSchema: GenMessage<ListMetadataRequest> = /*@__P
   messageDesc(file_holdfast_master_v1_usage, 10);
 
 /**
- * Largest first. Without entries in the trash.
+ * Sorted largest first. Omits entries in the trash.
  *
  * @generated from message holdfast.master.v1.ListMetadataResponse
  */
@@ -488,7 +490,7 @@ export const ListMetadataResponseSchema: GenMessage<ListMetadataResponse> = /*@_
   messageDesc(file_holdfast_master_v1_usage, 11);
 
 /**
- * The metadata of one file or folder, without that of the files and folders in it.
+ * The metadata size of one file or folder, excluding the folder's contents.
  *
  * @generated from message holdfast.master.v1.MetadataUse
  */
@@ -513,7 +515,7 @@ export type MetadataUse = Message<"holdfast.master.v1.MetadataUse"> & {
   metadataBytes: bigint;
 
   /**
-   * The part of it that dead properties use.
+   * The part of metadata_bytes that dead properties use.
    *
    * @generated from field: uint64 property_bytes = 4;
    */
@@ -537,14 +539,14 @@ export type LargeEntry = Message<"holdfast.master.v1.LargeEntry"> & {
   entry?: Entry | undefined;
 
   /**
-   * Space that would be free after deleting it permanently: everything in it, including older versions.
+   * The space that deleting the entry permanently would free up, including its contents and older versions.
    *
    * @generated from field: uint64 bytes = 2;
    */
   bytes: bigint;
 
   /**
-   * The part of it that older versions use.
+   * The part of `bytes` that older versions use.
    *
    * @generated from field: uint64 old_version_bytes = 3;
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/master/v1/users.proto (package holdfast.master.v1, syntax proto3)
 /* eslint-disable */
 
-// Accounts, and the messages that could not be sent to them.
+// Accounts, and the outbox of messages that could not be sent.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -31,7 +31,7 @@ export type CreateUser = Message<"holdfast.master.v1.CreateUser"> & {
   email: string;
 
   /**
-   * PHC string.
+   * The password hash, as a PHC string.
    *
    * @generated from field: string password_hash = 2;
    */
@@ -57,8 +57,8 @@ export type CreateUser = Message<"holdfast.master.v1.CreateUser"> & {
   channels: string[];
 
   /**
-   * If set, creates the first account: only allowed with the issued set-up token while there is no account. The account
-   * becomes an administrator.
+   * If set, the command creates the first account, which becomes an administrator. This requires the current set-up
+   * token, and only works while there are no accounts.
    *
    * @generated from field: bytes setup_token_sha256 = 6;
    */
@@ -94,7 +94,7 @@ export const CreateUserSchema: GenMessage<CreateUser> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_users, 0);
 
 /**
- * Errors: notFound.
+ * Changes an account's password. Errors: notFound.
  *
  * @generated from message holdfast.master.v1.ChangePassword
  */
@@ -105,14 +105,14 @@ export type ChangePassword = Message<"holdfast.master.v1.ChangePassword"> & {
   userId: bigint;
 
   /**
-   * PHC string.
+   * The password hash, as a PHC string.
    *
    * @generated from field: string password_hash = 2;
    */
   passwordHash: string;
 
   /**
-   * This session continues; all others end.
+   * The token hash of the session that stays signed in. All other sessions are signed out.
    *
    * @generated from field: bytes keep_token_sha256 = 3;
    */
@@ -127,9 +127,9 @@ export const ChangePasswordSchema: GenMessage<ChangePassword> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_users, 1);
 
 /**
- * Creates an account without a password, and a link with which its owner chooses one. Somebody who has not done so yet
- * can be invited again; the earlier link is invalid then. Errors: invalidArgument, nameTaken (the account has a
- * password or files, or somebody has signed in to it). Outcome: user_id.
+ * Creates an account without a password, and an invitation link with which the user chooses a password. A user who has
+ * not done so yet can be invited again, which invalidates the earlier link. Errors: invalidArgument, nameTaken (the
+ * account already has a password or files, or has been signed in to). Outcome: user_id.
  *
  * @generated from message holdfast.master.v1.InviteUser
  */
@@ -142,7 +142,7 @@ export type InviteUser = Message<"holdfast.master.v1.InviteUser"> & {
   email: string;
 
   /**
-   * Of the person; can be empty.
+   * The user's display name; can be empty.
    *
    * @generated from field: string name = 2;
    */
@@ -183,8 +183,8 @@ export const InviteUserSchema: GenMessage<InviteUser> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_users, 2);
 
 /**
- * Issues a link with which the owner of an account can choose a new password. An earlier one of the same kind is invalid
- * then. Errors: notFound, denied (account disabled).
+ * Issues a password reset link for an account, and invalidates any earlier link of the same kind. Errors: notFound,
+ * denied (the account is disabled).
  *
  * @generated from message holdfast.master.v1.IssuePasswordLink
  */
@@ -209,14 +209,16 @@ export type IssuePasswordLink = Message<"holdfast.master.v1.IssuePasswordLink"> 
   lifetimeMs: bigint;
 
   /**
-   * An administrator hands it over. Everybody may ask for one by e-mail, and that does not end this one.
+   * Whether an administrator passes the link to the user. Such a link stays valid when somebody requests a reset link
+   * by e-mail, because anybody can make that request.
    *
    * @generated from field: bool is_handed = 4;
    */
   isHanded: boolean;
 
   /**
-   * It is for whoever runs the machine. Using it also switches the account's two-factor authentication off.
+   * Whether this is a recovery link for the operator of the machine. Using it also turns off two-factor authentication
+   * for the account.
    *
    * @generated from field: optional bool is_recovery = 5;
    */
@@ -231,8 +233,9 @@ export const IssuePasswordLinkSchema: GenMessage<IssuePasswordLink> = /*@__PURE_
   messageDesc(file_holdfast_master_v1_users, 3);
 
 /**
- * Sets the password of the account that the link is for. The link can't be used again, and all sessions of the account
- * end. Errors: denied (the link is wrong, was used or has expired, or the account is disabled). Outcome: user_id.
+ * Sets the password of the account that the link belongs to, and signs out all its sessions. The link cannot be used
+ * again. Errors: denied (the link is invalid, has been used or has expired, or the account is disabled). Outcome:
+ * user_id.
  *
  * @generated from message holdfast.master.v1.SetPasswordByLink
  */
@@ -245,14 +248,14 @@ export type SetPasswordByLink = Message<"holdfast.master.v1.SetPasswordByLink"> 
   tokenSha256: Uint8Array;
 
   /**
-   * PHC string.
+   * The password hash, as a PHC string.
    *
    * @generated from field: string password_hash = 2;
    */
   passwordHash: string;
 
   /**
-   * The person's name; absent = it stays.
+   * The user's display name. If absent, it is unchanged.
    *
    * @generated from field: optional string name = 3;
    */
@@ -267,8 +270,8 @@ export const SetPasswordByLinkSchema: GenMessage<SetPasswordByLink> = /*@__PURE_
   messageDesc(file_holdfast_master_v1_users, 4);
 
 /**
- * Changes an account; absent fields stay as they are. When the role changes or the account is disabled, its sessions
- * end. Errors: notFound, invalidArgument, precondition (nobody else is an administrator).
+ * Changes an account. Absent fields are unchanged. Changing the role or disabling the account signs out its sessions.
+ * Errors: notFound, invalidArgument, precondition (the account is the only administrator).
  *
  * @generated from message holdfast.master.v1.ChangeUser
  */
@@ -279,7 +282,7 @@ export type ChangeUser = Message<"holdfast.master.v1.ChangeUser"> & {
   userId: bigint;
 
   /**
-   * Of the person; can be empty.
+   * The user's display name; can be empty.
    *
    * @generated from field: optional string name = 2;
    */
@@ -305,14 +308,15 @@ export type ChangeUser = Message<"holdfast.master.v1.ChangeUser"> & {
   quotaBytes?: bigint | undefined;
 
   /**
-   * Most files and folders, with those in the trash; 0 = the default, which follows the quota.
+   * The maximum number of files and folders, including those in the trash. 0 selects the default, which depends on the
+   * quota.
    *
    * @generated from field: optional uint64 entries_max = 230;
    */
   entriesMax?: bigint | undefined;
 
   /**
-   * Most unfinished uploads; 0 = the default.
+   * The maximum number of unfinished uploads; 0 = the default.
    *
    * @generated from field: optional uint64 uploads_max = 231;
    */
@@ -346,9 +350,10 @@ export const EndUserSessionsSchema: GenMessage<EndUserSessions> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_users, 6);
 
 /**
- * Removes an account permanently. Another account gets its files as one folder, and what was in its trash into its own trash.
- * Errors: notFound, invalidArgument (the new owner is the same account), precondition (nobody else is an administrator, or
- * there are files and no new owner). Outcome: entry_id and name of the folder.
+ * Deletes an account permanently. Another account receives its files as one folder, and the contents of its trash move
+ * to that account's trash. Errors: notFound, invalidArgument (the new owner is the same account), precondition (the
+ * account is the only administrator, or it has files and no new owner was given). Outcome: the entry_id and name of the
+ * folder.
  *
  * @generated from message holdfast.master.v1.RemoveUser
  */
@@ -359,15 +364,16 @@ export type RemoveUser = Message<"holdfast.master.v1.RemoveUser"> & {
   userId: bigint;
 
   /**
-   * Who gets the files; 0 = nobody, because there are none.
+   * The account that becomes the new owner of the files. Use 0 if there are no files.
    *
    * @generated from field: uint64 heir_id = 2;
    */
   heirId: bigint;
 
   /**
-   * While its files have shares or links, one batch of these ends instead, if the account could be removed. The outcome
-   * then has purged_count. From feature level 7.
+   * If set and the account's files still have shares or links, the command revokes one batch of them instead of
+   * deleting the account, provided that the account could be deleted. The outcome then has purged_count. From feature
+   * level 7.
    *
    * @generated from field: optional bool ends_shares = 435;
    */
@@ -382,7 +388,7 @@ export const RemoveUserSchema: GenMessage<RemoveUser> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_users, 7);
 
 /**
- * Errors: notFound, precondition (nobody else is an administrator).
+ * Disables an account. Errors: notFound, precondition (the account is the only administrator).
  *
  * @generated from message holdfast.master.v1.DisableUser
  */
@@ -401,7 +407,8 @@ export const DisableUserSchema: GenMessage<DisableUser> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_users, 8);
 
 /**
- * Keeps a message for administrators because it can't leave the cluster. At most 100 are kept. Errors: invalidArgument.
+ * Puts a message that could not be sent in the administrators' outbox, which holds at most 100 messages. Errors:
+ * invalidArgument.
  *
  * @generated from message holdfast.master.v1.KeepMessage
  */
@@ -433,14 +440,14 @@ export const KeepMessageSchema: GenMessage<KeepMessage> = /*@__PURE__*/
  */
 export type Identity = Message<"holdfast.master.v1.Identity"> & {
   /**
-   * Address of the provider.
+   * The provider's issuer URL.
    *
    * @generated from field: string issuer = 1;
    */
   issuer: string;
 
   /**
-   * The person's constant id there.
+   * The user's permanent id at the provider.
    *
    * @generated from field: string subject = 2;
    */
@@ -550,28 +557,30 @@ export type User = Message<"holdfast.master.v1.User"> & {
   createdAtMs: bigint;
 
   /**
-   * Of the person; can be empty.
+   * The user's display name; can be empty.
    *
    * @generated from field: string name = 10;
    */
   name: string;
 
   /**
-   * Maximum for files, older versions and the trash together; 0 = none.
+   * The storage quota, which covers files, older versions and the trash; 0 = no limit.
    *
    * @generated from field: uint64 quota_bytes = 11;
    */
   quotaBytes: bigint;
 
   /**
-   * The account has no password yet. In ListUsers also: it has no files, and nobody has signed in to it.
+   * Whether the account has no password yet. In ListUsers, it also means that the account has no files and has never
+   * been signed in to.
    *
    * @generated from field: bool is_invited = 12;
    */
   isInvited: boolean;
 
   /**
-   * As an administrator has set them; 0 = the default. AccountLimits has those in force.
+   * This field and the next are the limits that an administrator has set; 0 = the default. AccountLimits has the
+   * effective limits.
    *
    * @generated from field: uint64 entries_max = 230;
    */
@@ -621,7 +630,7 @@ export type GetUserRequest = Message<"holdfast.master.v1.GetUserRequest"> & {
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
@@ -635,7 +644,7 @@ export type GetUserRequest = Message<"holdfast.master.v1.GetUserRequest"> & {
   linkTokenSha256: Uint8Array;
 
   /**
-   * If set, find the account that is connected with it.
+   * If set, finds the account that is connected to this identity.
    *
    * @generated from field: holdfast.master.v1.Identity identity = 5;
    */
@@ -659,14 +668,14 @@ export type GetUserResponse = Message<"holdfast.master.v1.GetUserResponse"> & {
   user?: User | undefined;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 2;
    */
   index: bigint;
 
   /**
-   * With which the account can be used as well.
+   * The single sign-on identities that are connected to the account.
    *
    * @generated from field: repeated holdfast.master.v1.Identity identities = 3;
    */
@@ -685,14 +694,14 @@ export const GetUserResponseSchema: GenMessage<GetUserResponse> = /*@__PURE__*/
  */
 export type ListUsersRequest = Message<"holdfast.master.v1.ListUsersRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * Also return how the accounts are used.
+   * Also return usage information for each account.
    *
    * @generated from field: bool with_activity = 2;
    */
@@ -718,21 +727,21 @@ export type ListUsersResponse = Message<"holdfast.master.v1.ListUsersResponse"> 
   users: User[];
 
   /**
-   * There is a valid set-up token and no account.
+   * Whether there are no accounts yet and a valid set-up token exists.
    *
    * @generated from field: bool needs_setup = 2;
    */
   needsSetup: boolean;
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 3;
    */
   index: bigint;
 
   /**
-   * In the order of the users; only if requested.
+   * One element for each user, in the same order. Empty unless with_activity was set.
    *
    * @generated from field: repeated holdfast.master.v1.UserActivity activities = 4;
    */
@@ -747,7 +756,7 @@ export const ListUsersResponseSchema: GenMessage<ListUsersResponse> = /*@__PURE_
   messageDesc(file_holdfast_master_v1_users, 16);
 
 /**
- * How an account is used.
+ * Usage information for an account.
  *
  * @generated from message holdfast.master.v1.UserActivity
  */
@@ -760,7 +769,7 @@ export type UserActivity = Message<"holdfast.master.v1.UserActivity"> & {
   usedBytes: bigint;
 
   /**
-   * Leader time; 0 = never, or before this was recorded.
+   * Leader time; 0 if the user has never signed in, or last did so before sign-ins were recorded.
    *
    * @generated from field: uint64 last_sign_in_at_ms = 2;
    */
@@ -774,7 +783,7 @@ export type UserActivity = Message<"holdfast.master.v1.UserActivity"> & {
   sessionCount: number;
 
   /**
-   * Leader time after which its invitation can't be accepted any more; 0 = there is none.
+   * The leader time at which the account's invitation expires; 0 if there is no invitation.
    *
    * @generated from field: uint64 invitation_expires_at_ms = 4;
    */
@@ -810,7 +819,7 @@ export type ListAccountHistoryRequest = Message<"holdfast.master.v1.ListAccountH
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -836,7 +845,7 @@ export type ListAccountHistoryResponse = Message<"holdfast.master.v1.ListAccount
   incidents: AccountIncident[];
 
   /**
-   * Log index of the answer.
+   * The log index that the response reflects.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -851,7 +860,7 @@ export const ListAccountHistoryResponseSchema: GenMessage<ListAccountHistoryResp
   messageDesc(file_holdfast_master_v1_users, 19);
 
 /**
- * Something that the owner of an account should be able to see.
+ * A security event that is shown to the owner of an account.
  *
  * @generated from message holdfast.master.v1.AccountIncident
  */
@@ -864,14 +873,14 @@ export type AccountIncident = Message<"holdfast.master.v1.AccountIncident"> & {
   kind: string;
 
   /**
-   * The date of the latest.
+   * The time of the most recent occurrence.
    *
    * @generated from field: uint64 at_ms = 2;
    */
   atMs: bigint;
 
   /**
-   * How often it happened in a row, from the same place.
+   * The number of consecutive occurrences from the same place.
    *
    * @generated from field: uint32 count = 3;
    */
@@ -885,7 +894,7 @@ export type AccountIncident = Message<"holdfast.master.v1.AccountIncident"> & {
   address: string;
 
   /**
-   * Name of the thing, or the user agent of the client.
+   * The name of the affected item, such as an app password, or the client's user agent.
    *
    * @generated from field: string subject = 5;
    */
@@ -904,7 +913,7 @@ export const AccountIncidentSchema: GenMessage<AccountIncident> = /*@__PURE__*/
  */
 export type ListKeptMessagesRequest = Message<"holdfast.master.v1.ListKeptMessagesRequest"> & {
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 1;
    */

@@ -19,8 +19,8 @@ export const file_holdfast_master_v1_versions: GenFile = /*@__PURE__*/
   fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvdmVyc2lvbnMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJBChJQdXJnZU9sZGVyVmVyc2lvbnMSDwoHdXNlcl9pZBgBIAEoBBIaChJyZXBsYWNlZF9iZWZvcmVfbXMYAiABKAQiRwoOUmVzdG9yZVZlcnNpb24SDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBISCgp2ZXJzaW9uX2lkGAMgASgEInEKC0tlZXBWZXJzaW9uEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQSEgoKdmVyc2lvbl9pZBgDIAEoBBIPCgdpc19rZXB0GAQgASgIEhEKBG5hbWUYBSABKAlIAIgBAUIHCgVfbmFtZSJFCgxQdXJnZVZlcnNpb24SDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBISCgp2ZXJzaW9uX2lkGAMgASgEIpwBChNMaXN0VmVyc2lvbnNSZXF1ZXN0EhAKCGVudHJ5X2lkGAEgASgEEg8KB3VzZXJfaWQYAiABKAQSFgoOYXRfbGVhc3RfaW5kZXgYAyABKAQSGAoQd2l0aGluX2ZvbGRlcl9pZBgEIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIkQKFExpc3RWZXJzaW9uc1Jlc3BvbnNlEiwKCHZlcnNpb25zGAEgAygLMhouaG9sZGZhc3QubW9kZWwudjEuVmVyc2lvbmIGcHJvdG8z", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
- * Permanently deletes one batch of an account's older versions that are not pinned, also of files in the trash. Repeat it
- * until none is deleted. Errors: denied, tooBusy.
+ * Permanently deletes one batch of an account's unpinned older versions, including versions of files in the trash.
+ * Repeat the command until it deletes nothing. Errors: denied, tooBusy.
  *
  * @generated from message holdfast.master.v1.PurgeOlderVersions
  */
@@ -79,7 +79,8 @@ export const RestoreVersionSchema: GenMessage<RestoreVersion> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_versions, 1);
 
 /**
- * Exempts a version from automatic deletion, or ends that. Errors: notFound, invalidArgument, precondition.
+ * Pins or unpins a version. A pinned version is never deleted automatically. Errors: notFound, invalidArgument,
+ * precondition.
  *
  * @generated from message holdfast.master.v1.KeepVersion
  */
@@ -107,7 +108,7 @@ export type KeepVersion = Message<"holdfast.master.v1.KeepVersion"> & {
   isKept: boolean;
 
   /**
-   * At most 100 characters. Absent = unchanged. Only kept versions have names.
+   * A name for the version, at most 100 characters. If absent, it is unchanged. Only pinned versions have names.
    *
    * @generated from field: optional string name = 5;
    */
@@ -122,7 +123,7 @@ export const KeepVersionSchema: GenMessage<KeepVersion> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_versions, 2);
 
 /**
- * Deletes a version permanently. Errors: notFound, precondition (the current one).
+ * Deletes a version permanently. Errors: notFound, precondition (it is the current version).
  *
  * @generated from message holdfast.master.v1.PurgeVersion
  */
@@ -171,21 +172,21 @@ export type ListVersionsRequest = Message<"holdfast.master.v1.ListVersionsReques
   userId: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See QueryService.
+   * See the description of QueryService.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
   withinFolderId: bigint;
 
   /**
-   * Who asks. Absent for the cluster's own commands.
+   * The sender of the request. Absent if the request comes from the cluster itself.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */

@@ -108,7 +108,7 @@ export type Change = Message<"holdfast.master.v1.Change"> & {
     case: "sessionGone";
   } | {
     /**
-     * Not sent any more.
+     * No longer sent.
      *
      * @generated from field: holdfast.master.v1.UploadChanged upload = 5 [deprecated = true];
      * @deprecated
@@ -156,7 +156,8 @@ export const ChangeSchema: GenMessage<Change> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_watch, 2);
 
 /**
- * A list that an account has for itself was changed, but none of its entries. Whoever shows it asks for it again.
+ * One of an account's personal lists has changed, although the entries in it have not. Clients that show the list
+ * should load it again.
  *
  * @generated from message holdfast.master.v1.PersonalListChanged
  */
@@ -167,7 +168,8 @@ export type PersonalListChanged = Message<"holdfast.master.v1.PersonalListChange
   userId: bigint;
 
   /**
-   * "starred", "recent", "notifications" or "appPasswords" (one was used); or, for gateways and with the user 0, "dueEmails".
+   * "starred", "recent", "notifications" or "appPasswords" (an app password was used). Gateways also receive
+   * "dueEmails", with the user id 0.
    *
    * @generated from field: string list = 2;
    */
@@ -182,7 +184,7 @@ export const PersonalListChangedSchema: GenMessage<PersonalListChanged> = /*@__P
   messageDesc(file_holdfast_master_v1_watch, 3);
 
 /**
- * New grants get other places than before. Only for gateways.
+ * New chunks will be placed on different nodes than before. For gateways only.
  *
  * @generated from message holdfast.master.v1.PlacementChanged
  */
@@ -208,14 +210,15 @@ export type EntryChanged = Message<"holdfast.master.v1.EntryChanged"> & {
   entry?: Entry | undefined;
 
   /**
-   * Its former folder, which differs from entry.parent_id after a move; 0 = the entry is new.
+   * The entry's former folder, which differs from entry.parent_id after a move; 0 if the entry is new.
    *
    * @generated from field: uint64 source_parent_id = 2;
    */
   sourceParentId: bigint;
 
   /**
-   * Only for gateways: the entries with shares among it and the folders above it, and among those of its former folder.
+   * For gateways only: the ids of the shared entries among this entry and its ancestors. The next field has the same
+   * for the entry's former folder.
    *
    * @generated from field: repeated uint64 shared_ids = 3;
    */
@@ -246,7 +249,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
   entryId: bigint;
 
   /**
-   * Its former folder.
+   * The entry's former folder.
    *
    * @generated from field: uint64 parent_id = 2;
    */
@@ -258,7 +261,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
   ownerId: bigint;
 
   /**
-   * Only for gateways: the entries with shares among its former folder and those above that.
+   * For gateways only: the ids of the shared folders among the entry's former folder and that folder's ancestors.
    *
    * @generated from field: repeated uint64 source_shared_ids = 4;
    */
@@ -311,7 +314,7 @@ export const NodeChangedSchema: GenMessage<NodeChanged> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_watch, 8);
 
 /**
- * A session or an app password ended. Gateways remove it from their caches.
+ * A session was signed out or an app password was revoked. Gateways remove it from their caches.
  *
  * @generated from message holdfast.master.v1.SessionGone
  */
@@ -332,8 +335,8 @@ export const SessionGoneSchema: GenMessage<SessionGone> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_watch, 9);
 
 /**
- * An account was made or disabled, or what it may do was changed. Gateways remove its sessions and app passwords from
- * their caches and ask again.
+ * An account was created or disabled, or its permissions changed. Gateways remove its sessions and app passwords from
+ * their caches.
  *
  * @generated from message holdfast.master.v1.AccountChanged
  */
@@ -352,7 +355,7 @@ export const AccountChangedSchema: GenMessage<AccountChanged> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_watch, 10);
 
 /**
- * Not sent any more.
+ * No longer sent.
  *
  * @generated from message holdfast.master.v1.UploadChanged
  */
@@ -371,7 +374,7 @@ export const UploadChangedSchema: GenMessage<UploadChanged> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_watch, 11);
 
 /**
- * What is shared with somebody was changed. Gateways reset the watches that it concerns.
+ * The shares of a person or group have changed. Gateways reset the affected watches.
  *
  * @generated from message holdfast.master.v1.AccessChanged
  */
@@ -398,8 +401,8 @@ export const AccessChangedSchema: GenMessage<AccessChanged> = /*@__PURE__*/
  */
 export const WatchService: GenService<{
   /**
-   * Streams all changes after a log index. If some of them are not available any more, it begins with is_reset.
-   * Followers answer too.
+   * Streams all changes after a log index. If some of those changes are no longer available, the first message has
+   * is_reset. Followers also serve this method.
    *
    * @generated from rpc holdfast.master.v1.WatchService.Watch
    */

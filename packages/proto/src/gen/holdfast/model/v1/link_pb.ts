@@ -2,7 +2,7 @@
 // @generated from file holdfast/model/v1/link.proto (package holdfast.model.v1, syntax proto3)
 /* eslint-disable */
 
-// Links for people without an account, as masters and gateways describe them.
+// The types with which masters and gateways describe public links.
 
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -17,7 +17,7 @@ export const file_holdfast_model_v1_link: GenFile = /*@__PURE__*/
   fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLtAwoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUimAEKCUxpbmtWaXNpdBINCgVhdF9tcxgBIAEoBBIKCgJpcBgCIAEoCRIOCgZjbGllbnQYAyABKAkSEwoLc2VuZGVyX25hbWUYBCABKAkSFgoOaGFzX2Rvd25sb2FkZWQYBSABKAgSGwoTdXBsb2FkZWRfZmlsZV9jb3VudBgGIAEoDRIWCg51cGxvYWRlZF9ieXRlcxgHIAEoBCJvCgpMaW5rUG9saWN5EhQKDGlzX2ZvcmJpZGRlbhgBIAEoCBIZChFyZXF1aXJlc19wYXNzd29yZBgCIAEoCBIXCg9yZXF1aXJlc19leHBpcnkYAyABKAgSFwoPZXhwaXJ5X2RheXNfbWF4GAQgASgNKt8CCglMaW5rU3RhdGUSGgoWTElOS19TVEFURV9VTlNQRUNJRklFRBAAEhUKEUxJTktfU1RBVEVfQUNUSVZFEAESFgoSTElOS19TVEFURV9FWFBJUkVEEAISFgoSTElOS19TVEFURV9VU0VEX1VQEAMSFwoTTElOS19TVEFURV9JTl9UUkFTSBAEEh0KGUxJTktfU1RBVEVfT1dORVJfRElTQUJMRUQQBRIYChRMSU5LX1NUQVRFX0ZPUkJJRERFThAGEh0KGUxJTktfU1RBVEVfTkVFRFNfUEFTU1dPUkQQBxIbChdMSU5LX1NUQVRFX05FRURTX0VYUElSWRAIEiIKHkxJTktfU1RBVEVfQ1JFQVRPUl9MT1NUX0FDQ0VTUxAJEiMKH0xJTktfU1RBVEVfQVBQX1BBU1NXT1JEX1JFVk9LRUQQChIYChRMSU5LX1NUQVRFX1NVU1BFTkRFRBALYgZwcm90bzM", [file_holdfast_model_v1_model]);
 
 /**
- * A link as those who manage it see it. Times are ms since 1970.
+ * A public link, as its managers see it. Times are in ms since 1970.
  *
  * @generated from message holdfast.model.v1.Link
  */
@@ -43,14 +43,16 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   isFolder: boolean;
 
   /**
-   * Such as "https://drive.example.org/s/TOKEN". Empty for administrators, and if the key that sealed it was given up.
+   * The link's URL, such as "https://drive.example.org/s/TOKEN". Empty in the administrators' list, and if the key that
+   * encrypted the token is no longer available.
    *
    * @generated from field: string address = 5;
    */
   address: string;
 
   /**
-   * Visitors can only add to the folder. Otherwise they can only view and download. An upload-only link stays one.
+   * If true, visitors can only add files to the folder. Otherwise they can only view and download. An upload-only link
+   * cannot be changed into a view link.
    *
    * @generated from field: bool is_upload_only = 6;
    */
@@ -67,7 +69,7 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   hasPassword: boolean;
 
   /**
-   * The moment at which it ends; 0 = never.
+   * When the link expires; 0 = never.
    *
    * @generated from field: uint64 expires_at_ms = 9;
    */
@@ -81,14 +83,15 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   visitorsMax: number;
 
   /**
-   * How many of these places are taken. 0 without a limit.
+   * The number of visitors who count against visitors_max. 0 if there is no limit.
    *
    * @generated from field: uint32 visitor_count = 11;
    */
   visitorCount: number;
 
   /**
-   * Of an upload-only link: the bytes that it accepts in all, and the bytes and files that it has received.
+   * For an upload-only link, the total size that it accepts. The next two fields are the bytes and files that it has
+   * received.
    *
    * @generated from field: uint64 upload_bytes_max = 12;
    */
@@ -105,7 +108,7 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   uploadedFileCount: number;
 
   /**
-   * How many visits were recorded, and when the last one was; 0 = never.
+   * The number of recorded visits. The next field is the time of the last visit, or 0 if there was none.
    *
    * @generated from field: uint32 visit_count = 15;
    */
@@ -122,14 +125,14 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   createdAtMs: bigint;
 
   /**
-   * Who created it or last took it over. Absent if that account was removed.
+   * The user who created the link or last took it over. Absent if that account has been deleted.
    *
    * @generated from field: holdfast.model.v1.Profile creator = 18;
    */
   creator?: Profile | undefined;
 
   /**
-   * The entry's: a person or a team folder.
+   * The owner of the entry: a person or a team folder.
    *
    * @generated from field: holdfast.model.v1.Profile owner = 19;
    */
@@ -144,41 +147,41 @@ export const LinkSchema: GenMessage<Link> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_link, 0);
 
 /**
- * What one visitor did with a link.
+ * One visitor's use of a link.
  *
  * @generated from message holdfast.model.v1.LinkVisit
  */
 export type LinkVisit = Message<"holdfast.model.v1.LinkVisit"> & {
   /**
-   * When they were last recorded. Not every request is.
+   * When the visitor was last recorded. Not every request is recorded.
    *
    * @generated from field: uint64 at_ms = 1;
    */
   atMs: bigint;
 
   /**
-   * Their IP address; empty if a proxy hides it.
+   * The visitor's IP address; empty if a proxy hides it.
    *
    * @generated from field: string ip = 2;
    */
   ip: string;
 
   /**
-   * Their user agent, shortened.
+   * The visitor's user agent, truncated.
    *
    * @generated from field: string client = 3;
    */
   client: string;
 
   /**
-   * The name that they gave; can be empty, and proves nothing.
+   * The name that the visitor entered. It can be empty, and is not verified.
    *
    * @generated from field: string sender_name = 4;
    */
   senderName: string;
 
   /**
-   * They got bytes: a download, a preview or a zip.
+   * Whether the visitor received any content, as a download, a preview or a zip file.
    *
    * @generated from field: bool has_downloaded = 5;
    */
@@ -203,8 +206,8 @@ export const LinkVisitSchema: GenMessage<LinkVisit> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_link, 1);
 
 /**
- * What administrators demand of all links. An existing link that does not comply stops working until it does, or until the
- * policy is relaxed; nothing is deleted.
+ * The requirements that administrators set for all links. An existing link that does not comply is not deleted, but
+ * stops working until it complies or the policy is relaxed.
  *
  * @generated from message holdfast.model.v1.LinkPolicy
  */
@@ -225,7 +228,7 @@ export type LinkPolicy = Message<"holdfast.model.v1.LinkPolicy"> & {
   requiresExpiry: boolean;
 
   /**
-   * With `requires_expiry`: an end date is at most this many days after the day on which it is set; 0 = any date.
+   * With `requires_expiry`, the maximum number of days between setting an expiry date and that date; 0 = no limit.
    *
    * @generated from field: uint32 expiry_days_max = 4;
    */
@@ -240,7 +243,7 @@ export const LinkPolicySchema: GenMessage<LinkPolicy> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_link, 2);
 
 /**
- * Whether a link works, or the first reason why not. A stranger can't tell these reasons apart.
+ * Whether a link works and, if it does not, the first reason that applies. Visitors are not told the reason.
  *
  * @generated from enum holdfast.model.v1.LinkState
  */
@@ -256,14 +259,14 @@ export const LinkState = {
   ACTIVE: 1,
 
   /**
-   * Its end date has passed. A later one makes it work again.
+   * The link has expired. Setting a later expiry date makes it work again.
    *
    * @generated from enum value: LINK_STATE_EXPIRED = 2;
    */
   EXPIRED: 2,
 
   /**
-   * All places are taken. Those visitors can go on: for 12 hours each, or for a week if they upload.
+   * The visitor limit has been reached. Existing visitors can continue for 12 hours each, or for a week if they upload.
    *
    * @generated from enum value: LINK_STATE_USED_UP = 3;
    */
@@ -282,7 +285,7 @@ export const LinkState = {
   OWNER_DISABLED: 5,
 
   /**
-   * These three follow from the LinkPolicy.
+   * This state and the next two mean that the link does not comply with the LinkPolicy.
    *
    * @generated from enum value: LINK_STATE_FORBIDDEN = 6;
    */
@@ -294,7 +297,7 @@ export const LinkState = {
   NEEDS_PASSWORD: 7,
 
   /**
-   * It has no end date, or one that is too late.
+   * The link has no expiry date, or its expiry date is later than the policy allows.
    *
    * @generated from enum value: LINK_STATE_NEEDS_EXPIRY = 8;
    */
@@ -308,14 +311,15 @@ export const LinkState = {
   CREATOR_LOST_ACCESS: 9,
 
   /**
-   * The same, because the app password that created it was revoked or has expired.
+   * The link was stopped, because the app password that created it was revoked or has expired.
    *
    * @generated from enum value: LINK_STATE_APP_PASSWORD_REVOKED = 10;
    */
   APP_PASSWORD_REVOKED: 10,
 
   /**
-   * A restore may have undone its revocation. It works again when somebody who manages it confirms it.
+   * The link is suspended, because a restore may have undone its revocation. It works again when one of its managers
+   * confirms it.
    *
    * @generated from enum value: LINK_STATE_SUSPENDED = 11;
    */
@@ -323,7 +327,7 @@ export const LinkState = {
 } as const;
 
 /**
- * Whether a link works, or the first reason why not. A stranger can't tell these reasons apart.
+ * Whether a link works and, if it does not, the first reason that applies. Visitors are not told the reason.
  *
  * @generated from enum holdfast.model.v1.LinkState
  */

@@ -47,7 +47,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   kind: EntryKind;
 
   /**
-   * The account to which it belongs.
+   * The account or team folder that owns the entry.
    *
    * @generated from field: uint64 owner_id = 5;
    */
@@ -61,15 +61,15 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   createdAtMs: bigint;
 
   /**
-   * Modification time of the content in ms since 1970, as given by the client (the time of the original file);
-   * otherwise the same as arrived_at_ms. Not changed by renaming and moving.
+   * The modification time of the content, in ms since 1970. It is the time of the original file if the client sent one,
+   * and otherwise equals arrived_at_ms. Renaming and moving do not change it.
    *
    * @generated from field: uint64 modified_at_ms = 7;
    */
   modifiedAtMs: bigint;
 
   /**
-   * Of the current version; 0 for a folder.
+   * The size of the current version; 0 for a folder.
    *
    * @generated from field: uint64 size_bytes = 8;
    */
@@ -139,79 +139,82 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   treeBytes: bigint;
 
   /**
-   * The ETag. For a file it changes with its version, and when it is restored from the trash below a folder that has moved.
-   * For a folder it changes with anything below it and with every recovery, and is empty until the cluster has feature
-   * level 1. That of somebody else's folder also changes with the caller's role and groups.
+   * The ETag. A file's ETag changes with each new version, and when the file is restored from the trash into a folder
+   * that has moved. A folder's ETag changes when anything below it changes and after every recovery, and is empty until
+   * the cluster has feature level 1. The ETag of somebody else's folder also changes with the caller's role and groups.
    *
    * @generated from field: string tag = 35;
    */
   tag: string;
 
   /**
-   * Those that the client sent with the current version, such as "SHA1:... MD5:...". They are not verified.
+   * The checksums that the client sent with the current version, such as "SHA1:... MD5:...". They are not verified.
    *
    * @generated from field: optional string client_checksums = 36;
    */
   clientChecksums?: string | undefined;
 
   /**
-   * Of the current version, up to a second late. Not set in the change feed.
+   * Whether the current version is unreadable. The value can be up to a second old, and is not set in the change feed.
    *
    * @generated from field: holdfast.model.v1.Unreadable unreadable = 270;
    */
   unreadable: Unreadable;
 
   /**
-   * For a folder: number of folders below it, at any depth. Earlier releases don't tell.
+   * For a folder, the number of folders below it at any depth. Absent in earlier releases.
    *
    * @generated from field: optional uint64 tree_folder_count = 340;
    */
   treeFolderCount?: bigint | undefined;
 
   /**
-   * For a folder: log index of the last change below it. Of two answers, that with the higher one has the newer totals.
+   * For a folder, the log index of the last change below it. When you compare two responses, the higher value has the
+   * newer totals.
    *
    * @generated from field: optional uint64 tree_revision = 341;
    */
   treeRevision?: bigint | undefined;
 
   /**
-   * The caller's role, if it is somebody else's entry. An entry of "Shared with me" can't be renamed or moved in any role.
+   * The caller's role, if the entry belongs to somebody else. No role allows renaming or moving an entry at the top of
+   * "Shared with me".
    *
    * @generated from field: optional holdfast.model.v1.Role role = 400;
    */
   role?: Role | undefined;
 
   /**
-   * It has shares of its own.
+   * Whether the entry itself is shared. Inherited shares are not considered.
    *
    * @generated from field: optional bool is_shared = 401;
    */
   isShared?: boolean | undefined;
 
   /**
-   * It has links of its own.
+   * Whether the entry itself has a public link.
    *
    * @generated from field: optional bool has_link = 402;
    */
   hasLink?: boolean | undefined;
 
   /**
-   * Its own locks, also lapsed ones. The top of what the caller sees has the deep locks of the folders above it, too.
+   * The entry's own locks, including expired locks. The topmost entry that the caller can see also lists the deep locks
+   * of the folders above it.
    *
    * @generated from field: repeated holdfast.model.v1.Lock locks = 520;
    */
   locks: Lock[];
 
   /**
-   * Creation time in ms since 1970, as stated by a client. Absent if none did.
+   * The creation time that a client stated, in ms since 1970. Absent if no client has stated one.
    *
    * @generated from field: optional uint64 birth_at_ms = 500;
    */
   birthAtMs?: bigint | undefined;
 
   /**
-   * It has dead properties.
+   * Whether the entry has WebDAV dead properties.
    *
    * @generated from field: optional bool has_properties = 501;
    */
@@ -226,41 +229,42 @@ export const EntrySchema: GenMessage<Entry> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 0);
 
 /**
- * A write lock as in WebDAV (RFC 4918, section 7). Only requests of its holder that present the token may change what it covers.
+ * A WebDAV write lock (RFC 4918, section 7). The locked entries can only be changed by requests from the lock's holder
+ * that include its token.
  *
  * @generated from message holdfast.model.v1.Lock
  */
 export type Lock = Message<"holdfast.model.v1.Lock"> & {
   /**
-   * A URI. It is no secret.
+   * The lock token, which is a URI. It is not secret.
    *
    * @generated from field: string token = 1;
    */
   token: string;
 
   /**
-   * The entry that has it.
+   * The entry on which the lock was taken.
    *
    * @generated from field: uint64 entry_id = 2;
    */
   entryId: bigint;
 
   /**
-   * Other shared locks may cover the same entries.
+   * Whether other shared locks may cover the same entries.
    *
    * @generated from field: bool is_shared = 3;
    */
   isShared: boolean;
 
   /**
-   * It also covers all that is below the folder; otherwise only the names in it.
+   * If true, the lock covers everything below the folder. Otherwise it only covers the names of the folder's children.
    *
    * @generated from field: bool is_deep = 4;
    */
   isDeep: boolean;
 
   /**
-   * What the client says about itself. It is neither parsed nor verified.
+   * The client's description of itself. It is neither parsed nor verified.
    *
    * @generated from field: string owner_xml = 5;
    */
@@ -279,7 +283,7 @@ export type Lock = Message<"holdfast.model.v1.Lock"> & {
   holderName: string;
 
   /**
-   * Name of the app password that took it; empty for a session.
+   * The name of the app password that acquired the lock; empty for a session.
    *
    * @generated from field: string device_name = 8;
    */
@@ -293,14 +297,15 @@ export type Lock = Message<"holdfast.model.v1.Lock"> & {
   createdAtMs: bigint;
 
   /**
-   * Likewise.
+   * Leader time.
    *
    * @generated from field: uint64 expires_at_ms = 10;
    */
   expiresAtMs: bigint;
 
   /**
-   * It has expired and blocks nobody. Its token counts until somebody else changes or locks the entry.
+   * Whether the lock has expired. An expired lock blocks nobody, but its token remains valid until somebody else
+   * changes or locks the entry.
    *
    * @generated from field: bool is_lapsed = 11;
    */
@@ -320,41 +325,43 @@ export const LockSchema: GenMessage<Lock> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 1);
 
 /**
- * Where the content of a file is, and how safe. A replica counts if its node has confirmed it and is not down.
+ * Describes where a file's content is stored and how well it is protected. A replica counts if its node has confirmed
+ * it and is not offline.
  *
  * @generated from message holdfast.model.v1.FileReplicas
  */
 export type FileReplicas = Message<"holdfast.model.v1.FileReplicas"> & {
   /**
-   * 0 = the content is so small that the masters hold it, and the other fields are not set.
+   * The number of chunks. 0 means that the content is so small that the masters store it, and the other fields are not
+   * set.
    *
    * @generated from field: uint32 chunk_count = 1;
    */
   chunkCount: number;
 
   /**
-   * Its only chunk also holds other small files.
+   * Whether the file's only chunk is a pack that also holds other small files.
    *
    * @generated from field: bool is_packed = 2;
    */
   isPacked: boolean;
 
   /**
-   * Of the chunk that has the fewest.
+   * The number of replicas of the chunk that has the fewest.
    *
    * @generated from field: uint32 replica_count = 3;
    */
   replicaCount: number;
 
   /**
-   * The cluster's setting.
+   * The number of replicas that the cluster is configured to keep.
    *
    * @generated from field: uint32 wanted_replica_count = 4;
    */
   wantedReplicaCount: number;
 
   /**
-   * Chunks with fewer replicas than wanted.
+   * The number of chunks with fewer replicas than wanted.
    *
    * @generated from field: uint32 short_chunk_count = 5;
    */
@@ -366,22 +373,22 @@ export type FileReplicas = Message<"holdfast.model.v1.FileReplicas"> & {
   unreadable: Unreadable;
 
   /**
-   * Every replica that counts was compared with its checksums at this time or later, when it was written or by the scrub.
-   * 0 = unknown.
+   * Every replica that counts has been verified against its checksums at or after this time, either when it was written
+   * or by the scrub. 0 = unknown.
    *
    * @generated from field: uint64 verified_at_ms = 7;
    */
   verifiedAtMs: bigint;
 
   /**
-   * The 64 with the most chunks of the file. Gateways sort them by name.
+   * The 64 nodes that store the most chunks of the file. Gateways sort them by name.
    *
    * @generated from field: repeated holdfast.model.v1.ReplicaNode nodes = 8;
    */
   nodes: ReplicaNode[];
 
   /**
-   * All nodes with a confirmed replica.
+   * The total number of nodes with a confirmed replica.
    *
    * @generated from field: uint32 node_count = 9;
    */
@@ -412,14 +419,14 @@ export type ReplicaNode = Message<"holdfast.model.v1.ReplicaNode"> & {
   zone: string;
 
   /**
-   * Of this file.
+   * The number of the file's chunks on this node.
    *
    * @generated from field: uint32 chunk_count = 3;
    */
   chunkCount: number;
 
   /**
-   * It is down or was declared failed, so its replicas don't count.
+   * Whether the node is offline or marked as failed, so that its replicas do not count.
    *
    * @generated from field: bool is_away = 4;
    */
@@ -459,7 +466,7 @@ export type Disk = Message<"holdfast.model.v1.Disk"> & {
   state: string;
 
   /**
-   * Used, waiting and free bytes together.
+   * The sum of used_bytes, waiting_bytes and free_bytes.
    *
    * @generated from field: uint64 capacity_bytes = 3;
    */
@@ -494,7 +501,8 @@ export type Disk = Message<"holdfast.model.v1.Disk"> & {
   fileSystemId: string;
 
   /**
-   * Used and free space of the whole file system, as df counts. 0 = the node is limited to less, or does not say.
+   * The used and free space of the whole file system, as df reports it. 0 if the node is limited to a smaller capacity
+   * or does not report the size.
    *
    * @generated from field: uint64 size_bytes = 300;
    */
@@ -558,21 +566,22 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
   usedBytes: bigint;
 
   /**
-   * Used, waiting and free bytes together. Free space on a disk that several nodes share is divided equally among them.
+   * The sum of used_bytes, waiting_bytes and free_bytes. Free space on a disk that several nodes share is divided
+   * equally among them.
    *
    * @generated from field: uint64 capacity_bytes = 8;
    */
   capacityBytes: bigint;
 
   /**
-   * Free space for chunk files; on a shared disk, this node's part.
+   * The free space for chunk files. On a shared disk, only this node's part is counted.
    *
    * @generated from field: uint64 free_bytes = 9;
    */
   freeBytes: bigint;
 
   /**
-   * The first address that is not loopback; otherwise the loopback address.
+   * The machine's first IP address that is not a loopback address, or the loopback address if there is no other.
    *
    * @generated from field: string ip = 10;
    */
@@ -586,7 +595,7 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
   mac: string;
 
   /**
-   * Time since the last heartbeat in ms; 0 = none in this leader's term.
+   * The time since the last heartbeat; 0 if the node has sent none in this leader's term.
    *
    * @generated from field: uint64 heartbeat_age_ms = 12;
    */
@@ -619,7 +628,7 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
   disks: Disk[];
 
   /**
-   * The node is slow, so it is avoided for new replicas and reads.
+   * Whether the node is slow, and is therefore avoided for new replicas and reads.
    *
    * @generated from field: bool is_gray = 17;
    */
@@ -678,7 +687,7 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
   waitingBytes: bigint;
 
   /**
-   * Equal for all nodes on the same disk: the lowest id among them; 0 = unknown.
+   * Identifies the node's disk by the lowest id among the nodes that share it; 0 = unknown.
    *
    * @generated from field: uint32 disk_group = 26;
    */
@@ -699,15 +708,15 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
   scrub?: ScrubStatus | undefined;
 
   /**
-   * It is dead, or has not reported to this leader. Its chunks, bytes, disks and rates are then not known: they are 0,
-   * or as last reported.
+   * Whether the node is offline or has not yet reported to this leader. Its chunks, bytes, disks and rates are then
+   * unknown, and those fields are 0 or have their last reported values.
    *
    * @generated from field: bool is_silent = 300;
    */
   isSilent: boolean;
 
   /**
-   * Leader time at which it was declared dead; 0 = it is not dead.
+   * The leader time at which the node was declared offline; 0 if it is not offline.
    *
    * @generated from field: uint64 dead_since_ms = 301;
    */
@@ -722,42 +731,42 @@ export const NodeSchema: GenMessage<Node> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 5);
 
 /**
- * How far a node is with verifying its replicas. Shares are thousandths of the buckets of its inventory; times are by
- * its own clock.
+ * A node's progress in verifying its replicas. Progress is measured in thousandths of its inventory buckets, and times
+ * come from the node's own clock.
  *
  * @generated from message holdfast.model.v1.ScrubStatus
  */
 export type ScrubStatus = Message<"holdfast.model.v1.ScrubStatus"> & {
   /**
-   * Time in which it reads every replica once.
+   * The time that the node takes to read every replica once.
    *
    * @generated from field: uint64 period_ms = 1;
    */
   periodMs: bigint;
 
   /**
-   * The share that was verified within the last period.
+   * The proportion of replicas that were verified within the last period.
    *
    * @generated from field: uint32 verified_per_mille = 2;
    */
   verifiedPerMille: number;
 
   /**
-   * Every replica was written or verified after this time; 0 = the first pass is not over.
+   * Every replica has been written or verified since this time; 0 if the first pass has not finished.
    *
    * @generated from field: uint64 oldest_verified_at_ms = 3;
    */
   oldestVerifiedAtMs: bigint;
 
   /**
-   * When an administrator last asked for a pass; 0 = not since the node's start.
+   * When an administrator last requested a scrub; 0 if none has been requested since the node started.
    *
    * @generated from field: uint64 requested_at_ms = 4;
    */
   requestedAtMs: bigint;
 
   /**
-   * The share that was verified since then.
+   * The proportion of replicas that have been verified since requested_at_ms.
    *
    * @generated from field: uint32 requested_per_mille = 5;
    */
@@ -772,14 +781,14 @@ export const ScrubStatusSchema: GenMessage<ScrubStatus> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 6);
 
 /**
- * How the leader came to lead.
+ * Describes how the leader was elected.
  *
  * @generated from message holdfast.model.v1.Election
  */
 export type Election = Message<"holdfast.model.v1.Election"> & {
   /**
-   * "transfer": the previous leader handed over; "timeout": it fell silent or lost its majority; "start": this master
-   * had not known a leader since its own start.
+   * "transfer" if the previous leader transferred its leadership; "timeout" if the previous leader stopped responding
+   * or lost its majority; "start" if this master had not known any leader since it started.
    *
    * @generated from field: string cause = 1;
    */
@@ -793,7 +802,7 @@ export type Election = Message<"holdfast.model.v1.Election"> & {
   previousLeaderId: number;
 
   /**
-   * By the leader's clock.
+   * The time of the election, by the leader's clock.
    *
    * @generated from field: uint64 at_ms = 3;
    */
@@ -838,14 +847,14 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   term: bigint;
 
   /**
-   * Log index up to which its tables are up to date.
+   * The last log index that the master has applied to its tables.
    *
    * @generated from field: uint64 applied_index = 5;
    */
   appliedIndex: bigint;
 
   /**
-   * Log index up to which it knows that entries are committed.
+   * The highest log index that the master knows to be committed.
    *
    * @generated from field: uint64 commit_index = 6;
    */
@@ -866,7 +875,8 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   firstLogIndex: bigint;
 
   /**
-   * Entries up to here were deleted from its log and are contained in its tables; 0 = none were deleted.
+   * The log entries up to this index have been deleted from the master's log and are contained in its tables; 0 if none
+   * have been deleted.
    *
    * @generated from field: uint64 snapshot_index = 9;
    */
@@ -880,21 +890,23 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   snapshotPercent: number;
 
   /**
-   * It is receiving the leader's state.
+   * Whether the master is receiving a snapshot of the leader's state.
    *
    * @generated from field: bool is_receiving_snapshot = 11;
    */
   isReceivingSnapshot: boolean;
 
   /**
-   * It has no vote, because it is joining again after it lost its data folder, or because it was added without one.
+   * Whether the master has no vote, either because it is rejoining after losing its data folder or because it was added
+   * without a vote.
    *
    * @generated from field: bool is_learner = 12;
    */
   isLearner: boolean;
 
   /**
-   * "undecided": its data folder is new, and it is asking the others; "joining": it is waiting to be added; "member".
+   * "undecided" if the master's data folder is new and it is asking the other masters whether a group exists; "joining"
+   * if it is waiting to be added; otherwise "member".
    *
    * @generated from field: string standing = 13;
    */
@@ -908,7 +920,7 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   lastLogIndex: bigint;
 
   /**
-   * A warning about a master that still works; otherwise empty.
+   * A warning about a master that is still working, or empty.
    *
    * @generated from field: string caution = 15;
    */
@@ -929,28 +941,28 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   fileSystemId: string;
 
   /**
-   * The highest feature level that it knows. Versions from before the levels say nothing, which reads as 0.
+   * The highest feature level that the master supports. It is 0 for releases from before feature levels existed.
    *
    * @generated from field: uint32 feature_level = 45;
    */
   featureLevel: number;
 
   /**
-   * When it last found its tables or its log damaged and repaired them; 0 = never.
+   * When the master last detected and repaired damage to its tables or its log; 0 = never.
    *
    * @generated from field: uint64 repaired_at_ms = 290;
    */
   repairedAtMs: bigint;
 
   /**
-   * What was damaged then.
+   * A description of the damage that was repaired at repaired_at_ms.
    *
    * @generated from field: string repaired_damage = 291;
    */
   repairedDamage: string;
 
   /**
-   * Its tables differ from another master's, and no majority shows which are right.
+   * Whether the master's tables differ from another master's, with no majority to show which are correct.
    *
    * @generated from field: bool is_state_disputed = 292;
    */
@@ -964,14 +976,16 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   election?: Election | undefined;
 
   /**
-   * Committed entries that the leader does not know to be in its log. Absent if it does not answer.
+   * The number of committed entries that the master has not confirmed to the leader. Absent if the master is not
+   * responding.
    *
    * @generated from field: optional uint64 lag_entries = 321;
    */
   lagEntries?: bigint | undefined;
 
   /**
-   * Its disk has more than the reserve free, so it would accept changes as the leader. Earlier versions do not say it.
+   * Whether the master's disk has more free space than the reserve, so that it could accept changes as the leader.
+   * Always false in earlier versions.
    *
    * @generated from field: bool has_disk_room = 322;
    */
@@ -1023,7 +1037,7 @@ export type Version = Message<"holdfast.model.v1.Version"> & {
   arrivedAtMs: bigint;
 
   /**
-   * Of the account that stored it; empty if that was removed.
+   * The e-mail address of the account that stored the version; empty if that account has been deleted.
    *
    * @generated from field: string author_email = 6;
    */
@@ -1035,63 +1049,64 @@ export type Version = Message<"holdfast.model.v1.Version"> & {
   isCurrent: boolean;
 
   /**
-   * It is never deleted automatically.
+   * Whether the version is pinned. A pinned version is never deleted automatically.
    *
    * @generated from field: bool is_kept = 8;
    */
   isKept: boolean;
 
   /**
-   * Of a kept version; empty = none.
+   * The name of a pinned version; can be empty.
    *
    * @generated from field: string name = 9;
    */
   name: string;
 
   /**
-   * A newer version has the same content, because one was restored. This one takes nothing of the quota.
+   * Whether a newer version has the same content because of a restore. If so, this version does not count against the
+   * quota.
    *
    * @generated from field: bool is_shared = 10;
    */
   isShared: boolean;
 
   /**
-   * Up to a second late.
+   * Whether the version is unreadable. The value can be up to a second old.
    *
    * @generated from field: holdfast.model.v1.Unreadable unreadable = 270;
    */
   unreadable: Unreadable;
 
   /**
-   * Of a restored version: the one that had its content first, which may be deleted by now.
+   * For a restored version, the version that first had this content. That version may have been deleted since.
    *
    * @generated from field: optional uint64 origin_version_id = 340;
    */
   originVersionId?: bigint | undefined;
 
   /**
-   * The visitor of an upload-only link stored it, so `author_email` is empty.
+   * Whether a visitor stored the version through an upload-only link. If so, `author_email` is empty.
    *
    * @generated from field: optional bool is_from_link = 410;
    */
   isFromLink?: boolean | undefined;
 
   /**
-   * Object Lock: it can't be deleted before this time. Absent once that has passed.
+   * Object Lock: the version cannot be deleted before this time. Absent once the time has passed.
    *
    * @generated from field: optional uint64 retain_until_ms = 660;
    */
   retainUntilMs?: bigint | undefined;
 
   /**
-   * Object Lock: it can't be deleted while this is set.
+   * Object Lock: the version cannot be deleted while this is set.
    *
    * @generated from field: optional bool has_legal_hold = 661;
    */
   hasLegalHold?: boolean | undefined;
 
   /**
-   * The versioning of an S3 bucket keeps it, so it is never deleted automatically.
+   * Whether the version is kept by the versioning of an S3 bucket, and so is never deleted automatically.
    *
    * @generated from field: optional bool is_versioned = 850;
    */
@@ -1106,13 +1121,13 @@ export const VersionSchema: GenMessage<Version> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 9);
 
 /**
- * What everybody with an account may know about a person, a group or a team folder.
+ * The information about a person, a group or a team folder that every signed-in user may see.
  *
  * @generated from message holdfast.model.v1.Profile
  */
 export type Profile = Message<"holdfast.model.v1.Profile"> & {
   /**
-   * The three kinds share one range of ids.
+   * People, groups and team folders share one range of ids.
    *
    * @generated from field: uint64 id = 1;
    */
@@ -1131,21 +1146,21 @@ export type Profile = Message<"holdfast.model.v1.Profile"> & {
   name: string;
 
   /**
-   * Of a person.
+   * Set only for a person.
    *
    * @generated from field: string email = 4;
    */
   email: string;
 
   /**
-   * Of a group.
+   * Set only for a group.
    *
    * @generated from field: uint32 member_count = 5;
    */
   memberCount: number;
 
   /**
-   * A person who can't sign in at present.
+   * Whether this is a person whose account currently cannot sign in.
    *
    * @generated from field: bool is_disabled = 6;
    */
@@ -1204,14 +1219,14 @@ export const Unreadable = {
   UNSPECIFIED: 0,
 
   /**
-   * A part of it is on no running node, but may be on one that is away or was not searched yet.
+   * Part of the content is not on any online node, but may be on a node that is offline or has not been searched yet.
    *
    * @generated from enum value: UNREADABLE_AWAY = 1;
    */
   AWAY: 1,
 
   /**
-   * No node has an intact replica of some part.
+   * Part of the content has no intact replica on any node.
    *
    * @generated from enum value: UNREADABLE_LOST = 2;
    */
@@ -1245,21 +1260,21 @@ export const Liveness = {
   UNSPECIFIED: 0,
 
   /**
-   * Heartbeats arrive.
+   * The node is online: its heartbeats are arriving.
    *
    * @generated from enum value: LIVENESS_LIVE = 1;
    */
   LIVE: 1,
 
   /**
-   * The stream broke, or there was no heartbeat for 3 s.
+   * The node is not responding: its stream broke, or it has sent no heartbeat for 3 s.
    *
    * @generated from enum value: LIVENESS_SUSPECT = 2;
    */
   SUSPECT: 2,
 
   /**
-   * There was no heartbeat for 10 s. The node's replicas don't count.
+   * The node is offline: it has sent no heartbeat for 10 s. Its replicas do not count.
    *
    * @generated from enum value: LIVENESS_DEAD = 3;
    */
@@ -1291,42 +1306,42 @@ export const Intent = {
   UNSPECIFIED: 0,
 
   /**
-   * It gets new replicas.
+   * The node receives new replicas.
    *
    * @generated from enum value: INTENT_ACTIVE = 1;
    */
   ACTIVE: 1,
 
   /**
-   * Its replicas are being moved to other nodes.
+   * The node's replicas are being moved to other nodes.
    *
    * @generated from enum value: INTENT_DRAINING = 2;
    */
   DRAINING: 2,
 
   /**
-   * It has no needed replicas any more.
+   * The node no longer stores any replicas that are needed.
    *
    * @generated from enum value: INTENT_DRAINED = 3;
    */
   DRAINED: 3,
 
   /**
-   * It may be down until a given time.
+   * The node may be offline until a given time.
    *
    * @generated from enum value: INTENT_MAINTENANCE = 4;
    */
   MAINTENANCE: 4,
 
   /**
-   * It was removed from the cluster.
+   * The node has been removed from the cluster.
    *
    * @generated from enum value: INTENT_REMOVED = 5;
    */
   REMOVED: 5,
 
   /**
-   * An administrator declared it failed. Its replicas don't count until it is activated again.
+   * An administrator marked the node as failed. Its replicas do not count until it is activated again.
    *
    * @generated from enum value: INTENT_FAILED = 6;
    */
@@ -1347,7 +1362,7 @@ export const IntentSchema: GenEnum<Intent> = /*@__PURE__*/
   enumDesc(file_holdfast_model_v1_model, 3);
 
 /**
- * What somebody may do with an entry. Each role includes those before it.
+ * What a user may do with an entry. Each role includes the permissions of the roles before it.
  *
  * @generated from enum holdfast.model.v1.Role
  */
@@ -1358,28 +1373,28 @@ export const Role = {
   UNSPECIFIED: 0,
 
   /**
-   * Read, download and copy.
+   * May read, download and copy.
    *
    * @generated from enum value: ROLE_VIEWER = 1;
    */
   VIEWER: 1,
 
   /**
-   * Add, replace, rename, move, trash and restore.
+   * May also add, replace, rename, move, move to the trash and restore.
    *
    * @generated from enum value: ROLE_EDITOR = 2;
    */
   EDITOR: 2,
 
   /**
-   * Share.
+   * May also share.
    *
    * @generated from enum value: ROLE_MANAGER = 3;
    */
   MANAGER: 3,
 
   /**
-   * Delete permanently. No share gives it, except that the managers of a team folder have it.
+   * May also delete permanently. A share cannot grant this role, but the managers of a team folder have it.
    *
    * @generated from enum value: ROLE_OWNER = 4;
    */
@@ -1387,7 +1402,7 @@ export const Role = {
 } as const;
 
 /**
- * What somebody may do with an entry. Each role includes those before it.
+ * What a user may do with an entry. Each role includes the permissions of the roles before it.
  *
  * @generated from enum holdfast.model.v1.Role
  */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/model/v1/multipart.proto (package holdfast.model.v1, syntax proto3)
 /* eslint-disable */
 
-// The multipart uploads of S3 (ADR 67). An ETag has no quotes here. Times are ms since 1970.
+// S3 multipart uploads (ADR 67). In this file, ETags have no quotes and times are in ms since 1970.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -17,7 +17,7 @@ export const file_holdfast_model_v1_multipart: GenFile = /*@__PURE__*/
   fileDesc("CiFob2xkZmFzdC9tb2RlbC92MS9tdWx0aXBhcnQucHJvdG8SEWhvbGRmYXN0Lm1vZGVsLnYxIkUKE011bHRpcGFydFVwbG9hZE5hbWUSDgoGYnVja2V0GAEgASgJEgsKA2tleRgCIAEoCRIRCgl1cGxvYWRfaWQYAyABKAkifQoPTXVsdGlwYXJ0VXBsb2FkEgsKA2tleRgBIAEoCRIRCgl1cGxvYWRfaWQYAiABKAkSFQoNY3JlYXRlZF9hdF9tcxgDIAEoBBIzCghjaGVja3N1bRgEIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENoZWNrc3VtIp8BCgxVcGxvYWRlZFBhcnQSDgoGbnVtYmVyGAEgASgNEhAKCHdyaXRlX2lkGAIgASgEEhQKDGxlbmd0aF9ieXRlcxgDIAEoBBIMCgRldGFnGAQgASgJEjMKCGNoZWNrc3VtGAUgASgLMiEuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q2hlY2tzdW0SFAoMc3RvcmVkX2F0X21zGAYgASgEIlIKDFNoYXJlZENodW5rcxIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEg0KBWZpcnN0GAMgASgNEg0KBWNvdW50GAQgASgNIoMBChVDcmVhdGVNdWx0aXBhcnRVcGxvYWQSDwoHdXNlcl9pZBgBIAEoBBIRCgl1cGxvYWRfaWQYAiABKAkSLgoGb2JqZWN0GAMgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0V3JpdGUSFgoObW9kaWZpZWRfYXRfbXMYBCABKAQiXwoUQWJvcnRNdWx0aXBhcnRVcGxvYWQSDwoHdXNlcl9pZBgBIAEoBBI2CgZ1cGxvYWQYAiABKAsyJi5ob2xkZmFzdC5tb2RlbC52MS5NdWx0aXBhcnRVcGxvYWROYW1lYgZwcm90bzM", [file_holdfast_model_v1_objects]);
 
 /**
- * Names an upload. It is found only under the bucket and the key for which it was created. Errors: notFound.
+ * Identifies an upload. An upload is only found under the bucket and key for which it was created. Errors: notFound.
  *
  * @generated from message holdfast.model.v1.MultipartUploadName
  */
@@ -82,7 +82,7 @@ export const MultipartUploadSchema: GenMessage<MultipartUpload> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_multipart, 1);
 
 /**
- * A part that is stored whole.
+ * A part that has been stored completely.
  *
  * @generated from message holdfast.model.v1.UploadedPart
  */
@@ -110,7 +110,7 @@ export type UploadedPart = Message<"holdfast.model.v1.UploadedPart"> & {
   etag: string;
 
   /**
-   * Without a type.
+   * The part's checksum. Its `type` is not set.
    *
    * @generated from field: holdfast.model.v1.ObjectChecksum checksum = 5;
    */
@@ -130,7 +130,7 @@ export const UploadedPartSchema: GenMessage<UploadedPart> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_multipart, 2);
 
 /**
- * Whole chunks of a version, which a part shares with it.
+ * A range of whole chunks that a part shares with an existing version.
  *
  * @generated from message holdfast.model.v1.SharedChunks
  */
@@ -146,7 +146,7 @@ export type SharedChunks = Message<"holdfast.model.v1.SharedChunks"> & {
   versionId: bigint;
 
   /**
-   * The position among the version's chunks.
+   * The position of the first shared chunk among the version's chunks.
    *
    * @generated from field: uint32 first = 3;
    */
@@ -166,7 +166,8 @@ export const SharedChunksSchema: GenMessage<SharedChunks> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_multipart, 3);
 
 /**
- * Begins an upload, whose id is the `name` of the outcome. Errors: those of ObjectWrite, quotaExceeded.
+ * Starts a multipart upload. The upload's id is returned in the outcome's `name`. Errors: quotaExceeded, and the errors
+ * of ObjectWrite.
  *
  * @generated from message holdfast.model.v1.CreateMultipartUpload
  */
@@ -186,7 +187,7 @@ export type CreateMultipartUpload = Message<"holdfast.model.v1.CreateMultipartUp
   uploadId: string;
 
   /**
-   * Kept until the upload is completed. It has no ETag and no conditions yet.
+   * The object to create, which is stored until the upload is completed. It has no ETag or conditions yet.
    *
    * @generated from field: holdfast.model.v1.ObjectWrite object = 3;
    */

@@ -2,7 +2,8 @@
 // @generated from file holdfast/model/v1/objects.proto (package holdfast.model.v1, syntax proto3)
 /* eslint-disable */
 
-// Folders and files as the buckets and objects of S3 (ADR 63). An ETag has no quotes here. Times are ms since 1970.
+// Presents folders and files as S3 buckets and objects (ADR 63). In this file, ETags have no quotes and times are in ms
+// since 1970.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,13 +16,14 @@ export const file_holdfast_model_v1_objects: GenFile = /*@__PURE__*/
   fileDesc("Ch9ob2xkZmFzdC9tb2RlbC92MS9vYmplY3RzLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLQAQoOT2JqZWN0TWV0YWRhdGESLgoHaGVhZGVycxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSKwoEdGFncxgCIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSMwoIY2hlY2tzdW0YAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bRIsCgVwYXJ0cxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFBhcnQiKQoKTmFtZWRWYWx1ZRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJIkAKDk9iamVjdENoZWNrc3VtEhEKCWFsZ29yaXRobRgBIAEoCRINCgV2YWx1ZRgCIAEoCRIMCgR0eXBlGAMgASgJIkcKCk9iamVjdFBhcnQSEwoLcGFydF9udW1iZXIYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBIQCghjaGVja3N1bRgDIAEoCSKbAgoQT2JqZWN0Q29uZGl0aW9ucxIQCghpZl9tYXRjaBgBIAMoCRIVCg1pZl9ub25lX21hdGNoGAIgAygJEhoKDWlmX3NpemVfYnl0ZXMYAyABKARIAIgBARIeChFpZl9tb2RpZmllZF9hdF9tcxgEIAEoBEgBiAEBEiEKFGlmX21vZGlmaWVkX3NpbmNlX21zGAUgASgESAKIAQESIwoWaWZfdW5tb2RpZmllZF9zaW5jZV9tcxgGIAEoBEgDiAEBQhAKDl9pZl9zaXplX2J5dGVzQhQKEl9pZl9tb2RpZmllZF9hdF9tc0IXChVfaWZfbW9kaWZpZWRfc2luY2VfbXNCGQoXX2lmX3VubW9kaWZpZWRfc2luY2VfbXMisQEKC09iamVjdFdyaXRlEg4KBmJ1Y2tldBgBIAEoCRILCgNrZXkYAiABKAkSDAoEZXRhZxgDIAEoCRIQCghtZXRhZGF0YRgEIAEoDBI3Cgpjb25kaXRpb25zGAUgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIsCgRsb2NrGJQFIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdExvY2sibgoOQnVja2V0U2V0dGluZ3MSKwoEdGFncxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSLwoKY29yc19ydWxlcxgCIAMoCzIbLmhvbGRmYXN0Lm1vZGVsLnYxLkNvcnNSdWxlIqsBCghDb3JzUnVsZRIKCgJpZBgBIAEoCRIXCg9hbGxvd2VkX29yaWdpbnMYAiADKAkSFwoPYWxsb3dlZF9tZXRob2RzGAMgAygJEhcKD2FsbG93ZWRfaGVhZGVycxgEIAMoCRIWCg5leHBvc2VfaGVhZGVycxgFIAMoCRIcCg9tYXhfYWdlX3NlY29uZHMYBiABKA1IAIgBAUISChBfbWF4X2FnZV9zZWNvbmRzIlEKBkJ1Y2tldBIMCgRuYW1lGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEEhUKDWNyZWF0ZWRfYXRfbXMYBCABKAQiYgoMQ3JlYXRlQnVja2V0Eg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEh0KD2hhc19vYmplY3RfbG9jaxiUBSABKAhIAIgBAUISChBfaGFzX29iamVjdF9sb2NrIi8KDERlbGV0ZUJ1Y2tldBIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCSKdAQoRU2V0QnVja2V0U2V0dGluZ3MSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMwoIc2V0dGluZ3MYAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXRTZXR0aW5ncxIVCg1yZXBsYWNlc190YWdzGAQgASgIEhsKE3JlcGxhY2VzX2NvcnNfcnVsZXMYBSABKAginwEKDURlbGV0ZU9iamVjdHMSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMgoHb2JqZWN0cxgDIAMoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFRvRGVsZXRlEiEKE2J5cGFzc2VzX2dvdmVybmFuY2UYlAUgASgISACIAQFCFgoUX2J5cGFzc2VzX2dvdmVybmFuY2UifwoOT2JqZWN0VG9EZWxldGUSCwoDa2V5GAEgASgJEjcKCmNvbmRpdGlvbnMYAiABKAsyIy5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDb25kaXRpb25zEhgKCnZlcnNpb25faWQYlAUgASgJSACIAQFCDQoLX3ZlcnNpb25faWQiogMKDE9iamVjdFJlc3VsdBIXCgplcnJvcl9raW5kGAEgASgJSACIAQESGgoNZXJyb3JfbWVzc2FnZRgCIAEoCUgBiAEBEhkKDGVycm9yX3JlYXNvbhgDIAEoCUgCiAEBEhEKBGV0YWcYBCABKAlIA4gBARIZCgxzdG9yZWRfYXRfbXMYBSABKARIBIgBARIzCghjaGVja3N1bRgGIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENoZWNrc3VtEhcKCW1hcmtlcl9pZBiUBSABKAlIBYgBARIfChFzb3VyY2VfdmVyc2lvbl9pZBiVBSABKAlIBogBARIfChF0YWdnZWRfdmVyc2lvbl9pZBiqBiABKAlIB4gBAUINCgtfZXJyb3Jfa2luZEIQCg5fZXJyb3JfbWVzc2FnZUIPCg1fZXJyb3JfcmVhc29uQgcKBV9ldGFnQg8KDV9zdG9yZWRfYXRfbXNCDAoKX21hcmtlcl9pZEIUChJfc291cmNlX3ZlcnNpb25faWRCFAoSX3RhZ2dlZF92ZXJzaW9uX2lkIrkCCgpDb3B5T2JqZWN0Eg8KB3VzZXJfaWQYASABKAQSFQoNc291cmNlX2J1Y2tldBgCIAEoCRISCgpzb3VyY2Vfa2V5GAMgASgJEj4KEXNvdXJjZV9jb25kaXRpb25zGAQgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIuCgZ0YXJnZXQYBSABKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RXcml0ZRIYChByZXBsYWNlc19oZWFkZXJzGAYgASgIEhUKDXJlcGxhY2VzX3RhZ3MYByABKAgSFwoObW9kaWZpZWRfYXRfbXMY/wQgASgEEh8KEXNvdXJjZV92ZXJzaW9uX2lkGJQFIAEoCUgAiAEBQhQKEl9zb3VyY2VfdmVyc2lvbl9pZCKTAQoNU2V0T2JqZWN0VGFncxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRILCgNrZXkYAyABKAkSKwoEdGFncxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSGAoKdmVyc2lvbl9pZBiUBSABKAlIAIgBAUINCgtfdmVyc2lvbl9pZCIuCglJbmRleEtleXMSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBCKeAQoKT2JqZWN0TG9jaxIbCg5yZXRlbnRpb25fbW9kZRgBIAEoCUgAiAEBEhwKD3JldGFpbl91bnRpbF9tcxgCIAEoBEgBiAEBEhsKDmhhc19sZWdhbF9ob2xkGAMgASgISAKIAQFCEQoPX3JldGVudGlvbl9tb2RlQhIKEF9yZXRhaW5fdW50aWxfbXNCEQoPX2hhc19sZWdhbF9ob2xkIvABCgpWZXJzaW9uaW5nEhkKDGlzX3N1c3BlbmRlZBgBIAEoCEgAiAEBEhwKD2hhc19vYmplY3RfbG9jaxgCIAEoCEgBiAEBEhkKDGRlZmF1bHRfbW9kZRgDIAEoCUgCiAEBEhkKDGRlZmF1bHRfZGF5cxgEIAEoDUgDiAEBEhoKDWRlZmF1bHRfeWVhcnMYBSABKA1IBIgBAUIPCg1faXNfc3VzcGVuZGVkQhIKEF9oYXNfb2JqZWN0X2xvY2tCDwoNX2RlZmF1bHRfbW9kZUIPCg1fZGVmYXVsdF9kYXlzQhAKDl9kZWZhdWx0X3llYXJzImMKDVNldFZlcnNpb25pbmcSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMQoKdmVyc2lvbmluZxgDIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLlZlcnNpb25pbmcirwEKDVNldE9iamVjdExvY2sSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSCwoDa2V5GAMgASgJEhcKCnZlcnNpb25faWQYBCABKAlIAIgBARIrCgRsb2NrGAUgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0TG9jaxIbChNieXBhc3Nlc19nb3Zlcm5hbmNlGAYgASgIQg0KC192ZXJzaW9uX2lkIpUBCg1MaXN0ZWRWZXJzaW9uEgsKA2tleRgBIAEoCRISCgp2ZXJzaW9uX2lkGAIgASgJEhEKCWlzX2xhdGVzdBgDIAEoCBIYChBpc19kZWxldGVfbWFya2VyGAQgASgIEgwKBGV0YWcYBSABKAkSEgoKc2l6ZV9ieXRlcxgGIAEoBBIUCgxzdG9yZWRfYXRfbXMYByABKARiBnByb3RvMw");
 
 /**
- * What is kept with a version besides its ETag. It travels and is stored encoded, in at most 1 MiB.
+ * The S3 metadata of a version, apart from its ETag. It is transmitted and stored in encoded form, and may use at most
+ * 1 MiB.
  *
  * @generated from message holdfast.model.v1.ObjectMetadata
  */
 export type ObjectMetadata = Message<"holdfast.model.v1.ObjectMetadata"> & {
   /**
-   * Content-Type and its like, and x-amz-meta-*, with names in lower case.
+   * Standard headers such as Content-Type, and x-amz-meta-* headers. Names are in lower case.
    *
    * @generated from field: repeated holdfast.model.v1.NamedValue headers = 1;
    */
@@ -38,7 +40,7 @@ export type ObjectMetadata = Message<"holdfast.model.v1.ObjectMetadata"> & {
   checksum?: ObjectChecksum | undefined;
 
   /**
-   * Of a multipart object, in order.
+   * The parts of a multipart object, in order.
    *
    * @generated from field: repeated holdfast.model.v1.ObjectPart parts = 4;
    */
@@ -77,7 +79,7 @@ export const NamedValueSchema: GenMessage<NamedValue> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 1);
 
 /**
- * The checksum of an object, in the words of S3.
+ * The checksum of an object, in S3's format.
  *
  * @generated from message holdfast.model.v1.ObjectChecksum
  */
@@ -90,7 +92,7 @@ export type ObjectChecksum = Message<"holdfast.model.v1.ObjectChecksum"> & {
   algorithm: string;
 
   /**
-   * As in its header.
+   * The value, as it appears in the S3 header.
    *
    * @generated from field: string value = 2;
    */
@@ -128,7 +130,7 @@ export type ObjectPart = Message<"holdfast.model.v1.ObjectPart"> & {
   sizeBytes: bigint;
 
   /**
-   * With the algorithm of the object's checksum; empty = none.
+   * The part's checksum, computed with the same algorithm as the object's checksum; empty = none.
    *
    * @generated from field: string checksum = 3;
    */
@@ -143,20 +145,21 @@ export const ObjectPartSchema: GenMessage<ObjectPart> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 3);
 
 /**
- * What must hold of the object at a key when a command is decided. Otherwise versionConflict.
+ * Conditions on the existing object at a key. If they do not hold when the command is decided, it fails with
+ * versionConflict.
  *
  * @generated from message holdfast.model.v1.ObjectConditions
  */
 export type ObjectConditions = Message<"holdfast.model.v1.ObjectConditions"> & {
   /**
-   * Its ETag is one of these; "*" = any.
+   * The object's ETag must be one of these values; "*" matches any ETag.
    *
    * @generated from field: repeated string if_match = 1;
    */
   ifMatch: string[];
 
   /**
-   * It does not exist, or its ETag is none of these; "*" = any.
+   * The object must not exist, or its ETag must not be any of these values; "*" matches any ETag.
    *
    * @generated from field: repeated string if_none_match = 2;
    */
@@ -175,14 +178,14 @@ export type ObjectConditions = Message<"holdfast.model.v1.ObjectConditions"> & {
   ifModifiedAtMs?: bigint | undefined;
 
   /**
-   * Ignored with if_none_match.
+   * Ignored if if_none_match is set.
    *
    * @generated from field: optional uint64 if_modified_since_ms = 5;
    */
   ifModifiedSinceMs?: bigint | undefined;
 
   /**
-   * Ignored with if_match.
+   * Ignored if if_match is set.
    *
    * @generated from field: optional uint64 if_unmodified_since_ms = 6;
    */
@@ -197,8 +200,9 @@ export const ObjectConditionsSchema: GenMessage<ObjectConditions> = /*@__PURE__*
   messageDesc(file_holdfast_model_v1_objects, 4);
 
 /**
- * Where content is stored as an object. Missing folders are made. A key that ends with "/" makes or keeps a folder.
- * Errors: notFound (the bucket; the key with if_match), nameTaken, versionConflict, invalidArgument.
+ * Describes where and how content is stored as an object. Missing folders are created. A key that ends with "/" creates
+ * a folder, or turns an implied folder into an ordinary folder. Errors: notFound (the bucket, or the key if if_match is
+ * set), nameTaken, versionConflict, invalidArgument.
  *
  * @generated from message holdfast.model.v1.ObjectWrite
  */
@@ -231,7 +235,7 @@ export type ObjectWrite = Message<"holdfast.model.v1.ObjectWrite"> & {
   conditions?: ObjectConditions | undefined;
 
   /**
-   * Only in a bucket with Object Lock. Without a retention the bucket's default holds.
+   * Allowed only in a bucket with Object Lock. If no retention is given, the bucket's default applies.
    *
    * @generated from field: holdfast.model.v1.ObjectLock lock = 660;
    */
@@ -270,7 +274,7 @@ export const BucketSettingsSchema: GenMessage<BucketSettings> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 6);
 
 /**
- * Which pages of other origins may use a bucket.
+ * A CORS rule, which allows web pages from other origins to access a bucket.
  *
  * @generated from message holdfast.model.v1.CorsRule
  */
@@ -348,7 +352,8 @@ export const BucketSchema: GenMessage<Bucket> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 8);
 
 /**
- * Makes a folder in the caller's top folder. Errors: invalidArgument, nameTaken, denied, quotaExceeded.
+ * Creates a bucket, which is a folder in the caller's root folder. Errors: invalidArgument, nameTaken, denied,
+ * quotaExceeded.
  *
  * @generated from message holdfast.model.v1.CreateBucket
  */
@@ -366,7 +371,7 @@ export type CreateBucket = Message<"holdfast.model.v1.CreateBucket"> & {
   bucket: string;
 
   /**
-   * With versioning and Object Lock.
+   * Turns on versioning and Object Lock for the new bucket.
    *
    * @generated from field: optional bool has_object_lock = 660;
    */
@@ -381,7 +386,7 @@ export const CreateBucketSchema: GenMessage<CreateBucket> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 9);
 
 /**
- * Removes an empty bucket. Errors: notFound, notEmpty, denied.
+ * Deletes an empty bucket. Errors: notFound, notEmpty, denied.
  *
  * @generated from message holdfast.model.v1.DeleteBucket
  */
@@ -407,7 +412,7 @@ export const DeleteBucketSchema: GenMessage<DeleteBucket> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 10);
 
 /**
- * Replaces some settings of a bucket, for its owner or a manager. Errors: notFound, denied, tooLarge.
+ * Replaces some of a bucket's settings. The caller must own or manage the bucket. Errors: notFound, denied, tooLarge.
  *
  * @generated from message holdfast.model.v1.SetBucketSettings
  */
@@ -430,7 +435,7 @@ export type SetBucketSettings = Message<"holdfast.model.v1.SetBucketSettings"> &
   settings?: BucketSettings | undefined;
 
   /**
-   * Which of the settings are replaced.
+   * This field and the next select which settings are replaced.
    *
    * @generated from field: bool replaces_tags = 4;
    */
@@ -450,8 +455,8 @@ export const SetBucketSettingsSchema: GenMessage<SetBucketSettings> = /*@__PURE_
   messageDesc(file_holdfast_model_v1_objects, 11);
 
 /**
- * Deletes the first of these objects, as many as fit into a log entry, and at least one. A missing object counts as
- * deleted. Errors: notFound (the bucket).
+ * Deletes objects from the start of the list: as many as fit into one log entry, and at least one. An object that does
+ * not exist counts as deleted. Errors: notFound (the bucket).
  *
  * @generated from message holdfast.model.v1.DeleteObjects
  */
@@ -505,7 +510,7 @@ export type ObjectToDelete = Message<"holdfast.model.v1.ObjectToDelete"> & {
   conditions?: ObjectConditions | undefined;
 
   /**
-   * The version or delete marker that is deleted permanently. Absent: a versioned bucket gets a delete marker.
+   * The version or delete marker to delete permanently. If absent, a versioned bucket gets a new delete marker instead.
    *
    * @generated from field: optional string version_id = 660;
    */
@@ -520,13 +525,14 @@ export const ObjectToDeleteSchema: GenMessage<ObjectToDelete> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 13);
 
 /**
- * What a command did with an object.
+ * The result of a command for one object.
  *
  * @generated from message holdfast.model.v1.ObjectResult
  */
 export type ObjectResult = Message<"holdfast.model.v1.ObjectResult"> & {
   /**
-   * Set if it was refused: the kind as TypeScript names it, and the rest of holdfast.errors.v1.ErrorDetail.
+   * If the operation was refused, the name of the error kind, such as "notFound". The next fields are the rest of the
+   * holdfast.errors.v1.ErrorDetail.
    *
    * @generated from field: optional string error_kind = 1;
    */
@@ -543,7 +549,7 @@ export type ObjectResult = Message<"holdfast.model.v1.ObjectResult"> & {
   errorReason?: string | undefined;
 
   /**
-   * Of a copy.
+   * For CopyObject, the ETag of the copy.
    *
    * @generated from field: optional string etag = 4;
    */
@@ -567,7 +573,7 @@ export type ObjectResult = Message<"holdfast.model.v1.ObjectResult"> & {
   markerId?: string | undefined;
 
   /**
-   * Of a copy from a versioned bucket.
+   * For CopyObject from a versioned bucket, the version that was copied.
    *
    * @generated from field: optional string source_version_id = 661;
    */
@@ -589,7 +595,8 @@ export const ObjectResultSchema: GenMessage<ObjectResult> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 14);
 
 /**
- * Gives a key the content of another, without moving a byte. Errors: those of ObjectWrite, and notFound (the source).
+ * Copies an object to another key without copying its data. Errors: notFound (the source), and the errors of
+ * ObjectWrite.
  *
  * @generated from message holdfast.model.v1.CopyObject
  */
@@ -617,14 +624,15 @@ export type CopyObject = Message<"holdfast.model.v1.CopyObject"> & {
   sourceConditions?: ObjectConditions | undefined;
 
   /**
-   * Its ETag and parts are the source's. So is its checksum, unless its metadata has one.
+   * The destination. It gets the source's ETag and parts, and also the source's checksum unless its own metadata has a
+   * checksum.
    *
    * @generated from field: holdfast.model.v1.ObjectWrite target = 5;
    */
   target?: ObjectWrite | undefined;
 
   /**
-   * Which are taken from the metadata of `target`, and not from the source.
+   * This field and the next select whether the headers and the tags come from `target` instead of from the source.
    *
    * @generated from field: bool replaces_headers = 6;
    */
@@ -636,14 +644,14 @@ export type CopyObject = Message<"holdfast.model.v1.CopyObject"> & {
   replacesTags: boolean;
 
   /**
-   * With replaces_headers, the modification time in the Drive; 0 = now. Otherwise it is the source's.
+   * With replaces_headers, the file's modification time; 0 = now. Without replaces_headers, the source's time is kept.
    *
    * @generated from field: uint64 modified_at_ms = 639;
    */
   modifiedAtMs: bigint;
 
   /**
-   * As S3 writes it: digits, or "null". Absent = the current version.
+   * An S3 version id: digits, or "null". If absent, the current version is used.
    *
    * @generated from field: optional string source_version_id = 660;
    */
@@ -658,7 +666,7 @@ export const CopyObjectSchema: GenMessage<CopyObject> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 15);
 
 /**
- * Replaces the tags of an object. Its ETag and time stay. Errors: notFound, denied, tooLarge.
+ * Replaces the tags of an object, without changing its ETag or modification time. Errors: notFound, denied, tooLarge.
  *
  * @generated from message holdfast.model.v1.SetObjectTags
  */
@@ -686,7 +694,7 @@ export type SetObjectTags = Message<"holdfast.model.v1.SetObjectTags"> & {
   tags: NamedValue[];
 
   /**
-   * As S3 writes it: digits, or "null". Absent = the current version.
+   * An S3 version id: digits, or "null". If absent, the current version is used.
    *
    * @generated from field: optional string version_id = 660;
    */
@@ -701,7 +709,8 @@ export const SetObjectTagsSchema: GenMessage<SetObjectTags> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 16);
 
 /**
- * Puts more children of a folder into the order of keys. See holdfast.master.v1.ListObjectsResponse. Errors: notFound.
+ * Adds the next batch of a folder's children to the index that sorts them by key. See
+ * holdfast.master.v1.ListObjectsResponse. Errors: notFound.
  *
  * @generated from message holdfast.model.v1.IndexKeys
  */
@@ -727,7 +736,7 @@ export const IndexKeysSchema: GenMessage<IndexKeys> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 17);
 
 /**
- * What protects a version from being deleted (ADR 66).
+ * The retention and legal hold that protect a version from deletion (ADR 66).
  *
  * @generated from message holdfast.model.v1.ObjectLock
  */
@@ -758,13 +767,14 @@ export const ObjectLockSchema: GenMessage<ObjectLock> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 18);
 
 /**
- * Versioning and Object Lock of a bucket. Once set, versioning can only be suspended, and Object Lock stays.
+ * A bucket's versioning and Object Lock settings. Once enabled, versioning can only be suspended, and Object Lock
+ * cannot be turned off.
  *
  * @generated from message holdfast.model.v1.Versioning
  */
 export type Versioning = Message<"holdfast.model.v1.Versioning"> & {
   /**
-   * Otherwise it is enabled.
+   * If true, versioning is suspended. Otherwise it is enabled.
    *
    * @generated from field: optional bool is_suspended = 1;
    */
@@ -776,7 +786,7 @@ export type Versioning = Message<"holdfast.model.v1.Versioning"> & {
   hasObjectLock?: boolean | undefined;
 
   /**
-   * The default retention: a mode as in ObjectLock, and days or years.
+   * The default retention consists of a mode (as in ObjectLock) and a period in days or years.
    *
    * @generated from field: optional string default_mode = 3;
    */
@@ -801,8 +811,8 @@ export const VersioningSchema: GenMessage<Versioning> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 19);
 
 /**
- * With has_object_lock it sets Object Lock, and otherwise versioning. For the bucket's owner or a manager.
- * Errors: notFound, denied, precondition, invalidArgument.
+ * Configures Object Lock if has_object_lock is set, and otherwise configures versioning. The caller must own or manage
+ * the bucket. Errors: notFound, denied, precondition, invalidArgument.
  *
  * @generated from message holdfast.model.v1.SetVersioning
  */
@@ -833,8 +843,8 @@ export const SetVersioningSchema: GenMessage<SetVersioning> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 20);
 
 /**
- * With has_legal_hold it sets the legal hold of a version, and otherwise its retention. For the bucket's owner or a
- * manager. Errors: notFound, denied, invalidArgument.
+ * Sets a version's legal hold if has_legal_hold is present, and otherwise sets its retention. The caller must own or
+ * manage the bucket. Errors: notFound, denied, invalidArgument.
  *
  * @generated from message holdfast.model.v1.SetObjectLock
  */
@@ -869,7 +879,7 @@ export type SetObjectLock = Message<"holdfast.model.v1.SetObjectLock"> & {
   lock?: ObjectLock | undefined;
 
   /**
-   * A retention in governance mode may be shortened, removed, or given the other mode.
+   * Allows a retention in governance mode to be shortened, removed, or changed to compliance mode.
    *
    * @generated from field: bool bypasses_governance = 6;
    */

@@ -48,7 +48,7 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
   messages: Uint8Array[];
 
   /**
-   * All members have the log up to here, as far as the sender knows.
+   * The highest index that the sender knows to be in the log of every member.
    *
    * @generated from field: uint64 everyone_has_index = 5;
    */
@@ -83,29 +83,31 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
   durableIndex: bigint;
 
   /**
-   * The sender's log folder is new, and it does not know yet whether to found a group or join one.
+   * Whether the sender's log folder is new, so that it does not know yet whether to found a group or join an existing
+   * group.
    *
    * @generated from field: bool is_undecided = 10;
    */
   isUndecided: boolean;
 
   /**
-   * The sender wants to know how the receiver treats it.
+   * Asks the receiver to reply with the sender's Standing.
    *
    * @generated from field: bool is_hello = 11;
    */
   isHello: boolean;
 
   /**
-   * Random id of the sender's process; empty in earlier versions. A process can't lose its votes and acknowledgements,
-   * so each is checked only once. Sent with is_hello.
+   * A random id of the sender's process; empty in earlier versions. A running process cannot lose its votes and
+   * acknowledgements, so each process is checked only once. Sent with is_hello.
    *
    * @generated from field: bytes life = 12;
    */
   life: Uint8Array;
 
   /**
-   * Number of folder ids that the sender has learned. The answer repeats it. Sent with is_hello and is_undecided.
+   * The number of log folder ids that the sender has learned. The response echoes it. Sent with is_hello and
+   * is_undecided.
    *
    * @generated from field: uint32 round = 13;
    */
@@ -119,8 +121,9 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
   address: string;
 
   /**
-   * For so long after it received the heartbeats that this frame answers, the sender elects nobody, even if it is
-   * restarted. The leader's lease rests on that. 0 = no promise: an earlier version, or the lease is turned off there.
+   * The sender promises not to vote for anybody for this long after it received the heartbeats that this frame answers,
+   * even if it restarts. The leader's lease depends on this promise. 0 means no promise, because the sender is an
+   * earlier version or has leases turned off.
    *
    * @generated from field: uint32 promise_ms = 15;
    */
@@ -169,22 +172,23 @@ export type ExchangeResponse = Message<"holdfast.raft.v1.ExchangeResponse"> & {
   standing: Standing;
 
   /**
-   * See ExchangeRequest; here for the receiver.
+   * Like ExchangeRequest.is_undecided, but about the receiver.
    *
    * @generated from field: bool is_undecided = 5;
    */
   isUndecided: boolean;
 
   /**
-   * The receiver has taken part in a term. So a group exists, in which the sender may have voted and acknowledged with
-   * an earlier log folder. A sender with a new folder must join it and not found another one.
+   * Whether the receiver has taken part in a term. If so, a group already exists, and the sender may have voted and
+   * acknowledged entries in it with an earlier log folder. A sender with a new folder must then join that group instead
+   * of founding another.
    *
    * @generated from field: bool has_history = 6;
    */
   hasHistory: boolean;
 
   /**
-   * The round of the hello that is answered.
+   * The `round` of the hello frame that this response answers.
    *
    * @generated from field: uint32 round = 7;
    */
@@ -198,8 +202,8 @@ export type ExchangeResponse = Message<"holdfast.raft.v1.ExchangeResponse"> & {
   cofounders: Cofounder[];
 
   /**
-   * The term in which the receiver leads; 0 = it does not. A master with a damaged log asks for it, because it may
-   * discard its log only when the others have a leader.
+   * The term in which the receiver is the leader; 0 if it is not the leader. A master with a damaged log needs this,
+   * because it may only discard its log while the other masters have a leader.
    *
    * @generated from field: uint64 leading_term = 9;
    */
@@ -320,21 +324,21 @@ export type OfferSnapshotResponse = Message<"holdfast.raft.v1.OfferSnapshotRespo
   isWanted: boolean;
 
   /**
-   * Number of the first missing piece; 0 = all are missing.
+   * The number of the first missing piece; 0 if all pieces are missing.
    *
    * @generated from field: uint32 piece = 3;
    */
   piece: number;
 
   /**
-   * The last key that it has; empty = none.
+   * The last key that the receiver has; empty if it has none.
    *
    * @generated from field: bytes resume_key = 4;
    */
   resumeKey: Uint8Array;
 
   /**
-   * Chain value of the last piece that it has, 16 bytes; empty = none.
+   * The 16-byte chain value of the last piece that the receiver has; empty if it has none.
    *
    * @generated from field: bytes chain = 5;
    */
@@ -395,7 +399,7 @@ export type InstallSnapshotRequest = Message<"holdfast.raft.v1.InstallSnapshotRe
   configuration: Uint8Array;
 
   /**
-   * Counted from 0.
+   * Numbered from 0.
    *
    * @generated from field: uint32 piece = 7;
    */
@@ -428,7 +432,7 @@ export type InstallSnapshotRequest = Message<"holdfast.raft.v1.InstallSnapshotRe
   resumeKey: Uint8Array;
 
   /**
-   * As in the offer.
+   * The snapshot_id from OfferSnapshotRequest.
    *
    * @generated from field: bytes snapshot_id = 12;
    */
@@ -468,7 +472,7 @@ export type InstallSnapshotResponse = Message<"holdfast.raft.v1.InstallSnapshotR
   isInstalled: boolean;
 
   /**
-   * Where to continue otherwise.
+   * If the snapshot is not installed, the key after which the transfer continues.
    *
    * @generated from field: bytes resume_key = 3;
    */
@@ -483,7 +487,7 @@ export const InstallSnapshotResponseSchema: GenMessage<InstallSnapshotResponse> 
   messageDesc(file_holdfast_raft_v1_raft, 6);
 
 /**
- * How a member treats another one.
+ * Whether one member accepts another as a member of the group.
  *
  * @generated from enum holdfast.raft.v1.Standing
  */
@@ -494,14 +498,15 @@ export const Standing = {
   UNSPECIFIED: 0,
 
   /**
-   * Accepted.
+   * The member is accepted.
    *
    * @generated from enum value: STANDING_MEMBER = 1;
    */
   MEMBER: 1,
 
   /**
-   * The group knows another log folder for this member. It must not vote or acknowledge, but join again.
+   * The group knows this member by a different log folder. The member must join again before it may vote or acknowledge
+   * entries.
    *
    * @generated from enum value: STANDING_STRANGER = 2;
    */
@@ -517,7 +522,7 @@ export const Standing = {
 } as const;
 
 /**
- * How a member treats another one.
+ * Whether one member accepts another as a member of the group.
  *
  * @generated from enum holdfast.raft.v1.Standing
  */
@@ -544,8 +549,8 @@ export const RaftService: GenService<{
     output: typeof ExchangeResponseSchema;
   },
   /**
-   * Asks whether the receiver wants a snapshot, and from which piece on, because it may already have a part from a
-   * broken stream.
+   * Asks whether the receiver wants a snapshot, and at which piece to start. The receiver may already have some pieces
+   * from an interrupted transfer.
    *
    * @generated from rpc holdfast.raft.v1.RaftService.OfferSnapshot
    */

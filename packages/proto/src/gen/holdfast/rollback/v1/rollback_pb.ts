@@ -24,7 +24,8 @@ export type ReportRollbackRequest = Message<"holdfast.rollback.v1.ReportRollback
   evidence: RollbackEvidence;
 
   /**
-   * The end of the caller's log when it started. An epoch that began after this index covers its rollback.
+   * The last index in the caller's log when it started. An epoch that began after this index already covers the
+   * rollback.
    *
    * @generated from field: uint64 last_index = 2;
    */
@@ -72,14 +73,14 @@ export const ReportRollbackResponseSchema: GenMessage<ReportRollbackResponse> = 
   messageDesc(file_holdfast_rollback_v1_rollback, 1);
 
 /**
- * Lets a master whose folder may have been rolled back ask the leader to deal with it.
+ * Lets a master report to the leader that its data folder may have been rolled back.
  *
  * @generated from service holdfast.rollback.v1.RollbackService
  */
 export const RollbackService: GenService<{
   /**
-   * Returns when the leader has dealt with its own rollback, if any, and with the caller's if an administrator stated it.
-   * Errors: notLeader, unavailable.
+   * Returns once the leader has handled its own rollback, if there was one, and the caller's rollback, if an
+   * administrator declared it. Errors: notLeader, unavailable.
    *
    * @generated from rpc holdfast.rollback.v1.RollbackService.ReportRollback
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/rpc/v1/rpc.proto (package holdfast.rpc.v1, syntax proto3)
 /* eslint-disable */
 
-// Many short calls on one gRPC stream (docs/internals/adr/0051-hot-calls-share-a-stream.md).
+// Carries many short calls on one gRPC stream (docs/internals/adr/0051-hot-calls-share-a-stream.md).
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -49,13 +49,14 @@ export const MultiplexResponseSchema: GenMessage<MultiplexResponse> = /*@__PURE_
   messageDesc(file_holdfast_rpc_v1_rpc, 1);
 
 /**
- * One or more steps of a call, taken in the order of the fields. Frames of calls that have ended are ignored.
+ * One or more steps of a call, which are processed in the order of the fields. Frames for calls that have ended are
+ * ignored.
  *
  * @generated from message holdfast.rpc.v1.Frame
  */
 export type Frame = Message<"holdfast.rpc.v1.Frame"> & {
   /**
-   * Chosen by the client; no other call in progress has it. 0 = the frame is about the stream.
+   * Chosen by the client, and unique among the calls in progress. 0 means that the frame is about the stream itself.
    *
    * @generated from field: uint32 call_id = 1;
    */
@@ -69,29 +70,29 @@ export type Frame = Message<"holdfast.rpc.v1.Frame"> & {
   path: string;
 
   /**
-   * With `path`.
+   * The call's request id. Sent with `path`.
    *
    * @generated from field: string request_id = 3;
    */
   requestId: string;
 
   /**
-   * With `path`: the time limit of the call; 0 = none.
+   * The call's time limit; 0 = none. Sent with `path`.
    *
    * @generated from field: uint32 timeout_ms = 4;
    */
   timeoutMs: number;
 
   /**
-   * An encoded request or answer. It counts as its length plus 64 bytes. It may be sent only while at most 1 MiB of
-   * the call's earlier messages are without credit.
+   * An encoded request or response. For flow control, it counts as its length plus 64 bytes. It may only be sent while
+   * no more than 1 MiB of the call's earlier messages have not been acknowledged with `credit_bytes`.
    *
    * @generated from field: optional bytes message = 5;
    */
   message?: Uint8Array | undefined;
 
   /**
-   * The receiver has taken messages that count this much.
+   * Acknowledges that the receiver has consumed this many bytes of messages.
    *
    * @generated from field: uint32 credit_bytes = 6;
    */
@@ -112,14 +113,15 @@ export type Frame = Message<"holdfast.rpc.v1.Frame"> & {
   error: Uint8Array;
 
   /**
-   * From the client: it has given the call up.
+   * From the client: the call is cancelled.
    *
    * @generated from field: bool is_cancelled = 9;
    */
   isCancelled: boolean;
 
   /**
-   * From the server, without a call: it refuses new calls, and ends the stream after the last one.
+   * From the server, without a call id: the server refuses new calls, and ends the stream when the last call has
+   * finished.
    *
    * @generated from field: bool is_closing = 10;
    */
@@ -134,15 +136,16 @@ export const FrameSchema: GenMessage<Frame> = /*@__PURE__*/
   messageDesc(file_holdfast_rpc_v1_rpc, 2);
 
 /**
- * Every listener serves it. It is a cheaper way to its other services, which clients may also call in the usual way.
+ * A cheaper way to call a server's other services. Every server provides it, and clients may still call those services
+ * directly.
  *
  * @generated from service holdfast.rpc.v1.MultiplexService
  */
 export const MultiplexService: GenService<{
   /**
-   * Carries calls. Each is permitted, limited and counted as if it had a stream of its own. The server sends a frame
-   * without a call as soon as it takes calls. When the stream ends, so do its calls. Errors: invalidArgument (a client
-   * that breaks the rules of `Frame`), tooBusy, unauthenticated, denied.
+   * Carries calls. Each call is authorised, limited and counted as if it had its own stream. The server sends a frame
+   * without a call id as soon as it accepts calls. When the stream ends, all its calls end. Errors: invalidArgument
+   * (the client broke the rules of `Frame`), tooBusy, unauthenticated, denied.
    *
    * @generated from rpc holdfast.rpc.v1.MultiplexService.Multiplex
    */

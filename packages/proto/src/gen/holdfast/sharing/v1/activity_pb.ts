@@ -24,7 +24,7 @@ export type ListActivityRequest = Message<"holdfast.sharing.v1.ListActivityReque
   entryId: bigint;
 
   /**
-   * Lines to skip.
+   * The number of lines to skip.
    *
    * @generated from field: uint32 offset = 2;
    */
@@ -94,14 +94,14 @@ export type ListNotificationsResponse = Message<"holdfast.sharing.v1.ListNotific
   notifications: Notification[];
 
   /**
-   * The caller has not turned e-mails off.
+   * Whether the caller has e-mail notifications turned on.
    *
    * @generated from field: bool wants_emails = 2;
    */
   wantsEmails: boolean;
 
   /**
-   * This gateway has a mail server.
+   * Whether this gateway has a mail server.
    *
    * @generated from field: bool can_send_emails = 3;
    */
@@ -120,14 +120,14 @@ export const ListNotificationsResponseSchema: GenMessage<ListNotificationsRespon
  */
 export type MarkNotificationsReadRequest = Message<"holdfast.sharing.v1.MarkNotificationsReadRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
   requestId: string;
 
   /**
-   * The `number` of the newest one that was read.
+   * The `number` of the newest notification that the user has read.
    *
    * @generated from field: uint64 through_number = 2;
    */
@@ -159,7 +159,7 @@ export const MarkNotificationsReadResponseSchema: GenMessage<MarkNotificationsRe
  */
 export type SetNotificationEmailsRequest = Message<"holdfast.sharing.v1.SetNotificationEmailsRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -192,14 +192,14 @@ export const SetNotificationEmailsResponseSchema: GenMessage<SetNotificationEmai
   messageDesc(file_holdfast_sharing_v1_activity, 7);
 
 /**
- * What happened to files, and what people are told of it. It is recorded from feature level 7.
+ * Provides the activity history of files, and users' notifications. Both are recorded from feature level 7.
  *
  * @generated from service holdfast.sharing.v1.ActivityService
  */
 export const ActivityService: GenService<{
   /**
-   * Who did what to an entry and to all below it, as far as the caller may know. Errors: notFound, precondition (the
-   * feature level).
+   * Lists the actions on an entry and its contents that the caller is allowed to see. Errors: notFound, precondition
+   * (the cluster's feature level is too low).
    *
    * @generated from rpc holdfast.sharing.v1.ActivityService.ListActivity
    */
@@ -209,7 +209,7 @@ export const ActivityService: GenService<{
     output: typeof ListActivityResponseSchema;
   },
   /**
-   * The caller's notifications about entries that they can still read.
+   * Lists the caller's notifications about entries that they can still read.
    *
    * @generated from rpc holdfast.sharing.v1.ActivityService.ListNotifications
    */
@@ -229,7 +229,7 @@ export const ActivityService: GenService<{
     output: typeof MarkNotificationsReadResponseSchema;
   },
   /**
-   * Turns the caller's notifications by e-mail on or off. Not for app passwords.
+   * Turns the caller's e-mail notifications on or off. Requires a session; app passwords cannot call it.
    *
    * @generated from rpc holdfast.sharing.v1.ActivityService.SetNotificationEmails
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/sharing/v1/links.proto (package holdfast.sharing.v1, syntax proto3)
 /* eslint-disable */
 
-// Links for people without an account, as gateways offer them. docs/reference/http-api.md has the addresses of a link.
+// The gateway's API for public links. docs/reference/http-api.md describes the URLs that visitors use.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -25,7 +25,7 @@ export const file_holdfast_sharing_v1_links: GenFile = /*@__PURE__*/
  */
 export type CreateLinkRequest = Message<"holdfast.sharing.v1.CreateLinkRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -49,21 +49,22 @@ export type CreateLinkRequest = Message<"holdfast.sharing.v1.CreateLinkRequest">
   password: string;
 
   /**
-   * The moment at which it ends; 0 = never. For a day, send the end of that day in the person's time zone.
+   * When the link expires; 0 = never. To let it expire after a given day, send the end of that day in the user's time
+   * zone.
    *
    * @generated from field: uint64 expires_at_ms = 5;
    */
   expiresAtMs: bigint;
 
   /**
-   * At most 1000; 0 = any number.
+   * The maximum number of visitors, up to 1000; 0 = no limit.
    *
    * @generated from field: uint32 visitors_max = 6;
    */
   visitorsMax: number;
 
   /**
-   * For an upload-only link; 0 = 10 GB.
+   * The total size that an upload-only link accepts; 0 = 10 GB.
    *
    * @generated from field: uint64 upload_bytes_max = 7;
    */
@@ -95,13 +96,13 @@ export const CreateLinkResponseSchema: GenMessage<CreateLinkResponse> = /*@__PUR
   messageDesc(file_holdfast_sharing_v1_links, 1);
 
 /**
- * The settings are those of CreateLinkRequest. What is absent stays as it is.
+ * The settings have the same meaning as in CreateLinkRequest. Absent settings are unchanged.
  *
  * @generated from message holdfast.sharing.v1.UpdateLinkRequest
  */
 export type UpdateLinkRequest = Message<"holdfast.sharing.v1.UpdateLinkRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -113,7 +114,7 @@ export type UpdateLinkRequest = Message<"holdfast.sharing.v1.UpdateLinkRequest">
   linkId: bigint;
 
   /**
-   * A new one ends all visits.
+   * Setting a new password ends all current visits.
    *
    * @generated from field: optional string password = 3;
    */
@@ -125,7 +126,7 @@ export type UpdateLinkRequest = Message<"holdfast.sharing.v1.UpdateLinkRequest">
   expiresAtMs?: bigint | undefined;
 
   /**
-   * Visitors are counted from when there is a limit.
+   * Visitors are only counted from the time that a limit is set.
    *
    * @generated from field: optional uint32 visitors_max = 5;
    */
@@ -166,7 +167,7 @@ export const UpdateLinkResponseSchema: GenMessage<UpdateLinkResponse> = /*@__PUR
  */
 export type RemoveLinkRequest = Message<"holdfast.sharing.v1.RemoveLinkRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -203,7 +204,7 @@ export const RemoveLinkResponseSchema: GenMessage<RemoveLinkResponse> = /*@__PUR
  */
 export type TakeOverLinkRequest = Message<"holdfast.sharing.v1.TakeOverLinkRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -249,7 +250,8 @@ export type ReviewAccessRequest = Message<"holdfast.sharing.v1.ReviewAccessReque
   entryId: bigint;
 
   /**
-   * Optional: the person or group that was a manager, by id or else by e-mail address or name.
+   * Optionally identifies the former manager, a person or a group. Use this id, or put an e-mail address or group name
+   * in the next field.
    *
    * @generated from field: uint64 grantee_id = 2;
    */
@@ -324,14 +326,14 @@ export const ListLinksRequestSchema: GenMessage<ListLinksRequest> = /*@__PURE__*
  */
 export type ListLinksResponse = Message<"holdfast.sharing.v1.ListLinksResponse"> & {
   /**
-   * The entry's own, oldest first.
+   * The entry's own links, oldest first.
    *
    * @generated from field: repeated holdfast.model.v1.Link links = 1;
    */
   links: Link[];
 
   /**
-   * Those for viewing of the folders above it, nearest first, as far as the caller manages these folders.
+   * The view links of the folders above the entry, nearest first. Only folders that the caller manages are included.
    *
    * @generated from field: repeated holdfast.model.v1.Link inherited_links = 2;
    */
@@ -405,7 +407,7 @@ export type ListAllLinksRequest = Message<"holdfast.sharing.v1.ListAllLinksReque
   cursor: Uint8Array;
 
   /**
-   * If set, only the link with this address, such as one that somebody has reported.
+   * If set, only the link with this URL is returned. Use this to find a link that somebody has reported.
    *
    * @generated from field: string address = 3;
    */
@@ -429,7 +431,7 @@ export type ListAllLinksResponse = Message<"holdfast.sharing.v1.ListAllLinksResp
   links: Link[];
 
   /**
-   * For the next page; empty at the end.
+   * The cursor for the next page; empty on the last page.
    *
    * @generated from field: bytes cursor = 2;
    */
@@ -458,7 +460,7 @@ export const ListAllLinksResponseSchema: GenMessage<ListAllLinksResponse> = /*@_
  */
 export type RemoveAnyLinkRequest = Message<"holdfast.sharing.v1.RemoveAnyLinkRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -495,7 +497,7 @@ export const RemoveAnyLinkResponseSchema: GenMessage<RemoveAnyLinkResponse> = /*
  */
 export type SetLinkPolicyRequest = Message<"holdfast.sharing.v1.SetLinkPolicyRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -528,21 +530,22 @@ export const SetLinkPolicyResponseSchema: GenMessage<SetLinkPolicyResponse> = /*
   messageDesc(file_holdfast_sharing_v1_links, 19);
 
 /**
- * The JSON body of `POST ADDRESS/visit`, with which a visitor begins. It may be repeated at any time. Errors: notFound,
- * unauthenticated (a wrong password), tooBusy (too many attempts), invalidArgument.
+ * The JSON body of `POST LINK_URL/visit`, which starts a visit. The request may be repeated at any time. Errors:
+ * notFound, unauthenticated (wrong password), tooBusy (too many attempts), invalidArgument.
  *
  * @generated from message holdfast.sharing.v1.VisitRequest
  */
 export type VisitRequest = Message<"holdfast.sharing.v1.VisitRequest"> & {
   /**
-   * Empty = none, or the one that was given before.
+   * The link's password. Leave it empty if the link has none, or if the visitor has already entered it.
    *
    * @generated from field: string password = 1;
    */
   password: string;
 
   /**
-   * For the owner of an upload-only link; at most 100 characters. Absent = as before.
+   * The visitor's name, which is shown to the owner of an upload-only link. At most 100 characters. If absent, it is
+   * unchanged.
    *
    * @generated from field: optional string sender_name = 2;
    */
@@ -557,13 +560,13 @@ export const VisitRequestSchema: GenMessage<VisitRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_sharing_v1_links, 20);
 
 /**
- * The JSON answer of `POST ADDRESS/visit`.
+ * The JSON response to `POST LINK_URL/visit`.
  *
  * @generated from message holdfast.sharing.v1.VisitResponse
  */
 export type VisitResponse = Message<"holdfast.sharing.v1.VisitResponse"> & {
   /**
-   * Ask for the password and send it. No other field is set.
+   * If true, the client must ask for the password and repeat the request with it. No other field is set.
    *
    * @generated from field: bool needs_password = 1;
    */
@@ -575,14 +578,14 @@ export type VisitResponse = Message<"holdfast.sharing.v1.VisitResponse"> & {
   isUploadOnly: boolean;
 
   /**
-   * The file or folder, with `parent_id` 0. Of an upload-only link it has only id, name and kind.
+   * The linked file or folder, with `parent_id` 0. For an upload-only link, only the id, name and kind are set.
    *
    * @generated from field: holdfast.model.v1.Entry entry = 3;
    */
   entry?: Entry | undefined;
 
   /**
-   * The name of who made the link, or else of the owner. Can be empty; never an e-mail address.
+   * The name of the link's creator, or else of the entry's owner. It can be empty, and is never an e-mail address.
    *
    * @generated from field: string sharer_name = 4;
    */
@@ -596,29 +599,29 @@ export type VisitResponse = Message<"holdfast.sharing.v1.VisitResponse"> & {
   expiresAtMs: bigint;
 
   /**
-   * The link has a limit of visitors, and this one has no place yet. Their first bytes take one, also a thumbnail's, so
-   * load none before they ask for it.
+   * Whether the link has a visitor limit and this visitor does not count against it yet. Loading any content, even a
+   * thumbnail, takes one of the slots, so do not load content until the visitor asks for it.
    *
    * @generated from field: bool needs_place = 6;
    */
   needsPlace: boolean;
 
   /**
-   * With a limit: the places that are free.
+   * If the link has a visitor limit, the number of free slots.
    *
    * @generated from field: uint32 places_left = 7;
    */
   placesLeft: number;
 
   /**
-   * Of an upload-only link: the bytes that it still accepts.
+   * For an upload-only link, the number of bytes that it still accepts.
    *
    * @generated from field: uint64 upload_bytes_left = 8;
    */
   uploadBytesLeft: bigint;
 
   /**
-   * As given before.
+   * The name that the visitor entered earlier.
    *
    * @generated from field: string sender_name = 9;
    */
@@ -633,14 +636,16 @@ export const VisitResponseSchema: GenMessage<VisitResponse> = /*@__PURE__*/
   messageDesc(file_holdfast_sharing_v1_links, 21);
 
 /**
- * For an entry's owner and its managers. It is served like holdfast.drive.v1.
+ * Lets the owner and the managers of an entry manage its public links. It is served in the same way as
+ * holdfast.drive.v1.
  *
  * @generated from service holdfast.sharing.v1.LinkService
  */
 export const LinkService: GenService<{
   /**
-   * Makes another link to an entry. Errors: notFound (also in the trash), denied (also by the policy), invalidArgument (a
-   * root folder, upload-only for a file, a date in the past, what the policy demands), precondition (20 links already).
+   * Creates a link to an entry. Errors: notFound (also if the entry is in the trash), denied (also if the link policy
+   * forbids it), invalidArgument (the entry is a root folder, the link is upload-only for a file, the expiry date is in
+   * the past, or the settings violate the link policy), precondition (the entry already has 20 links).
    *
    * @generated from rpc holdfast.sharing.v1.LinkService.CreateLink
    */
@@ -650,7 +655,7 @@ export const LinkService: GenService<{
     output: typeof CreateLinkResponseSchema;
   },
   /**
-   * Changes the settings that are given. The address stays. Errors: notFound, denied, invalidArgument.
+   * Changes the given settings of a link. The URL does not change. Errors: notFound, denied, invalidArgument.
    *
    * @generated from rpc holdfast.sharing.v1.LinkService.UpdateLink
    */
@@ -660,7 +665,7 @@ export const LinkService: GenService<{
     output: typeof UpdateLinkResponseSchema;
   },
   /**
-   * The links that reach an entry. Errors: notFound, denied.
+   * Lists the links that give access to an entry. Errors: notFound, denied.
    *
    * @generated from rpc holdfast.sharing.v1.LinkService.ListLinks
    */
@@ -670,7 +675,7 @@ export const LinkService: GenService<{
     output: typeof ListLinksResponseSchema;
   },
   /**
-   * Who used a link, and when. Errors: notFound, denied.
+   * Lists the recent visits to a link. Errors: notFound, denied.
    *
    * @generated from rpc holdfast.sharing.v1.LinkService.ListLinkVisits
    */
@@ -680,7 +685,7 @@ export const LinkService: GenService<{
     output: typeof ListLinkVisitsResponseSchema;
   },
   /**
-   * Ends a link permanently. Errors: notFound, denied.
+   * Revokes a link permanently. Errors: notFound, denied.
    *
    * @generated from rpc holdfast.sharing.v1.LinkService.RemoveLink
    */
@@ -713,13 +718,13 @@ export const LinkService: GenService<{
   serviceDesc(file_holdfast_sharing_v1_links, 0);
 
 /**
- * For administrators. It tells no address and gives no access.
+ * Lets administrators manage all links. It never reveals a link's URL or gives access to files.
  *
  * @generated from service holdfast.sharing.v1.LinkAdminService
  */
 export const LinkAdminService: GenService<{
   /**
-   * A page of all links, newest first, and the policy.
+   * Returns a page of all links, newest first, and the link policy.
    *
    * @generated from rpc holdfast.sharing.v1.LinkAdminService.ListAllLinks
    */
@@ -729,7 +734,7 @@ export const LinkAdminService: GenService<{
     output: typeof ListAllLinksResponseSchema;
   },
   /**
-   * Ends anybody's link permanently. Errors: notFound.
+   * Revokes any user's link permanently. Errors: notFound.
    *
    * @generated from rpc holdfast.sharing.v1.LinkAdminService.RemoveAnyLink
    */

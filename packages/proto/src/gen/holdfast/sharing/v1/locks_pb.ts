@@ -38,7 +38,7 @@ export const ListLocksRequestSchema: GenMessage<ListLocksRequest> = /*@__PURE__*
  */
 export type ListLocksResponse = Message<"holdfast.sharing.v1.ListLocksResponse"> & {
   /**
-   * Its own, then those of the folders above it.
+   * The entry's own locks, followed by the locks of the folders above it.
    *
    * @generated from field: repeated holdfast.model.v1.Lock locks = 1;
    */
@@ -52,7 +52,7 @@ export type ListLocksResponse = Message<"holdfast.sharing.v1.ListLocksResponse">
   below: FoundEntry[];
 
   /**
-   * All of them.
+   * The total number of locked entries below the folder.
    *
    * @generated from field: uint32 below_count = 3;
    */
@@ -71,7 +71,7 @@ export const ListLocksResponseSchema: GenMessage<ListLocksResponse> = /*@__PURE_
  */
 export type BreakLocksRequest = Message<"holdfast.sharing.v1.BreakLocksRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -108,13 +108,14 @@ export const BreakLocksResponseSchema: GenMessage<BreakLocksResponse> = /*@__PUR
   messageDesc(file_holdfast_sharing_v1_locks, 3);
 
 /**
- * The locks that programs take through WebDAV while they have a file open. Every entry has its own in `locks`.
+ * Manages the locks that apps take through WebDAV while they have a file open. An entry's own locks are also listed in
+ * Entry.locks.
  *
  * @generated from service holdfast.sharing.v1.LockService
  */
 export const LockService: GenService<{
   /**
-   * The locks that protect an entry, and the locked entries below it. Errors: notFound.
+   * Lists the locks on an entry, and the locked entries below it. Errors: notFound.
    *
    * @generated from rpc holdfast.sharing.v1.LockService.ListLocks
    */
@@ -124,8 +125,8 @@ export const LockService: GenService<{
     output: typeof ListLocksResponseSchema;
   },
   /**
-   * Ends the locks that protect an entry; none is no error. It is for their holders, and for the owner and the managers of
-   * what is locked. Errors: notFound, denied.
+   * Removes the locks on an entry, and succeeds if there are none. The caller must hold the locks, or own or manage the
+   * locked entries. Errors: notFound, denied.
    *
    * @generated from rpc holdfast.sharing.v1.LockService.BreakLocks
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/sharing/v1/sharing.proto (package holdfast.sharing.v1, syntax proto3)
 /* eslint-disable */
 
-// Sharing with people and groups, as gateways offer it. It is served like holdfast.drive.v1.
+// The gateway's API for sharing with people and groups. It is served in the same way as holdfast.drive.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -23,7 +23,7 @@ export const file_holdfast_sharing_v1_sharing: GenFile = /*@__PURE__*/
  */
 export type SetSharesRequest = Message<"holdfast.sharing.v1.SetSharesRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -81,7 +81,7 @@ export const SetSharesResponseSchema: GenMessage<SetSharesResponse> = /*@__PURE_
  */
 export type RemoveShareRequest = Message<"holdfast.sharing.v1.RemoveShareRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -132,7 +132,7 @@ export const RemoveShareResponseSchema: GenMessage<RemoveShareResponse> = /*@__P
  */
 export type SetShareHiddenRequest = Message<"holdfast.sharing.v1.SetShareHiddenRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -198,21 +198,23 @@ export type ListSharesResponse = Message<"holdfast.sharing.v1.ListSharesResponse
   owner?: Profile | undefined;
 
   /**
-   * Those of the entry itself first, then those of the folders above it, nearest first. A grantee can have several.
+   * The entry's own shares, followed by the shares of the folders above it, nearest first. A grantee can appear more
+   * than once.
    *
    * @generated from field: repeated holdfast.master.v1.Share shares = 2;
    */
   shares: Share[];
 
   /**
-   * The caller's.
+   * The caller's role.
    *
    * @generated from field: holdfast.model.v1.Role role = 3;
    */
   role: Role;
 
   /**
-   * The caller moved the entry to its owner together with links. Even as an editor, they can list and revoke their own.
+   * Whether the caller created links to the entry before moving it to its current owner. The caller can list and revoke
+   * those links even as an editor.
    *
    * @generated from field: optional bool has_carried_links = 4;
    */
@@ -244,7 +246,7 @@ export const ListSharedWithMeRequestSchema: GenMessage<ListSharedWithMeRequest> 
  */
 export type ListSharedWithMeResponse = Message<"holdfast.sharing.v1.ListSharedWithMeResponse"> & {
   /**
-   * By name, folders first.
+   * Sorted by name, with folders first.
    *
    * @generated from field: repeated holdfast.master.v1.ReceivedShare shares = 1;
    */
@@ -263,7 +265,7 @@ export const ListSharedWithMeResponseSchema: GenMessage<ListSharedWithMeResponse
  */
 export type ListSharedByMeRequest = Message<"holdfast.sharing.v1.ListSharedByMeRequest"> & {
   /**
-   * Maximum number of entries that are looked at; 0 = 200, at most 1000.
+   * The maximum number of entries to examine; 0 = 200, at most 1000.
    *
    * @generated from field: uint32 limit = 1;
    */
@@ -289,14 +291,14 @@ export const ListSharedByMeRequestSchema: GenMessage<ListSharedByMeRequest> = /*
  */
 export type ListSharedByMeResponse = Message<"holdfast.sharing.v1.ListSharedByMeResponse"> & {
   /**
-   * Without what is in the trash.
+   * Omits entries in the trash.
    *
    * @generated from field: repeated holdfast.master.v1.SharedEntry entries = 1;
    */
   entries: SharedEntry[];
 
   /**
-   * For the next page; empty at the end.
+   * The cursor for the next page; empty on the last page.
    *
    * @generated from field: bytes cursor = 2;
    */
@@ -315,7 +317,7 @@ export const ListSharedByMeResponseSchema: GenMessage<ListSharedByMeResponse> = 
  */
 export type FindGranteesRequest = Message<"holdfast.sharing.v1.FindGranteesRequest"> & {
   /**
-   * The beginning of an e-mail address, or of any word of a name.
+   * The beginning of an e-mail address, or of any word in a name.
    *
    * @generated from field: string text = 1;
    */
@@ -334,7 +336,7 @@ export const FindGranteesRequestSchema: GenMessage<FindGranteesRequest> = /*@__P
  */
 export type FindGranteesResponse = Message<"holdfast.sharing.v1.FindGranteesResponse"> & {
   /**
-   * At most 10, without the caller and disabled accounts.
+   * At most 10. Omits the caller and disabled accounts.
    *
    * @generated from field: repeated holdfast.model.v1.Profile grantees = 1;
    */
@@ -392,14 +394,15 @@ export const PreviewMoveResponseSchema: GenMessage<PreviewMoveResponse> = /*@__P
   messageDesc(file_holdfast_sharing_v1_sharing, 15);
 
 /**
- * A share gives a person or a group a role on a file or folder and on all below it.
+ * Manages shares. A share gives a person or a group a role on a file, or on a folder and all its contents.
  *
  * @generated from service holdfast.sharing.v1.ShareService
  */
 export const ShareService: GenService<{
   /**
-   * Shares an entry, or changes roles; for all of the grantees or for none. Errors: notFound (also a grantee, and an entry
-   * in the trash), denied, invalidArgument (a root folder, the owner, a role), precondition (too many shares).
+   * Shares an entry or changes roles, atomically for all grantees. Errors: notFound (also if a grantee does not exist
+   * or the entry is in the trash), denied, invalidArgument (the entry is a root folder, a grantee is the owner, or the
+   * role is invalid), precondition (too many shares).
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.SetShares
    */
@@ -409,7 +412,7 @@ export const ShareService: GenService<{
     output: typeof SetSharesResponseSchema;
   },
   /**
-   * Ends a share. Errors: notFound, denied, precondition (it is a share of a folder above).
+   * Removes a share. Errors: notFound, denied, precondition (the share is inherited from a folder above the entry).
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.RemoveShare
    */
@@ -429,7 +432,7 @@ export const ShareService: GenService<{
     output: typeof SetShareHiddenResponseSchema;
   },
   /**
-   * Who has access to an entry, and why. Errors: notFound.
+   * Lists who has access to an entry, and through which share. Errors: notFound.
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.ListShares
    */
@@ -439,7 +442,7 @@ export const ShareService: GenService<{
     output: typeof ListSharesResponseSchema;
   },
   /**
-   * What others share with the caller, also what is hidden.
+   * Lists the entries that others have shared with the caller, including hidden shares.
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.ListSharedWithMe
    */
@@ -449,7 +452,7 @@ export const ShareService: GenService<{
     output: typeof ListSharedWithMeResponseSchema;
   },
   /**
-   * The caller's own files and folders that have shares or links.
+   * Lists the caller's own files and folders that have shares or links.
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.ListSharedByMe
    */
@@ -459,7 +462,7 @@ export const ShareService: GenService<{
     output: typeof ListSharedByMeResponseSchema;
   },
   /**
-   * Suggests people and groups. Not for app passwords.
+   * Suggests people and groups to share with. Requires a session; app passwords cannot call it.
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.FindGrantees
    */
@@ -469,7 +472,7 @@ export const ShareService: GenService<{
     output: typeof FindGranteesResponseSchema;
   },
   /**
-   * Who would gain or lose access by a move. Errors: notFound, denied.
+   * Returns who would gain or lose access as a result of a move. Errors: notFound, denied.
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.PreviewMove
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/sharing/v1/teams.proto (package holdfast.sharing.v1, syntax proto3)
 /* eslint-disable */
 
-// Groups, team folders and transfers of ownership, as gateways offer them.
+// The gateway's API for groups, team folders and ownership transfers.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -38,7 +38,7 @@ export const ListTeamFoldersRequestSchema: GenMessage<ListTeamFoldersRequest> = 
  */
 export type ListTeamFoldersResponse = Message<"holdfast.sharing.v1.ListTeamFoldersResponse"> & {
   /**
-   * By name.
+   * Sorted by name.
    *
    * @generated from field: repeated holdfast.master.v1.TeamFolder team_folders = 1;
    */
@@ -57,7 +57,7 @@ export const ListTeamFoldersResponseSchema: GenMessage<ListTeamFoldersResponse> 
  */
 export type OfferTransferRequest = Message<"holdfast.sharing.v1.OfferTransferRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -76,7 +76,8 @@ export type OfferTransferRequest = Message<"holdfast.sharing.v1.OfferTransferReq
   receiverName: string;
 
   /**
-   * What the caller keeps: viewer, editor, manager, or unspecified for nothing.
+   * The role that the caller keeps after the transfer: viewer, editor or manager. If unspecified, the caller loses
+   * access.
    *
    * @generated from field: holdfast.model.v1.Role kept_role = 4;
    */
@@ -95,7 +96,8 @@ export const OfferTransferRequestSchema: GenMessage<OfferTransferRequest> = /*@_
  */
 export type OfferTransferResponse = Message<"holdfast.sharing.v1.OfferTransferResponse"> & {
   /**
-   * Its name at the new owner's if it was transferred at once; empty if it waits to be accepted.
+   * The entry's name in the new owner's root folder if it was transferred immediately. Empty if the offer is waiting to
+   * be accepted.
    *
    * @generated from field: string name = 1;
    */
@@ -114,7 +116,7 @@ export const OfferTransferResponseSchema: GenMessage<OfferTransferResponse> = /*
  */
 export type AcceptTransferRequest = Message<"holdfast.sharing.v1.AcceptTransferRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -138,7 +140,7 @@ export const AcceptTransferRequestSchema: GenMessage<AcceptTransferRequest> = /*
  */
 export type AcceptTransferResponse = Message<"holdfast.sharing.v1.AcceptTransferResponse"> & {
   /**
-   * Its name now; it has a number if the former one was taken.
+   * The entry's new name. A number is appended if the former name was already in use.
    *
    * @generated from field: string name = 1;
    */
@@ -157,7 +159,7 @@ export const AcceptTransferResponseSchema: GenMessage<AcceptTransferResponse> = 
  */
 export type EndTransferOfferRequest = Message<"holdfast.sharing.v1.EndTransferOfferRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -243,7 +245,7 @@ export const ListGroupsRequestSchema: GenMessage<ListGroupsRequest> = /*@__PURE_
  */
 export type ListGroupsResponse = Message<"holdfast.sharing.v1.ListGroupsResponse"> & {
   /**
-   * By name.
+   * Sorted by name.
    *
    * @generated from field: repeated holdfast.master.v1.Group groups = 1;
    */
@@ -279,7 +281,7 @@ export const ListGroupMembersRequestSchema: GenMessage<ListGroupMembersRequest> 
  */
 export type ListGroupMembersResponse = Message<"holdfast.sharing.v1.ListGroupMembersResponse"> & {
   /**
-   * By e-mail address.
+   * Sorted by e-mail address.
    *
    * @generated from field: repeated holdfast.model.v1.Profile members = 1;
    */
@@ -298,14 +300,14 @@ export const ListGroupMembersResponseSchema: GenMessage<ListGroupMembersResponse
  */
 export type CreateGroupRequest = Message<"holdfast.sharing.v1.CreateGroupRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
   requestId: string;
 
   /**
-   * At most 100 characters, without "@". No other group has it in any case.
+   * At most 100 characters, without "@". It must be unique among groups, ignoring case.
    *
    * @generated from field: string name = 2;
    */
@@ -381,7 +383,7 @@ export type ChangeGroupMembersRequest = Message<"holdfast.sharing.v1.ChangeGroup
   groupId: bigint;
 
   /**
-   * Accounts; at most 250 in both lists together.
+   * The accounts to add. This list and the next may contain at most 250 accounts in total.
    *
    * @generated from field: repeated uint64 added_ids = 2;
    */
@@ -461,7 +463,7 @@ export const ListAllTeamFoldersRequestSchema: GenMessage<ListAllTeamFoldersReque
  */
 export type ListAllTeamFoldersResponse = Message<"holdfast.sharing.v1.ListAllTeamFoldersResponse"> & {
   /**
-   * By name.
+   * Sorted by name.
    *
    * @generated from field: repeated holdfast.master.v1.TeamFolder team_folders = 1;
    */
@@ -480,14 +482,14 @@ export const ListAllTeamFoldersResponseSchema: GenMessage<ListAllTeamFoldersResp
  */
 export type CreateTeamFolderRequest = Message<"holdfast.sharing.v1.CreateTeamFolderRequest"> & {
   /**
-   * The same for all retries: 32 random hex digits or a UUID.
+   * 32 random hex digits or a UUID. Use the same id for every retry.
    *
    * @generated from field: string request_id = 1;
    */
   requestId: string;
 
   /**
-   * A name for a folder, without "@". No other team folder has it in any case.
+   * A valid folder name without "@". It must be unique among team folders, ignoring case.
    *
    * @generated from field: string name = 2;
    */
@@ -563,7 +565,8 @@ export type ChangeTeamFolderRequest = Message<"holdfast.sharing.v1.ChangeTeamFol
   quotaBytes?: bigint | undefined;
 
   /**
-   * Most files and folders, with those in the trash; 0 = the default, which follows the quota.
+   * The maximum number of files and folders, including those in the trash. 0 selects the default, which depends on the
+   * quota.
    *
    * @generated from field: optional uint64 entries_max = 4;
    */
@@ -637,7 +640,7 @@ export type RemoveTeamFolderRequest = Message<"holdfast.sharing.v1.RemoveTeamFol
   teamId: bigint;
 
   /**
-   * The manager who gets it; empty = nobody, because it and its trash are empty.
+   * The manager who becomes the new owner. Leave it empty if the team folder and its trash are empty.
    *
    * @generated from field: string heir_email = 2;
    */
@@ -656,7 +659,7 @@ export const RemoveTeamFolderRequestSchema: GenMessage<RemoveTeamFolderRequest> 
  */
 export type RemoveTeamFolderResponse = Message<"holdfast.sharing.v1.RemoveTeamFolderResponse"> & {
   /**
-   * Its name in the heir's root folder; empty without an heir.
+   * The folder's name in the new owner's root folder. Empty if there is no new owner.
    *
    * @generated from field: string folder_name = 1;
    */
@@ -726,7 +729,7 @@ export const EndAccountSharesRequestSchema: GenMessage<EndAccountSharesRequest> 
  */
 export type EndAccountSharesResponse = Message<"holdfast.sharing.v1.EndAccountSharesResponse"> & {
   /**
-   * Shares and links together.
+   * The total number of shares and links that were revoked.
    *
    * @generated from field: uint32 ended_count = 1;
    */
@@ -741,13 +744,13 @@ export const EndAccountSharesResponseSchema: GenMessage<EndAccountSharesResponse
   messageDesc(file_holdfast_sharing_v1_teams, 35);
 
 /**
- * For everybody with an account. Transfers are not for app passwords.
+ * Team folders and ownership transfers, for all users. App passwords cannot be used for transfers.
  *
  * @generated from service holdfast.sharing.v1.TeamService
  */
 export const TeamService: GenService<{
   /**
-   * The team folders of which the caller is a member, with their usage.
+   * Lists the team folders of which the caller is a member, with their usage.
    *
    * @generated from rpc holdfast.sharing.v1.TeamService.ListTeamFolders
    */
@@ -757,10 +760,11 @@ export const TeamService: GenService<{
     output: typeof ListTeamFoldersResponseSchema;
   },
   /**
-   * Offers a file or folder of the caller's, or of a team folder that they manage, to another owner for 14 days. It
-   * replaces an earlier offer. If the caller could accept it, it is transferred at once. Errors: notFound (also the
-   * receiver), denied, invalidArgument (a root folder, its present owner, a role), precondition (a disabled account, too
-   * many offers), and those of AcceptTransfer.
+   * Offers a file or folder to a new owner. The caller must own the entry or manage its team folder. The offer is valid
+   * for 14 days and replaces any earlier offer. If the caller could accept the offer themselves, the entry is
+   * transferred immediately. Errors: notFound (also if the receiver does not exist), denied, invalidArgument (the entry
+   * is a root folder, the receiver already owns it, or the role is invalid), precondition (the receiver is disabled, or
+   * there are too many offers), and the errors of AcceptTransfer.
    *
    * @generated from rpc holdfast.sharing.v1.TeamService.OfferTransfer
    */
@@ -770,8 +774,9 @@ export const TeamService: GenService<{
     output: typeof OfferTransferResponseSchema;
   },
   /**
-   * Takes what was offered to the caller, or to a team folder that they manage, into its root folder. Ids, versions, shares
-   * and links stay. Errors: notFound, quotaExceeded, precondition (it is being copied).
+   * Accepts an offer to the caller, or to a team folder that they manage, and moves the entry into the receiver's root
+   * folder. Ids, versions, shares and links are kept. Errors: notFound, quotaExceeded, precondition (the entry is being
+   * copied).
    *
    * @generated from rpc holdfast.sharing.v1.TeamService.AcceptTransfer
    */
@@ -791,7 +796,7 @@ export const TeamService: GenService<{
     output: typeof EndTransferOfferResponseSchema;
   },
   /**
-   * The offers that the caller can accept, and those that they have made.
+   * Lists the offers that the caller can accept, and the offers that they have made.
    *
    * @generated from rpc holdfast.sharing.v1.TeamService.ListTransferOffers
    */
@@ -804,7 +809,7 @@ export const TeamService: GenService<{
   serviceDesc(file_holdfast_sharing_v1_teams, 0);
 
 /**
- * For administrators. Nothing here reads a file.
+ * Lets administrators manage groups and team folders. None of these methods gives access to files.
  *
  * @generated from service holdfast.sharing.v1.TeamAdminService
  */
@@ -818,7 +823,7 @@ export const TeamAdminService: GenService<{
     output: typeof ListGroupsResponseSchema;
   },
   /**
-   * Errors: notFound.
+   * Lists the members of a group. Errors: notFound.
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.ListGroupMembers
    */
@@ -828,7 +833,7 @@ export const TeamAdminService: GenService<{
     output: typeof ListGroupMembersResponseSchema;
   },
   /**
-   * Errors: invalidArgument, nameTaken, precondition (too many groups).
+   * Creates a group. Errors: invalidArgument, nameTaken, precondition (too many groups).
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.CreateGroup
    */
@@ -838,7 +843,8 @@ export const TeamAdminService: GenService<{
     output: typeof CreateGroupResponseSchema;
   },
   /**
-   * Errors: notFound, invalidArgument, nameTaken, precondition (a group of the sign-in provider).
+   * Renames a group. Errors: notFound, invalidArgument, nameTaken, precondition (the single sign-on provider manages
+   * the group).
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.RenameGroup
    */
@@ -848,8 +854,8 @@ export const TeamAdminService: GenService<{
     output: typeof RenameGroupResponseSchema;
   },
   /**
-   * Adds and removes people, all of them or none. Errors: notFound, invalidArgument, precondition (a limit, or adding to a
-   * group of the sign-in provider), passwordNeeded (for adding).
+   * Atomically adds and removes members. Errors: notFound, invalidArgument, precondition (a limit is exceeded, or
+   * members are added to a group that the single sign-on provider manages), passwordNeeded (when adding members).
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.ChangeGroupMembers
    */
@@ -859,7 +865,8 @@ export const TeamAdminService: GenService<{
     output: typeof ChangeGroupMembersResponseSchema;
   },
   /**
-   * Removes a group and ends its shares. After a failure it may have fewer members. Errors: notFound, passwordNeeded.
+   * Deletes a group and its shares. If the call fails, some members may already have been removed. Errors: notFound,
+   * passwordNeeded.
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.RemoveGroup
    */
@@ -877,7 +884,8 @@ export const TeamAdminService: GenService<{
     output: typeof ListAllTeamFoldersResponseSchema;
   },
   /**
-   * Errors: invalidArgument, nameTaken, notFound (the manager), precondition (too many, or a manager who can't sign in).
+   * Creates a team folder. Errors: invalidArgument, nameTaken, notFound (the manager), precondition (too many team
+   * folders, or the manager cannot sign in).
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.CreateTeamFolder
    */
@@ -887,7 +895,7 @@ export const TeamAdminService: GenService<{
     output: typeof CreateTeamFolderResponseSchema;
   },
   /**
-   * Errors: notFound, invalidArgument, nameTaken.
+   * Changes a team folder's name or limits. Errors: notFound, invalidArgument, nameTaken.
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.ChangeTeamFolder
    */
@@ -897,7 +905,8 @@ export const TeamAdminService: GenService<{
     output: typeof ChangeTeamFolderResponseSchema;
   },
   /**
-   * Gives a team folder a manager; its members see that. Errors: notFound, precondition (it still has one), passwordNeeded.
+   * Assigns a manager to a team folder that has none. The members can see that an administrator did this. Errors:
+   * notFound, precondition (the team folder still has a manager), passwordNeeded.
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.AppointManager
    */
@@ -907,8 +916,9 @@ export const TeamAdminService: GenService<{
     output: typeof AppointManagerResponseSchema;
   },
   /**
-   * Makes a team folder a folder of one of its managers, with its members, links and trash; an empty one needs nobody.
-   * Errors: notFound, precondition (it is not empty, or the heir is no manager), passwordNeeded.
+   * Deletes a team folder by converting it into a folder that one of its managers owns. Its members, links and trash
+   * are kept. An empty team folder needs no new owner. Errors: notFound, precondition (the team folder is not empty, or
+   * the new owner is not a manager), passwordNeeded.
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.RemoveTeamFolder
    */
@@ -918,7 +928,8 @@ export const TeamAdminService: GenService<{
     output: typeof RemoveTeamFolderResponseSchema;
   },
   /**
-   * What an account shares, for the decision before it is disabled or removed. Errors: notFound.
+   * Summarises what an account has shared, so that an administrator can review it before disabling or deleting the
+   * account. Errors: notFound.
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.GetAccountShares
    */
@@ -928,7 +939,8 @@ export const TeamAdminService: GenService<{
     output: typeof GetAccountSharesResponseSchema;
   },
   /**
-   * Ends all shares and links of an account's own files. After a failure some may be left. Errors: notFound, passwordNeeded.
+   * Revokes all shares and links of an account's own files. If the call fails, some may remain. Errors: notFound,
+   * passwordNeeded.
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.EndAccountShares
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/supervisor/v1/supervisor.proto (package holdfast.supervisor.v1, syntax proto3)
 /* eslint-disable */
 
-// The supervisor of `npm start`, which its gateway calls over loopback.
+// The API of the supervisor that `npm start` runs. The gateway on the same machine calls it over loopback.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -80,7 +80,7 @@ export type LocalProcess = Message<"holdfast.supervisor.v1.LocalProcess"> & {
   pid: number;
 
   /**
-   * Its id in the cluster, where it may have another name; 0 before it joined.
+   * The node's id in the cluster, where it may have a different name; 0 until it has joined.
    *
    * @generated from field: uint32 node_id = 4;
    */
@@ -106,14 +106,14 @@ export type StartNodeRequest = Message<"holdfast.supervisor.v1.StartNodeRequest"
   secret: string;
 
   /**
-   * Name of a stopped chunkserver; empty = a new one.
+   * The name of a stopped chunkserver to start. Leave it empty to create a new chunkserver.
    *
    * @generated from field: string name = 2;
    */
   name: string;
 
   /**
-   * For a new one: the secret of its join token; empty = it uses this machine's join secret.
+   * For a new chunkserver, the secret of its join token. If empty, it uses this machine's join secret.
    *
    * @generated from field: string join_secret = 3;
    */
@@ -196,8 +196,8 @@ export const LocalNodesService: GenService<{
     output: typeof ListNodesResponseSchema;
   },
   /**
-   * Starts a chunkserver. Errors: tooBusy (64 are running), notFound (unknown name), invalidArgument (a join secret for
-   * an existing chunkserver, or one that is not 32 or 64 hex digits), denied.
+   * Starts a chunkserver. Errors: tooBusy (64 chunkservers are already running), notFound (unknown name),
+   * invalidArgument (a join secret was given for an existing chunkserver, or is not 32 or 64 hex digits), denied.
    *
    * @generated from rpc holdfast.supervisor.v1.LocalNodesService.StartNode
    */
