@@ -27,6 +27,7 @@ const commands = {
   chaos: ["tests/chaos/src/main.ts"],
   gen: ["tools/gen.ts"],
   translations: ["tools/translations.ts"],
+  screenshots: ["tests/e2e/src/screenshots/main.ts"],
   "raft:etcd-scripts": ["packages/raft/src/testing/etcd-scripts.ts"],
   "raft:explore": ["packages/raft/test/raft-explore.ts"],
   "raft:vopr": ["packages/raft/test/raft-vopr.ts"],

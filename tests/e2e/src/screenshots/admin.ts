@@ -1,0 +1,67 @@
+/** Screenshots of the Admin pages. */
+import { randomBytes, randomUUID } from "node:crypto";
+import { signIn, testUser } from "@holdfast/tests-conformance";
+import type { Browser } from "playwright-core";
+import { addColleagues, capture, openSignedIn, type Cluster } from "./capture.ts";
+
+/** Captures the forms that invite a user, create a team folder and add a machine. */
+export async function captureAdminTasks(browser: Browser, cluster: Cluster): Promise<void> {
+  await addColleagues(await signIn(cluster.origin));
+  const page = await openSignedIn(browser, cluster);
+  const dialog = page.getByRole("dialog");
+
+  await page.goto("/admin/people");
+  await page.getByRole("button", { name: "Invite", exact: true }).click();
+  await dialog.getByLabel("E-mail").fill("grace@example.org");
+  await dialog.getByLabel("Name", { exact: true }).fill("Grace Hopper");
+  await capture(page, "invite-user");
+
+  await page.goto("/admin/teams");
+  await page.getByRole("button", { name: "New team folder" }).click();
+  await dialog.locator("[name=name]").fill("Projects");
+  await dialog.getByPlaceholder("E-mail address or group").fill(testUser.email);
+  await dialog.locator("[name=name]").focus();
+  await capture(page, "team-folder");
+
+  await page.goto("/admin/add");
+  await page.getByRole("button", { name: "Continue with this machine only" }).click();
+  await page.getByRole("button", { name: "Generate join command" }).waitFor();
+  await capture(page, "add-machine");
+}
+
+/** Separate processes without restarts, so that a killed node stays offline. */
+export const clusterFlags = ["--name", "office", "--processes", "--no-restart", "--chunk-size-bytes", "1048576"];
+
+/** Captures the overview of a healthy cluster, the prediction for a drain, and a repair in progress. */
+export async function captureCluster(browser: Browser, cluster: Cluster): Promise<void> {
+  const api = await signIn(cluster.origin);
+  for (let number = 1; number <= 24; number++) await api.put(`Video ${number}.mp4`, randomBytes(3_000_000));
+  // Slow the repair down, so that the screenshot shows it in progress.
+  const command = { command: { case: "setTuning" as const, value: { repairBytesPerSecond: 600_000n } } };
+  await api.admin.changeFleet({ requestId: randomUUID(), command });
+  const page = await openSignedIn(browser, cluster);
+  page.setDefaultTimeout(90_000);
+
+  await page.setViewportSize({ width: 1280, height: 1040 });
+  await page.goto("/admin");
+  await page.getByRole("heading", { name: "All 24 files have 3 replicas." }).waitFor();
+  // Let the charts collect a few samples.
+  await page.waitForTimeout(10_000);
+  await capture(page, "admin-overview");
+
+  await page.getByRole("button", { name: "Actions on node-2" }).click();
+  await page.getByRole("menuitem", { name: "Drain…" }).click();
+  await page
+    .getByRole("dialog")
+    .getByText(/^To copy/)
+    .waitFor();
+  await capture(page, "admin-drain");
+
+  await page.reload();
+  await cluster.kill("node-2");
+  await page
+    .getByRole("region", { name: "Repair" })
+    .getByText(/^[1-3]\d MB of/)
+    .waitFor();
+  await capture(page, "admin-repair");
+}

@@ -1,0 +1,53 @@
+import { randomUUID } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { testUser, type signIn, type startLocalCluster } from "@holdfast/tests-conformance";
+import type { Browser, Page } from "playwright-core";
+import { openVisitor, signInByCookie } from "../browser.ts";
+
+export type Cluster = Awaited<ReturnType<typeof startLocalCluster>>;
+export type Api = Awaited<ReturnType<typeof signIn>>;
+
+const imageFolder = path.resolve(import.meta.dirname, "../../../../docs/images");
+/** How long fonts, transitions and live figures get to settle before a screenshot. */
+const settleMs = 1_000;
+
+const captured = new Map<string, Buffer>();
+
+/** Takes a screenshot of the visible page. WebP keeps the images small, but requires the DevTools protocol. */
+export async function capture(page: Page, name: string): Promise<void> {
+  // Move the pointer to an empty spot, so that nothing is highlighted.
+  await page.mouse.move(0, 0);
+  await page.waitForTimeout(settleMs);
+  const session = await page.context().newCDPSession(page);
+  const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 85 });
+  await session.detach();
+  captured.set(`${name}.webp`, Buffer.from(data, "base64"));
+  process.stdout.write(`Captured ${name}\n`);
+}
+
+/** Writes the screenshots to docs/images. Call it last: a change in docs makes the next cluster rebuild the web app. */
+export async function saveScreenshots(): Promise<void> {
+  for (const [fileName, image] of captured) await writeFile(path.join(imageFolder, fileName), image);
+}
+
+/** Opens a tab that is signed in as the administrator. */
+export async function openSignedIn(browser: Browser, cluster: Cluster): Promise<Page> {
+  const visitor = await openVisitor(browser, { url: cluster.origin });
+  await signInByCookie(visitor, testUser);
+  await visitor.page.request.post("/holdfast.drive.v1.SessionService/ChangeName", {
+    data: { name: "Ada Lindqvist" },
+    headers: { "X-Holdfast-Page": "1" },
+    failOnStatusCode: true,
+  });
+  return visitor.page;
+}
+
+/** Creates the accounts that appear in lists of people. */
+export async function addColleagues(api: Api): Promise<void> {
+  for (const name of ["Jonna Berg", "Ilvo Marsh", "Adaja Noor"]) {
+    const email = `${name.toLowerCase().replace(/ .*/, "")}@example.org`;
+    const { userId } = await api.admin.createUser({ email, password: randomUUID() });
+    await api.admin.changeUser({ userId, name });
+  }
+}

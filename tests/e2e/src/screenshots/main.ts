@@ -1,0 +1,36 @@
+/**
+ * Regenerates the screenshots in docs/images from real clusters. To update only some of them, name their groups:
+ * `npm run screenshots -- [files] [admin] [cluster]`.
+ */
+import { startLocalCluster } from "@holdfast/tests-conformance";
+import { launchBrowser } from "../browser.ts";
+import { captureAdminTasks, captureCluster, clusterFlags } from "./admin.ts";
+import { saveScreenshots } from "./capture.ts";
+import { captureUserTasks } from "./files.ts";
+
+const groups = [
+  { name: "files", capture: captureUserTasks, flags: [] },
+  { name: "admin", capture: captureAdminTasks, flags: ["--name", "office"] },
+  { name: "cluster", capture: captureCluster, flags: clusterFlags },
+];
+const requested = process.argv.slice(2);
+const unknown = requested.filter((name) => !groups.some((group) => group.name === name));
+if (unknown.length > 0) throw new Error(`Unknown screenshot groups: ${unknown.join(", ")}`);
+
+const browser = await launchBrowser({ isWhole: true });
+try {
+  for (const { name, capture, flags } of groups) {
+    if (requested.length > 0 && !requested.includes(name)) continue;
+    const cluster = await startLocalCluster({ flags });
+    try {
+      await capture(browser, cluster);
+    } finally {
+      await Promise.all(browser.contexts().map((context) => context.close()));
+      await cluster.destroy();
+    }
+  }
+} finally {
+  await saveScreenshots();
+  await browser.close();
+}
+process.exit();
