@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: the call of acme-client that got a certificate gets the next one too, after a restart with the same account key.
-# Seen:  with acme-client 5.4.0 and Debian's pebble 2.4.0 only if the account has an e-mail address. For a known key auto()
-#        sends an update of the account, which without an address changes nothing, and pebble refuses that. Asking for the
-#        account with onlyReturnExisting first avoids it. Other authorities were not tried.
-# So:    a set-up that works on its first day fails when the certificate is due. Holdfast asks for the account first.
+# Guess: the acme-client call that obtained a certificate also renews it after a restart with the same account key.
+# Seen:  with acme-client 5.4.0 and Debian's pebble 2.4.0, this works only if the account has an e-mail address. For a known key,
+#        auto() sends an account update. Without an address the update is empty, and pebble refuses it. Looking up the account
+#        with onlyReturnExisting first avoids the error. Other authorities were not tested.
+# So:    a setup that works on the first day fails when renewal is due. Holdfast looks up the account first.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: a reader of RTF gives all of a letter's text.
-# Seen:  anydoc 0.2.4 leaves out headers and footers. It also takes `\*` in the middle of a group, where OpenOffice wrote it
-#        before each character style, for the start of something to skip: the rest of the group is lost. No error.
-# So:    such a file seems empty. Turn these control words into unknown ones first.
+# Guess: an RTF reader returns all the text of a document.
+# Seen:  anydoc 0.2.4 omits headers and footers. It also treats `\*` in the middle of a group, which OpenOffice wrote before each
+#        character style, as the start of content to skip. The rest of the group is lost without an error.
+# So:    such a file appears empty. Replace these control words with unknown ones before parsing.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: backups take every file whose date has changed; file systems have long kept dates to the nanosecond.
-# Seen:  rdiff-backup 2.2.6, duplicity 3.2.1 and rsync 3.5.0 compare whole seconds. A file that is saved again within the second
-#        in which they read it, with the same size, stays old in every later backup.
-# So:    notes, counters and databases that are in use during a backup may never get into it. For rsync, `--modify-window=-1`
-#        compares the whole date; the other two have no such option.
+# Guess: backup tools copy every file with a changed modification time, which file systems store to the nanosecond.
+# Seen:  rdiff-backup 2.2.6, duplicity 3.2.1 and rsync 3.5.0 compare whole seconds. If a file is saved again, with the same size,
+#        within the second in which they read it, every later backup keeps the old content.
+# So:    changes to notes, counters and databases that are in use during a backup may never be backed up. For rsync,
+#        `--modify-window=-1` compares the full timestamp. The other two tools have no such option.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

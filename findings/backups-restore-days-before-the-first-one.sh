@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: restoring a folder as it was in January fails when the first backup is of March: nobody knows what was there.
-# Seen:  rdiff-backup 2.2.6 (`restore --at`) and duplicity 3.2.1 (`restore --time`) give the files of March and succeed, without
-#        a word on the difference.
-# So:    "we still have it as it was at the end of the year" is not proved by a restore. Compare the date with the list of backups
-#        first (`list increments`, `collection-status`).
+# Guess: restoring a folder as it was in January fails if the first backup is from March.
+# Seen:  rdiff-backup 2.2.6 (`restore --at`) and duplicity 3.2.1 (`restore --time`) restore the files from March and report
+#        success without a warning.
+# So:    a successful restore does not prove that you have the files from the requested date. Compare the date with the list of
+#        backups first (`list increments`, `collection-status`).
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Guess: merging Monday's full backup with Tuesday's changes gives what a full backup on Tuesday would have held.
-# Seen:  dar 2.7.8 (`dar -+ merged -A monday -@ tuesday`) keeps Monday's text of a file that was changed since, and a file that
-#        was deleted is back. Only new files come from Tuesday. With the two names exchanged the result is as expected.
-# So:    whoever merges in the order of the days and then deletes both has lost every change of Tuesday. Name the newer first.
+# Seen:  dar 2.7.8 (`dar -+ merged -A monday -@ tuesday`) keeps Monday's content of a changed file, and brings back a deleted
+#        file. Only new files come from Tuesday. Swapping the two archives gives the expected result.
+# So:    if you merge in chronological order and delete the originals, you lose Tuesday's changes. Name the newer archive first.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: as with rsync, what dirsync is told to exclude is safe from its purge.
-# Seen:  dirsync 2.2.6 copies nothing of an excluded folder, and with `purge` deletes it from the target.
-# So:    a folder that only the target has (a catalogue, thumbnails, a trash) is gone after the first run. `ignore` is the option
-#        that leaves both sides alone.
+# Guess: as with rsync, dirsync does not purge excluded files.
+# Seen:  dirsync 2.2.6 does not copy an excluded folder, and with `purge` it deletes the folder from the target.
+# So:    the first run deletes folders that exist only on the target, such as a catalogue, thumbnails or a trash. Use `ignore` to
+#        leave both sides untouched.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: a cache of 80 MB keeps a film of 20 MB when it is empty otherwise.
-# Seen:  FanoutCache of diskcache 5.6.3 gives each of its 8 parts an eighth of the size. The film is too large for its part:
-#        `set` returns True, and the next `get` finds nothing. `Cache` keeps it.
-# So:    with the size that FanoutCache has by default (1 GiB), all above 128 MiB is computed or fetched anew each time, and
-#        nothing tells so. Use `Cache` for large files, or multiply the size by the number of parts.
+# Guess: an otherwise empty 80 MB cache keeps a 20 MB video.
+# Seen:  FanoutCache in diskcache 5.6.3 gives each of its 8 shards an eighth of the size. The video is too large for its shard:
+#        `set` returns True, and the next `get` finds nothing. `Cache` keeps the video.
+# So:    with the default size of 1 GiB, FanoutCache silently drops every value above 128 MiB. Use `Cache` for large files, or
+#        multiply the size by the number of shards.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

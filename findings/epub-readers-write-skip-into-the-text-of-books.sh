@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: getChapter gives the words of a book as they were written.
-# Seen:  epub 1.3.0 and epub2 3.0.2 put "skip-" before a word that begins with "on" and is followed by "=", also in running text
-#        and code samples: they take it for an event attribute. getChapterRaw gives the text unchanged.
-# So:    books on programming or arithmetic are shown with wrong examples. Clean a chapter as a tree, not as a string.
+# Guess: getChapter returns a book's text unchanged.
+# Seen:  epub 1.3.0 and epub2 3.0.2 insert "skip-" before a word that begins with "on" and is followed by "=", even in prose and
+#        code samples, because they mistake it for an event attribute. getChapterRaw returns the text unchanged.
+# So:    books on programming or arithmetic show wrong examples. Sanitise a chapter as a parsed tree, not as a string.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: the two readers of ExcelJS, for whole files and for streams, give the same text for a cell.
-# Seen:  openpyxl 3.1.5 writes a cell with one bold word into the sheet itself, not among the shared strings. Of "Do not pay"
-#        the stream reader of ExcelJS 4.4.0 gives only the last piece, " pay". Its other reader gives all.
-# So:    the reader that one takes for large files loses words without an error. A reader of ours must join all runs of a cell.
+# Guess: ExcelJS's whole-file reader and streaming reader return the same text for a cell.
+# Seen:  openpyxl 3.1.5 writes a cell with one bold word inline in the sheet, not in the shared strings. For "Do not pay", the
+#        streaming reader of ExcelJS 4.4.0 returns only the last run, " pay". The whole-file reader returns the full text.
+# So:    the reader for large files silently loses words. Our reader must join all runs of a cell.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

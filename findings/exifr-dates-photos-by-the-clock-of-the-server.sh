@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: exifr turns a photo's time into the moment at which it was taken, since the photo says its time zone.
-# Seen:  exifr 7.1.3 reads OffsetTimeOriginal ("+09:00") and does not use it: the Date is the camera's time in the time zone of
-#        the process, so two servers date one photo hours apart.
-# So:    sorting photos by it mixes up journeys. Ask for the text (`reviveValues: false`) and apply the offset.
+# Guess: exifr returns the instant at which a photo was taken, because the photo records its time zone.
+# Seen:  exifr 7.1.3 reads OffsetTimeOriginal ("+09:00") but ignores it. It interprets the camera's time in the time zone of the
+#        process, so two servers can date the same photo hours apart.
+# So:    travel photos are sorted in the wrong order. Read the raw text (`reviveValues: false`) and apply the offset yourself.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: whoever reads tar archives unpacks a sparse file of GNU tar rightly, or refuses it.
-# Seen:  of the 3 MiB of `tar --sparse --format=pax`, 7-Zip 26.02 and tar-stream 3.3.0 give a file of 8,704 bytes under another
-#        name ("GNUSparseFile..."), without an error; tar 8.1.9 (npm) leaves the file out with a warning event. bsdtar and
-#        Python give the right file.
-# So:    disk images in such archives are lost on the way through them; a preview of tar archives must look at GNU.sparse.*.
+# Guess: a tar reader either extracts a GNU sparse file correctly or refuses it.
+# Seen:  for a 3 MiB file from `tar --sparse --format=pax`, 7-Zip 26.02 and tar-stream 3.3.0 extract 8,704 bytes under another
+#        name ("GNUSparseFile...") without an error. tar 8.1.9 (npm) skips the file with a warning event. bsdtar and Python
+#        extract it correctly.
+# So:    these readers lose disk images in such archives. A preview of tar archives must handle GNU.sparse.*.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: heic-convert keeps an iPhone photo's colours, as its JPEG looks right at first sight.
-# Seen:  heic-convert 2.1.0 copies the numbers of Display P3 and leaves out the colour profile that gives them their meaning:
-#        a green of 30, 160, 60 is shown as 76, 158, 73. heic-decode, which it is made of, does not tell the profile either.
-# So:    previews of iPhones' photos need the profile from the HEIC (libheif has it), or every strong colour is pale.
+# Guess: heic-convert preserves an iPhone photo's colours, because its JPEG looks right at first sight.
+# Seen:  heic-convert 2.1.0 copies the Display P3 pixel values but omits the colour profile, so the green 30, 160, 60 is shown as
+#        76, 158, 73. The underlying library, heic-decode, does not expose the profile either.
+# So:    previews of iPhone photos need the profile from the HEIC file (libheif provides it), or saturated colours look pale.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Guess: @helia/unixfs and the importer that it is built on give a file the same content id with their defaults.
-# Seen:  @helia/unixfs 8.0.7 and ipfs-car 3.1.0 agree; ipfs-unixfs-importer 17.1.1 used directly gives another id as soon as a
-#        file is longer than 256 KiB, because it cuts smaller pieces. Up to there all three agree.
-# So:    a content id only proves that two files are equal when the cutting is said as well; tests with small files hide it.
+# Seen:  @helia/unixfs 8.0.7 and ipfs-car 3.1.0 agree. Used directly, ipfs-unixfs-importer 17.1.1 returns a different id for files
+#        above 256 KiB, because it uses smaller chunks. All three agree on smaller files.
+# So:    content ids are comparable only if the chunking settings are the same. Tests with small files hide this.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: a reader of ODS gives all rows of a sheet.
-# Seen:  readOds of hucre 1.0.0 leaves out rows that are marked to repeat on each printed page, and rows in a group that can be
-#        folded. No error, and the other rows move up. SheetJS 0.20.3 gives all four.
-# So:    a preview lacks them and a search misses them. In OpenDocument, rows are not always direct children of their table.
+# Guess: an ODS reader returns all rows of a sheet.
+# Seen:  readOds in hucre 1.0.0 omits rows that repeat on each printed page, and rows in a collapsible group. There is no error,
+#        and the other rows move up. SheetJS 0.20.3 returns all four rows.
+# So:    previews and search miss these rows. In OpenDocument, rows are not always direct children of their table.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: a download that ends well is saved under its name, whether or not the server told its length first.
-# Seen:  without Content-Length, ipull 4.0.3 fetches every byte and says "Finished", but the file keeps its working name,
-#        which ends in ".ipull". At the path that it calls final there is nothing.
-# So:    a script that fetches a folder as a zip made on the fly finds no file. Send the length wherever it can be worked out.
+# Guess: a successful download is saved under its final name, whether or not the server sent its length.
+# Seen:  without Content-Length, ipull 4.0.3 fetches every byte and prints "Finished", but the file keeps its temporary name,
+#        which ends in ".ipull". Nothing exists at the final path that it reports.
+# So:    a script that downloads a folder as a streamed zip finds no file. Send the length whenever it can be computed.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Guess: a date that an XLSX holds as ISO text (cell type "d", `iso_dates` in openpyxl) is read as that date.
-# Seen:  ExcelJS 4.4.0 takes the year for a count of days: each day of 2024 is 16 July 1905. SheetJS 0.20.3 reads them rightly.
-# So:    the result is a valid date, so nothing fails, and all dates of a year are equal. A reader of ours must know type "d".
+# Seen:  ExcelJS 4.4.0 treats the year as a number of days, so every date in 2024 becomes 16 July 1905. SheetJS 0.20.3 reads the
+#        dates correctly.
+# So:    the result is a valid date, so nothing fails, and all dates in a year are equal. Our reader must support type "d".
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

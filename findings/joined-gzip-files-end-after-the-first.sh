@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: a gzip file of several members (rotated logs put together, bgzip) gives all of its content everywhere, as gunzip does.
-# Seen:  fflate 0.8.4 gives the first member and no error from `gunzipSync`, but all of them from its own stream `Gunzip`;
-#        DecompressionStream of Node 26 refuses. pako 3.0.3 and node:zlib give everything.
-# So:    a preview of compressed text in the page must not use the first two, or it shows a log that seems to end early.
+# Guess: every library decompresses all members of a gzip file (concatenated logs, bgzip), as gunzip does.
+# Seen:  `gunzipSync` in fflate 0.8.4 returns only the first member, without an error, although its `Gunzip` stream returns all
+#        members. DecompressionStream in Node 26 fails. pako 3.0.3 and node:zlib return everything.
+# So:    a preview of compressed text in the web app must not use `gunzipSync` or DecompressionStream, or logs appear truncated.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: json-diff-ts applies its own difference to the old document and gives the new one.
-# Seen:  with json-diff-ts 4.10.4 an entry removed from a list inside a list stays. The difference names the removal; applying
-#        it prints "could not be found in the array" to the console, throws nothing, and returns the old list.
-# So:    changes of routes, tables and polygons (lists of lists) can't be sent as its differences. Compare the result with what
-#        was meant before the old document is thrown away.
+# Guess: applying a json-diff-ts diff to the old document produces the new document.
+# Seen:  with json-diff-ts 4.10.4, an element that was removed from a nested array remains. The diff contains the removal, but
+#        applying it prints "could not be found in the array", throws nothing, and returns the old array.
+# So:    its diffs are unsafe for nested arrays such as routes, tables and polygons. Verify the result before you discard the old
+#        document.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

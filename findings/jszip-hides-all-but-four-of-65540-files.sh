@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: a zip file of 65,540 files is written rightly or not at all; formats have limits, and libraries know them.
-# Seen:  JSZip 3.10.2 writes it without an error and puts a 4 where the number of files belongs, as that field ends at 65,535.
-#        JSZip, zip.js and Python find all files in it; fflate, yauzl and unzipper say that there are four.
-# So:    a folder of many photos that a page packed with JSZip is lost on whoever opens it with the others. Above 65,535 files
-#        use a writer that knows Zip64 (yazl, fflate), and count the entries before the originals are deleted.
+# Guess: a library either writes a zip of 65,540 files correctly or refuses to write it.
+# Seen:  JSZip 3.10.2 writes it without an error, but the file count overflows at 65,535 and is stored as 4. JSZip, zip.js and
+#        Python find all the files, while fflate, yauzl and unzipper report four.
+# So:    most files in a large zip from JSZip are invisible to those readers. Above 65,535 files, use a writer that supports Zip64
+#        (yazl, fflate), and count the entries before you delete the originals.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

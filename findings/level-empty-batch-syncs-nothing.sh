@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Guess: an empty batch with `sync: true` makes the writes before it durable.
-# Seen:  level 10.0.0 (npm) resolves an empty batch without a sync, as an array and chained. With one operation in it, the
-#        journal is synced once.
-# So:    a state machine that flushes this way before its Raft log is cut can lose rows in a power cut.
+# Seen:  level 10.0.0 (npm) resolves an empty batch, array or chained, without a sync. If the batch has one operation, the journal
+#        is synced once.
+# So:    a state machine that flushes this way before truncating its Raft log can lose rows in a power cut.
 # Needs strace.
 set -euo pipefail
 folder=$(mktemp -d)

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Guess: after `mirror` both folders hold the same files, whichever side is the source.
-# Seen:  when an older version of the same size comes back into the source, lftp 4.9.2 copies it from server to disk. In the other
-#        direction (`mirror --reverse`) it leaves the newer version on the server and says nothing.
-# So:    a page taken back from a backup is not taken back on the website. Use `--transfer-all`, or `touch` what was restored.
+# Seen:  if the source file is replaced by an older version of the same size, lftp 4.9.2 copies it when downloading. When
+#        uploading (`mirror --reverse`), it silently leaves the newer version on the server.
+# So:    a page that you restore from a backup is not restored on the website. Use `--transfer-all`, or `touch` the restored
+#        files.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: when the function of a transaction throws, nothing of the transaction stays.
-# Seen:  lmdb 3.5.9 (npm) rejects the promise of `transaction`, and what was put before the error is stored all the same. With
-#        `transactionSync` and `childTransaction` nothing of it stays.
-# So:    a transfer between two accounts, or a file moved from one folder to another, can be done by half. Use
-#        `childTransaction` wherever the function can throw.
+# Guess: a transaction is rolled back when its callback throws.
+# Seen:  lmdb 3.5.9 (npm) rejects the promise from `transaction`, but still stores the writes made before the error.
+#        `transactionSync` and `childTransaction` roll back.
+# So:    a transfer between accounts, or a move between folders, can be half applied. Use `childTransaction` wherever the callback
+#        can throw.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: an audiobook made by ffmpeg shows its chapters in every program that reads chapters, however many there are.
-# Seen:  ffmpeg 5.1 writes the length of an MP3's list of chapters in the way of ID3v2.3 also into ID3v2.4, its default: from
-#        about 25 chapters on, music-metadata 12.1.0 finds none. With `-id3v2_version 3` it finds up to 255, and 44 of 300,
-#        since the list has one byte for the number. In an M4B, Mutagen 1.48.1 ends at 255 for that reason. ffprobe has them all.
-# So:    make MP3s with `-id3v2_version 3`; above 255 chapters, ask ffprobe.
+# Guess: every program that supports chapters finds all chapters of an audiobook created by ffmpeg.
+# Seen:  ffmpeg 5.1 encodes the length of an MP3's chapter list in ID3v2.3 format even in ID3v2.4, its default. From about 25
+#        chapters, music-metadata 12.1.0 finds none. With `-id3v2_version 3` it finds up to 255, but only 44 of 300, because the
+#        count is one byte. Mutagen 1.48.1 stops at 255 in an M4B for the same reason. ffprobe finds all chapters.
+# So:    create MP3s with `-id3v2_version 3`. Above 255 chapters, use ffprobe.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: tools that turn or shrink a JPEG without loss, and keep its metadata, keep the short film of a phone's motion photo.
-# Seen:  the film is behind the end of the picture. exiftran 2.10 (turns photos upright), jpegoptim 1.4.7 and jpegtran 2.1.5 with
-#        `-copy all` cut it off, while the metadata still says where it is. exiv2 0.27.6 and ExifTool 12.57 keep it.
-# So:    leave out files in which ExifTool finds MotionPhoto or MicroVideo, or run such tools on copies only.
+# Guess: tools that losslessly rotate or optimise a JPEG and keep its metadata also keep the video in a motion photo.
+# Seen:  the video is stored after the end of the image. exiftran 2.10 (which rotates photos), jpegoptim 1.4.7 and jpegtran 2.1.5
+#        with `-copy all` remove it, although the metadata still points to it. exiv2 0.27.6 and ExifTool 12.57 keep it.
+# So:    skip files in which ExifTool finds MotionPhoto or MicroVideo, or run such tools only on copies.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

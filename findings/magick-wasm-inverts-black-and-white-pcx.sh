@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Guess: ImageMagick shows a black and white PCX as the program that wrote it does.
-# Seen:  @imagemagick/magick-wasm 0.0.43 takes a set bit for black. Pillow 11.3.0 and ffmpeg write and read it as white.
+# Seen:  @imagemagick/magick-wasm 0.0.43 treats a set bit as black. Pillow 11.3.0 and ffmpeg write and read it as white.
 # So:    the previews of old scans and faxes are negatives. Invert a PCX that has one bit and one plane.
 set -euo pipefail
 folder=$(mktemp -d)

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: readers of mail give an attachment's name as Python's email package wrote it, also a long one in plain ASCII.
-# Seen:  Python spreads such a name over several lines (RFC 2231). letterparser 0.1.8 then gives no name, and eml-parse-js 1.1.15
-#        puts "us-ascii" before it and leaves a comma as %2C. Both cut a short, quoted name at its semicolon.
-#        postal-mime 4.2.1 gives both names whole.
-# So:    attachments are listed and saved without name or ending. Of the three, take postal-mime.
+# Guess: e-mail parsers return an attachment's name as Python's email package wrote it, even a long ASCII name.
+# Seen:  Python splits such a name over several lines (RFC 2231). letterparser 0.1.8 then returns no name, and eml-parse-js 1.1.15
+#        prefixes it with "us-ascii" and leaves a comma as %2C. Both truncate a short, quoted name at a semicolon. postal-mime
+#        4.2.1 returns both names intact.
+# So:    attachments are listed and saved without a name or extension. Of the three parsers, use postal-mime.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

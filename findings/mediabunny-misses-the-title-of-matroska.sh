@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: mediabunny tells the title of a film whatever container it is in, since one function gives the tags of all.
-# Seen:  ffmpeg writes a Matroska's title where the format has a field for it (Info, Title). mediabunny 1.64.0 reads only the
-#        separate tags: the MP4 has a title, the same film as MKV has none. ffprobe sees both.
-# So:    film collections lose the names of their MKVs; read that field, or ask ffprobe.
+# Guess: mediabunny returns a video's title in any container, because one function reads the tags of all containers.
+# Seen:  ffmpeg writes a Matroska title to the format's dedicated field (Info, Title). mediabunny 1.64.0 reads only the separate
+#        tags, so the MP4 has a title and the same video as MKV has none. ffprobe finds both titles.
+# So:    video collections lose the titles of their MKV files. Read that field, or use ffprobe.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

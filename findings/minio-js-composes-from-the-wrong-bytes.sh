@@ -2,8 +2,8 @@
 # Guess: MinIO's clients copy the bytes that were asked for when they compose an object from ranges on the server.
 # Seen:  minio 7.2.20 (Python) does. minio 8.0.7 (npm) reports success and copies other bytes. With one small range it copies the
 #        whole object. With two ranges the lengths are right, but each is taken from byte 0.
-# So:    a file cut or patched this way is wrong, even where its size is right. The client asks for the wrong bytes, so no server
-#        can help. From JavaScript, send UploadPartCopy with the range yourself.
+# So:    a file that is cut or patched this way is wrong, even if its size is right. The client requests the wrong bytes, so no
+#        server can prevent it. From JavaScript, send UploadPartCopy with the range yourself.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: music-metadata's `duration: true`, which reads the whole file, tells how long an MP3 of variable bitrate really is.
-# Seen:  of 50 s of silence and 10 s of noise without a Xing header, music-metadata 12.1.0 makes 73 s, with the option as well as
-#        without; Mutagen 1.48.1 says 73 s, too. get-mp3-duration 1.0.0, which adds up the frames, says 60 s.
-# So:    recordings and podcasts that were cut without encoding them anew show a wrong length; only counting frames is right.
+# Guess: with `duration: true`, music-metadata reads the whole file and returns the true length of a variable-bitrate MP3.
+# Seen:  for 50 s of silence and 10 s of noise without a Xing header, music-metadata 12.1.0 reports 73 s, with or without the
+#        option. Mutagen 1.48.1 also reports 73 s. get-mp3-duration 1.0.0, which adds up the frames, reports 60 s.
+# So:    recordings and podcasts that were cut without re-encoding show the wrong length. Only counting frames is accurate.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

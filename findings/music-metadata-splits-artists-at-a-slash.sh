@@ -2,7 +2,7 @@
 # Guess: a song tagged "AC/DC" has the artist "AC/DC".
 # Seen:  music-metadata 12.1.0 gives "AC" from an ID3v2.3 tag and "AC/DC" from an ID3v2.4 tag of the same text; composers are
 #        split as well, album artists are not. ffprobe and Mutagen say "AC/DC" for both.
-# So:    whoever shows `artist` must join `artists` with "/" for ID3v2.3, or the band has half a name.
+# So:    code that shows the artist of an ID3v2.3 tag must join `artists` with "/", or it shows only half the name.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Guess: with node:sqlite, rows of an FTS5 table with contentless_delete are deleted like any others.
-# Seen:  with Node.js 26 a second deletion throws, and so does the next statement, although it has done its work. A rowid
-#        above 2^53 from within FTS5 stays the connection's last rowid, and run() can't give it as a number.
-#        setReadBigInts(true) on the statement avoids it.
+# Seen:  in Node.js 26, a second deletion throws, and so does the next statement, although it has taken effect. FTS5 internally
+#        leaves a rowid above 2^53 as the connection's last rowid, and run() cannot return it as a number. Calling
+#        setReadBigInts(true) on the statement avoids the error.
 # So:    tests that delete one row pass, and deleting a folder fails. Holdfast reads the results of run() as bigints.
 set -euo pipefail
 folder=$(mktemp -d)

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Guess: a program started with `nohup` lives on when its terminal closes, whatever it is written in.
-# Seen:  Node 26.10.0 makes SIGHUP deadly again at its start, so that `nohup node ...` (and with it `nohup npm start`) dies
-#        of it. `sleep`, started in the same way, lives on.
-# So:    a server on Node has to handle SIGHUP itself, and can tell `nohup` only by having no terminal; or use `setsid`.
+# Guess: any program started with `nohup` keeps running when its terminal closes.
+# Seen:  Node 26.10.0 resets SIGHUP to its default action at startup, so the signal kills `nohup node ...` and `nohup npm start`.
+#        `sleep` survives when it is started in the same way.
+# So:    a Node server must handle SIGHUP itself, and can detect `nohup` only by the absence of a terminal. Alternatively, use
+#        `setsid`.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: the info hash names the content, so every tool that makes a torrent of one folder with one piece size gives the same.
-# Seen:  torf 4.3.1 and create-torrent 6.1.3 agree; mktorrent 1.1 puts "sub.txt" before "sub/c" and gives another hash;
-#        transmission-create 3.00 sorts without regard to case and adds "private", which makes a third.
-# So:    whoever shares the same folder again with another tool shares with nobody who has the first torrent.
+# Guess: the info hash identifies the content, so all tools produce the same hash for the same folder and piece size.
+# Seen:  torf 4.3.1 and create-torrent 6.1.3 agree. mktorrent 1.1 sorts "sub.txt" before "sub/c" and produces a different hash.
+#        transmission-create 3.00 sorts case-insensitively and adds "private", which produces a third hash.
+# So:    if you share the same folder with another tool, you cannot reach the peers of the first torrent.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: listing a folder that is not there is an error; listing one that is there gives what is in it.
-# Seen:  OpenDAL 0.47.12 (Python, files on disk) gives an empty list for the missing one, and the folder itself as the first
-#        entry of its own list.
-# So:    a mirror on it takes a disk that is not mounted for a folder that was emptied: ask `stat` first, and skip the entry
-#        that is the folder.
+# Guess: listing a missing folder is an error, and listing an existing folder returns only its contents.
+# Seen:  OpenDAL 0.47.12 (Python, local files) returns an empty list for a missing folder. For an existing folder, the first entry
+#        is the folder itself.
+# So:    a mirroring tool would mistake an unmounted disk for an emptied folder. Call `stat` first, and skip the folder's own
+#        entry.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

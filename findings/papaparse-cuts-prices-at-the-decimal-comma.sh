@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Guess: Papa Parse finds out that a table is separated by semicolons, also when its numbers have decimal commas.
-# Seen:  version 5.7.2 chooses the comma for a short list of names and prices that ends with a line break, as files do, and cuts
-#        the prices in two. Without that line break, or with `skipEmptyLines`, it chooses the semicolon.
+# Guess: Papa Parse detects semicolons as the delimiter, even if the numbers have decimal commas.
+# Seen:  version 5.7.2 chooses the comma for a short list of names and prices that ends with a line break, as most files do, and
+#        splits the prices in two. Without that line break, or with `skipEmptyLines`, it chooses the semicolon.
 # So:    a preview of tables from countries with a decimal comma must always set `skipEmptyLines`.
 set -euo pipefail
 folder=$(mktemp -d)

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: a file that an editor saves by renaming a new one over it is an "update"; a folder that is moved into the watched one
-#        is told with what it holds, as chokidar does.
-# Seen:  @parcel/watcher 2.6.0 on Linux says "create" for the saved file, which was there all the time, and one "create" for
-#        the folder without a word on the three files in it. Later changes in that folder are told.
-# So:    a sync client on it must list each created folder itself, and must not take "create" for "was not there before".
+# Guess: saving a file by renaming a new file over it is reported as "update". Moving a folder into the watched folder reports its
+#        contents too, as chokidar does.
+# Seen:  @parcel/watcher 2.6.0 on Linux reports "create" for the saved file, which already existed. For the folder it reports one
+#        "create", and nothing for the three files in it. Later changes in that folder are reported.
+# So:    a sync client that uses it must list each created folder itself, and must not assume that "create" means a new file.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

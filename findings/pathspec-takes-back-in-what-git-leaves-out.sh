@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Guess: GitIgnoreSpec of pathspec, made to follow git where gitignore files are odd, decides as git does.
-# Seen:  with pathspec 1.0.4 `!build/report.pdf` takes the file back in although `build/` left its folder out. To git a folder
-#        that is left out is never looked into, so that the file stays out.
-# So:    tools for backup and sync built on it carry files that git never showed to anybody. Ask it about each folder on the way
-#        down, and stop at the first that is left out.
+# Guess: pathspec's GitIgnoreSpec, which is designed to follow git in edge cases, ignores the same files as git.
+# Seen:  with pathspec 1.0.4, `!build/report.pdf` includes the file again although `build/` excludes its folder. Git never looks
+#        inside an excluded folder, so it still ignores the file.
+# So:    backup and sync tools that use it copy files that git ignores. Check each folder on the path, and stop at the first
+#        excluded folder.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

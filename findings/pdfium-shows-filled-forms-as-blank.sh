@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: PDFium, which Chromium shows PDFs with, draws a filled form as one would print it.
-# Seen:  @hyzyla/pdfium 2.1.13 leaves out what was filled in, unless `renderFormFields` is set; pypdfium2 5.15.2 does so until
-#        `init_forms()` is called. Poppler draws it without being asked.
-# So:    in a preview, applications and tax forms look as if nobody had filled them in. Set that option.
+# Guess: PDFium, Chromium's PDF renderer, renders a filled form as it would be printed.
+# Seen:  @hyzyla/pdfium 2.1.13 omits the field values unless `renderFormFields` is set, and pypdfium2 5.15.2 omits them until
+#        `init_forms()` is called. Poppler renders them by default.
+# So:    previews of completed forms look blank. Set that option.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: a reader of PPTX gives the slides in the order of the show.
-# Seen:  after the last slide was moved to the front, pptxtojson 2.2.0 and node-pptx-parser 1.0.1 give it last again. The order
-#        stands in the slide list of presentation.xml, not in the names of the parts. anydoc 0.2.4 and python-pptx follow it.
-# So:    a preview or thumbnail made with those two can begin with the wrong slide. A reader of ours must follow the list.
+# Guess: a PPTX reader returns the slides in presentation order.
+# Seen:  after the last slide is moved to the front, pptxtojson 2.2.0 and node-pptx-parser 1.0.1 still return it last. The order
+#        is defined by the slide list in presentation.xml, not by the part names. anydoc 0.2.4 and python-pptx follow the list.
+# So:    a preview or thumbnail from the first two libraries can start with the wrong slide. Our reader must follow the list.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

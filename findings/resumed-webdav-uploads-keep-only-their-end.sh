@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: a WebDAV server goes on with an interrupted upload (`curl --continue-at`), or refuses, as HTTP asks of it.
-# Seen:  the handler of golang.org/x/net 0.65.0 and webdav-server 2.6.3 (npm) answer with success and keep only the part that came
-#        now: the beginning of the file is gone. WsgiDAV 4.4.1 refuses, and keeps what it had.
-# So:    resume uploads only with a protocol made for it, such as tus. A WebDAV server of ours must refuse `Content-Range`.
+# Guess: a WebDAV server either resumes an interrupted upload (`curl --continue-at`) or refuses it, as HTTP requires.
+# Seen:  the handler in golang.org/x/net 0.65.0 and webdav-server 2.6.3 (npm) report success but keep only the resumed part, so
+#        the beginning of the file is lost. WsgiDAV 4.4.1 refuses the request and keeps the existing data.
+# So:    resume uploads only with a protocol designed for it, such as tus. Our WebDAV server must refuse `Content-Range`.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT

@@ -3,8 +3,8 @@
 # Seen:  three do not, and none raises an error. flydrive 2.1.0 deletes `users/10` too, even when given `users/1/` with the slash.
 #        Its driver for disks keeps it. s3path 0.6.5 deletes it in `rmdir`, and renaming `users/1` to `users/7` turns it into
 #        `users/70`. s3-sync-client 4.3.1 with `del` deletes it, unless the target ends in a slash.
-# So:    over S3 these programs destroy neighbouring folders whose names begin alike. The server sees only ordinary requests
-#        and cannot tell. What is deleted through an S3 door of ours must go to the trash.
+# So:    over S3, these libraries destroy sibling folders that share a name prefix. The server sees only ordinary requests and
+#        cannot detect this. Files that are deleted through our S3 API must go to the trash.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Guess: opening with mode "xb" never replaces a file that is there.
-# Seen:  s3fs 2026.9.0 (Python) is refused only if something was written. With nothing written it leaves out the condition, raises
-#        no error and empties the file. So does a program that fails before its first write.
-# So:    an empty lock file made this way is granted to everyone, and an export that fails early wipes the one it was to spare.
-#        Conditional writes on our side do not help. `pipe_file(..., mode="create")` is refused even when empty: use that.
+# Guess: opening a file with mode "xb" never replaces an existing file.
+# Seen:  s3fs 2026.9.0 (Python) fails only if data was written. If nothing was written, it omits the condition, raises no error
+#        and empties the file. The same happens when a program fails before its first write.
+# So:    every process can acquire an empty lock file that is created this way, and an export that fails early erases the existing
+#        export. Conditional writes on the server do not help. Use `pipe_file(..., mode="create")`, which fails even for empty
+#        content.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Guess: a CMYK JPEG of 64 x 48 px with its colour profile has a few kB, as one with Display P3 does (785 bytes).
-# Seen:  sharp 0.35.6 with `withIccProfile("cmyk")` writes 962,139 bytes: the profile that it brings has 961,644.
-# So:    a folder of small pictures for print grows a thousandfold; give a small profile of one's own, or keep them in RGB.
+# Seen:  sharp 0.35.6 with `withIccProfile("cmyk")` writes 962,139 bytes, because its bundled profile has 961,644 bytes.
+# So:    a folder of small print images grows a thousandfold. Supply your own small profile, or keep the images in RGB.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: sharp turns every AVIF into the right sRGB colours, as it does with a JPEG that has a colour profile.
-# Seen:  an AVIF may name its colours by number instead (Display P3 is 12), which is what avifenc's --cicp writes. Chromium
-#        shows such a picture rightly; sharp 0.35.6 passes over the number: a green of 30, 160, 60 becomes 76, 158, 73.
-# So:    whoever makes thumbnails with sharp has to read the number in `colr` and convert from it, or they differ from the photo.
+# Guess: sharp converts every AVIF to the correct sRGB colours, as it does for a JPEG with a colour profile.
+# Seen:  an AVIF can identify its colour space by number instead (Display P3 is 12), as avifenc's --cicp does. Chromium shows such
+#        an image correctly. sharp 0.35.6 ignores the number, so the green 30, 160, 60 becomes 76, 158, 73.
+# So:    to get accurate thumbnails from sharp, read the number in `colr` and convert from that colour space.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

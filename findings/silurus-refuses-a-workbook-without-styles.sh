@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Guess: a workbook that other programs open also opens in @silurus/ooxml.
-# Seen:  0.90.2 refuses one without xl/styles.xml, a part that a workbook need not have. openpyxl 3.1.5 reads it.
+# Seen:  version 0.90.2 refuses a workbook without xl/styles.xml, which is an optional part. openpyxl 3.1.5 reads it.
 # So:    the smallest exports, with values only, have no preview. Add an empty style sheet first.
 set -euo pipefail
 folder=$(mktemp -d)

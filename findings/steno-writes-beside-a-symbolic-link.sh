@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Guess: libraries that write files atomically follow a symbolic link, as a plain write does.
-# Seen:  steno 4.0.2 (what lowdb writes with) puts a new file in the link's place and leaves the old content where the link
-#        pointed. write-file-atomic 7.0.1 and atomically 2.1.1 follow the link.
-# So:    settings that are links into a synced folder stop being synced at the first save, and nobody is told.
+# Seen:  steno 4.0.2 (which lowdb uses) replaces the link with a new file and leaves the link's target unchanged.
+#        write-file-atomic 7.0.1 and atomically 2.1.1 follow the link.
+# So:    a settings file that is a link into a synced folder silently stops being synced at the first save.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Guess: subsrt-ts, the rewrite of subsrt in TypeScript, reads the subtitles that subsrt reads.
-# Seen:  from an ASS file, as ffmpeg writes it, subsrt-ts 2.1.2 gives every text without its first letter: "ell, yes". With
-#        subsrt 1.1.1 it is whole.
-# So:    subtitles of anime and karaoke, which mostly come as ASS, are damaged by converting them. ffmpeg does it rightly.
+# Seen:  for an ASS file from ffmpeg, subsrt-ts 2.1.2 drops the first letter of every subtitle: "ell, yes". subsrt 1.1.1 returns
+#        the full text.
+# So:    converting damages anime and karaoke subtitles, which are mostly in ASS format. ffmpeg converts them correctly.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Guess: a sync program never deletes what it has not uploaded. A conflicted copy keeps its folder alive, as a new file does.
-# Seen:  nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 do not upload conflicted copies. One that lies right in a folder that is deleted
-#        on the server stays. One in a subfolder of it is deleted permanently, though it is the only place of that work, and the
-#        programs end with 0. If the server's capabilities have `uploadConflictFiles: true`, they upload the copy.
+# Guess: a sync client never deletes a file that it has not uploaded. A conflicted copy prevents its folder from being deleted, as
+#        a new file does.
+# Seen:  nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 do not upload conflicted copies. When a folder is deleted on the server, a
+#        conflicted copy directly inside it survives. A conflicted copy in a subfolder is deleted permanently, although it is the
+#        only copy of that work, and the clients exit with code 0. If the server's capabilities include `uploadConflictFiles:
+#        true`, they upload the copy.
 # So:    a server should state that capability. Holdfast does.
 set -euo pipefail
 folder=$(mktemp -d)

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: `chunkSize` is the most that tus-js-client puts into one request.
-# Seen:  version 4.3.1 sends a stream whose pieces are larger than that piece by piece: 5000 bytes in one request for a
-#        `chunkSize` of 2000. A Buffer is cut as told.
-# So:    a chunk size chosen for the body limit of a reverse proxy does not keep streams below it; cut the stream first.
+# Guess: `chunkSize` is the maximum size of a tus-js-client request.
+# Seen:  if a stream emits larger buffers, version 4.3.1 sends each buffer whole: 5000 bytes in one request for a `chunkSize` of
+#        2000. A Buffer source is split correctly.
+# So:    `chunkSize` does not keep streams below a reverse proxy's body limit. Split the stream first.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: two implementations of the tus protocol by its own authors take a plain upload from each other.
+# Guess: the tus project's own client and server can complete a plain upload together.
 # Seen:  tuspy 1.1.0 without metadata sends an empty `Upload-Metadata` header, and @tus/server 2.4.5 answers 400. With any
 #        metadata, the same upload passes.
-# So:    a tus server of ours must take the empty header as none.
+# So:    our tus server, if we build one, must treat an empty header as absent.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

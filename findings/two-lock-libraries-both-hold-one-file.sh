@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Guess: two Python libraries that lock a file between processes keep each other out.
-# Seen:  while filelock 4.6.1 holds a file, fasteners 0.20 gets it as well: one uses flock(2), the other POSIX record locks, and
-#        Linux does not let them see each other. portalocker 4.4.2 is kept out, as another filelock is.
+# Guess: two Python file locking libraries exclude each other across processes.
+# Seen:  while filelock 4.6.1 holds a lock, fasteners 0.20 can acquire it too. One uses flock(2) and the other POSIX record locks,
+#        which are independent on Linux. portalocker 4.4.2 is blocked, as is a second filelock.
 # So:    programs that share a folder (two sync clients, a backup beside them) must use the same kind of lock.
 set -euo pipefail
 folder=$(mktemp -d)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Guess: Ada deletes a task, Ben ticks it off in the meantime, Ada takes the deletion back: the task is there and ticked off.
-# Seen:  Loro 1.20.0 brings the task back as it was when Ada deleted it, not ticked off. Yjs 13.6.33 brings it back without the
-#        field that Ben changed. Both then agree on that everywhere, so that Ben's own copy loses it, too.
+# Guess: if Ada deletes a task, Ben completes it concurrently, and Ada undoes the deletion, the task returns as completed.
+# Seen:  Loro 1.20.0 restores the task as it was when Ada deleted it, not completed. Yjs 13.6.33 restores it without the field
+#        that Ben changed. In both libraries all replicas converge on that state, so Ben loses his change too.
 # So:    in a shared document, delete by setting a field ("deleted") and filter by it, rather than deleting the entry.
 set -euo pipefail
 folder=$(mktemp -d)

@@ -2,8 +2,8 @@
 # Guess: a WebDAV server answers 412 when a copy or move must not overwrite and the name is taken, and the client throws.
 # Seen:  Nephele 1.0.0-alpha.67 answers 207 and puts the 412 in the body. The client webdav 5.11.0 (npm) takes that for success,
 #        though nothing was copied or moved. With WsgiDAV 4.4.1, which answers 412, it throws.
-# So:    a program that copies and then deletes the original loses the file. A WebDAV server of ours must put the failure of a
-#        single file in the status line, and keep 207 for failures inside a folder.
+# So:    a program that copies a file and then deletes the original loses the file. Our WebDAV server must report the failure of a
+#        single file in the status line, and use 207 only for failures inside a folder.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Guess: Yjs's UndoManager takes back the changes of this user alone; that is what it is for.
-# Seen:  version 13.6.33 counts updates applied without an origin, as in the README's example of syncing, as this user's: undo
-#        also removes what the other one had written. `applyUpdate(doc, update, "remote")` keeps it.
-# So:    an editor on shared files must name an origin for every update that comes from elsewhere.
+# Guess: Yjs's UndoManager undoes only the local user's changes.
+# Seen:  version 13.6.33 treats updates without an origin, as in the README's sync example, as local changes. Undo then also
+#        removes the other user's text. `applyUpdate(doc, update, "remote")` prevents this.
+# So:    a collaborative editor must specify an origin for every remote update.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
