@@ -12,7 +12,7 @@ const failing = { deathsMin: 5, withinMs: 10 * minuteMs };
 export class Deaths {
   #atMs: readonly number[] = [];
   #quickCount = 0;
-  #description = "";
+  #description: string | undefined;
 
   /**
    * Records a death and returns the delay before the restart, which grows if the process keeps dying right after its
@@ -25,15 +25,15 @@ export class Deaths {
     return Math.min(restartDelayMaxMs, restartDelayMs * (1 + Math.max(0, this.#quickCount - quickDeathsAtFullSpeed)));
   }
 
-  /** Describes the most recent death; empty if there was none in the last ten minutes. */
-  get last(): string {
-    return this.#recent().length === 0 ? "" : this.#description;
+  /** Describes the most recent death; undefined if there was none in the last ten minutes. */
+  get last(): string | undefined {
+    return this.#recent().length === 0 ? undefined : this.#description;
   }
 
-  /** A message for administrators if the process keeps dying; otherwise empty. */
-  get trouble(): string {
+  /** A message for administrators if the process keeps dying; otherwise undefined. */
+  get trouble(): string | undefined {
     const { length } = this.#recent();
-    return length < failing.deathsMin ? "" : `It exited ${length} times in ten minutes (${this.#description}).`;
+    return length < failing.deathsMin ? undefined : `It exited ${length} times in ten minutes (${this.#description}).`;
   }
 
   #recent(): readonly number[] {

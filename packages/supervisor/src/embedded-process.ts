@@ -15,7 +15,7 @@ export class EmbeddedProcess implements Supervised {
   readonly plan: ProcessPlan;
   readonly deaths = new Deaths();
   state: Supervised["state"] = "stopped";
-  refusal = "";
+  refusal: string | undefined;
   readonly #options: SupervisionOptions;
   readonly #stopWanted = Promise.withResolvers<void>();
   #isStopping = false;

@@ -13,10 +13,11 @@ import {
   isShownInTerminal,
   takeSettings,
 } from "@holdfast/runtime/node";
-import { type LocalCluster, removedMessage, startCluster } from "./cluster.ts";
+import { type LocalCluster, startCluster } from "./cluster.ts";
 import { explainFullDisk } from "./full-disk.ts";
 import { crashOnUncaught, restartReasonOf } from "./launcher.ts";
 import { clusterSettings, startHelp, missingTransports, type ClusterSettings } from "./settings.ts";
+import { removedMessage } from "./wait-until-ready.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 /** npm and the launcher may each forward the same Ctrl+C, so a second signal only counts after this time. */

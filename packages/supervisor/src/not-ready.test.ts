@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { explainNotReady, type StartState } from "./not-ready.ts";
 
 const origin = "http://127.0.0.1:8080";
-const waiting: StartState = { runPath: "/data/run", ended: [], leaderTrouble: "", gateway: undefined };
+const waiting: StartState = { runPath: "/data/run", ended: [], leaderTrouble: undefined, gateway: undefined };
 
 test.each<[string, Partial<StartState>]>([
   ["No node on this machine has joined the cluster yet. See /data/run/node-1.log", {}],

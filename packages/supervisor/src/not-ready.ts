@@ -5,8 +5,8 @@ export interface StartState {
   readonly runPath: string;
   /** Processes of this machine that ended during the start, with the reason. */
   readonly ended: readonly { readonly name: string; readonly reason: string }[];
-  /** Why the leader does not answer this machine; empty if it does. */
-  readonly leaderTrouble: string;
+  /** Why the leader does not answer this machine; undefined if it does. */
+  readonly leaderTrouble: string | undefined;
   /** Undefined on a machine without a gateway. `answer` is the gateway's response to `/readyz`. */
   readonly gateway: { readonly origin: string; readonly answer: GatewayAnswer | undefined } | undefined;
 }
@@ -16,7 +16,7 @@ export interface StartState {
  */
 export function explainNotReady({ runPath, ended, leaderTrouble, gateway }: StartState): string {
   const causes = ended.map(({ name, reason }) => `${name} has exited (${reason}). See ${runPath}/${name}.log.`);
-  return [...causes, leaderTrouble || explainWithLeader(runPath, gateway)].join(" ");
+  return [...causes, leaderTrouble ?? explainWithLeader(runPath, gateway)].join(" ");
 }
 
 function explainWithLeader(runPath: string, gateway: StartState["gateway"]): string {

@@ -27,12 +27,12 @@ export function probeGateway(url: string): Promise<GatewayAnswer | undefined> {
 }
 
 /**
- * Returns when the local gateway's certificate expires, in milliseconds since 1970, or 0 if the TLS handshake fails.
+ * Returns when the local gateway's certificate expires, in milliseconds since 1970, or undefined if the TLS handshake fails.
  */
-export function probeCertificateEndMs(host: string, port: number): Promise<number> {
+export function probeCertificateEndMs(host: string, port: number): Promise<number | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, rejectUnauthorized: false, timeout: timeoutMs });
-    const end = (endMs = 0): void => {
+    const end = (endMs?: number): void => {
       socket.destroy();
       resolve(endMs);
     };

@@ -4,6 +4,7 @@ import path from "node:path";
 import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import type { DirectoryLock } from "@holdfast/runtime";
 import { lockNodeDirectory } from "@holdfast/runtime/node";
+import { isOurProcess } from "./process-identity.ts";
 
 /** The file in `<data>/run` that holds the process id of the supervisor. */
 export const pidName = "supervisor.pid";
@@ -53,25 +54,4 @@ function alreadyRunning(dataPath: string, owner: number | undefined): HoldfastEr
     "precondition",
     `Holdfast is already running on ${dataPath}${owner === undefined ? "" : ` (process ${owner})`}. Stop it first, or choose another folder with --data.`,
   );
-}
-
-/**
- * Whether the process is running and its command line contains `word`. If not, another program may have reused the pid.
- */
-export async function isOurProcess(pid: number, word: string): Promise<boolean> {
-  if (!Number.isSafeInteger(pid) || pid <= 1 || pid === process.pid) return false;
-  try {
-    process.kill(pid, 0);
-  } catch {
-    // There is no such process, or it belongs to another user.
-    return false;
-  }
-  try {
-    // In a restarted container an old pid often names a thread of this very process.
-    if (existsSync(`/proc/self/task/${pid}`)) return false;
-    return (await readFile(`/proc/${pid}/cmdline`, "utf8")).includes(word);
-  } catch {
-    // Without /proc only the pid can be checked.
-    return true;
-  }
 }

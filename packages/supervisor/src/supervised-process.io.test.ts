@@ -36,7 +36,7 @@ async function failing(code: number): Promise<{ readonly process: SupervisedProc
 test("a process with wrong settings is not restarted, and its error is reported", async () => {
   const { process: supervised, reports } = await failing(2);
   supervised.start();
-  await vi.waitFor(() => expect(supervised.refusal).not.toBe(""), { timeout: 20_000 });
+  await vi.waitFor(() => expect(supervised.refusal).toBeDefined(), { timeout: 20_000 });
   expect(supervised.refusal).toBe("The accounts file /u.json is not valid.");
   expect(supervised.state).toBe("stopped");
   expect(reports).toEqual(["x-1 cannot start: The accounts file /u.json is not valid."]);
@@ -49,7 +49,7 @@ test("a process that failed for another reason is restarted, and its error is re
   const report = "x-1 exited (The accounts file /u.json is not valid.); restarting it in 1 s";
   await vi.waitFor(() => expect(reports).toEqual([report]), { timeout: 20_000 });
   expect(supervised.state).toBe("restarting");
-  expect(supervised.refusal).toBe("");
+  expect(supervised.refusal).toBeUndefined();
   await supervised.stop(100);
 });
 

@@ -47,7 +47,7 @@ export class SupervisedProcess {
   #exited: Promise<void> = Promise.resolve();
   #restartTimer: NodeJS.Timeout | undefined;
   #isStopping = false;
-  #refusal = "";
+  #refusal: string | undefined;
 
   constructor(plan: ProcessPlan, options: SupervisionOptions) {
     this.plan = plan;
@@ -59,8 +59,8 @@ export class SupervisedProcess {
     return this.#restartTimer !== undefined && !this.#isStopping ? "restarting" : "stopped";
   }
 
-  /** The error message of a process that is not restarted; otherwise empty. */
-  get refusal(): string {
+  /** The error message of a process that is not restarted; otherwise undefined. */
+  get refusal(): string | undefined {
     return this.#refusal;
   }
 
@@ -143,7 +143,7 @@ export class SupervisedProcess {
   #giveUp(reason: string): void {
     this.#refusal = reason;
     this.#options.onCrash({ name: this.plan.name, reason, isRestarted: false });
-    this.#options.report(`${this.plan.name} cannot start: ${this.#refusal}`);
+    this.#options.report(`${this.plan.name} cannot start: ${reason}`);
   }
 
   #scheduleRestart(description: string, livedMs: number): void {

@@ -18,10 +18,14 @@ const keyFilesCheckMs = 60_000;
 const certificateCheckMs = 10_000;
 
 /**
- * Returns the gateway's URLs: `own` for this supervisor, `shown` for users, and `s3` for S3 clients (empty if S3 is
+ * Returns the gateway's URLs: `own` for this supervisor, `shown` for users, and `s3` for S3 clients (undefined if S3 is
  * off).
  */
-export function gatewayUrls(settings: ClusterSettings): Readonly<Record<"own" | "shown" | "s3", string>> {
+export function gatewayUrls(settings: ClusterSettings): {
+  readonly own: string;
+  readonly shown: string;
+  readonly s3: string | undefined;
+} {
   const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
   const scheme = https === "off" && tlsCertificate === "" ? "http" : "https";
   const isAdvertised = ["0.0.0.0", "::"].includes(host) && advertiseHost !== "127.0.0.1";
@@ -30,7 +34,10 @@ export function gatewayUrls(settings: ClusterSettings): Readonly<Record<"own" | 
   return {
     own: `${scheme}://${joinAddress(host, port)}`,
     shown,
-    s3: s3Port === 0 ? "" : s3PublicUrl.replace(/\/+$/, "") || `${scheme}://${URL.parse(shown)?.hostname}:${s3Port}`,
+    s3:
+      s3Port === 0
+        ? undefined
+        : s3PublicUrl.replace(/\/+$/, "") || `${scheme}://${URL.parse(shown)?.hostname}:${s3Port}`,
   };
 }
 
@@ -54,11 +61,12 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
   // Read the version only once, because the old version keeps running after `git pull`.
   const version = readVersion();
   const urls = gatewayUrls(settings);
-  let certificate = { endsAtMs: 0, seenAtMs: 0 };
+  let certificate: { readonly endsAtMs: number | undefined; readonly seenAtMs: number } | undefined;
   let keyFiles = { open: [] as string[], checkedAtMs: -Infinity, changeCount: 0 };
   return async () => {
     const { gateway } = roles;
-    const isCheckDue = certificate.endsAtMs === 0 || performance.now() - certificate.seenAtMs > certificateCheckMs;
+    const isCheckDue =
+      certificate?.endsAtMs === undefined || performance.now() - certificate.seenAtMs > certificateCheckMs;
     if (urls.own.startsWith("https:") && isCheckDue)
       certificate = {
         endsAtMs: await probeCertificateEndMs(settings.host, settings.port),
@@ -73,9 +81,10 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
     const { changeCount } = files;
     if (changeCount !== keyFiles.changeCount || performance.now() - keyFiles.checkedAtMs > keyFilesCheckMs)
       keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now(), changeCount };
-    const failing = processes()
-      .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.trouble }))
-      .filter(({ reason }) => reason !== "");
+    const failing = processes().flatMap(({ plan, refusal, deaths }) => {
+      const reason = refusal ?? deaths.trouble;
+      return reason === undefined ? [] : [{ name: plan.name, reason }];
+    });
     return {
       nodeUuids: joined.flatMap((node) => node?.nodeUuid ?? []),
       gatewayUrl: gateway === undefined ? "" : (URL.parse(urls.shown)?.href.replace(/\/$/, "") ?? ""),
@@ -88,7 +97,7 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
         diskFreeBytes: bavail * bsize,
         isGatewayRunning: gateway?.state === "running",
         gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
-        certificateEndsAtMs: BigInt(certificate.endsAtMs),
+        certificateEndsAtMs: BigInt(certificate?.endsAtMs ?? 0),
         failing,
         earlierLabelsVersionId: earlier && BigInt(earlier.versionId),
         earlierLabelsPosition: earlier?.position,

@@ -49,7 +49,7 @@ export class Reporter {
   readonly #options: ReporterOptions;
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
-  #trouble = "";
+  #trouble: string | undefined;
   #announcedRollbackIndex = 0n;
   #keysCheckedAtMs = performance.now();
 
@@ -58,8 +58,8 @@ export class Reporter {
     this.#running = this.#run();
   }
 
-  /** Why the last exchange with the leader failed; otherwise empty. */
-  get trouble(): string {
+  /** Why the last exchange with the leader failed; otherwise undefined. */
+  get trouble(): string | undefined {
     return this.#trouble;
   }
 
@@ -74,7 +74,7 @@ export class Reporter {
       try {
         await this.#checkKeys();
         await this.#exchange(signal);
-        this.#setTrouble("");
+        this.#setTrouble(undefined);
       } catch (error) {
         if (!signal.aborted) this.#setTrouble(this.#explain(error));
       }
@@ -142,8 +142,8 @@ export class Reporter {
     return `No leader was found at ${addresses}. Waiting for a majority of the masters to come online. If they are lost or their addresses have changed, see docs/administration/recover-from-a-failure.md.`;
   }
 
-  #setTrouble(trouble: string): void {
-    if (trouble !== this.#trouble) this.#options.report(trouble || "The leader is reachable again.");
+  #setTrouble(trouble: string | undefined): void {
+    if (trouble !== this.#trouble) this.#options.report(trouble ?? "The leader is reachable again.");
     this.#trouble = trouble;
   }
 }

@@ -97,12 +97,12 @@ export class Roles {
     }
   }
 
-  /** The error that permanently prevents this machine from becoming ready, or an empty string. */
-  get refusal(): string {
-    const refusals = [...this.masters.values()].map(({ refusal }) => refusal).filter((refusal) => refusal !== "");
+  /** The error that permanently prevents this machine from becoming ready, if there is one. */
+  get refusal(): string | undefined {
+    const refusals = [...this.masters.values()].flatMap(({ refusal }) => refusal ?? []);
     // Masters that cannot start are fatal only if they are the majority.
     const isMajorityLost = 2 * refusals.length > this.#addresses.length;
-    return this.gateway?.refusal || (isMajorityLost ? (refusals[0] ?? "") : "");
+    return this.gateway?.refusal ?? (isMajorityLost ? refusals[0] : undefined);
   }
 
   async stopGateway(): Promise<void> {

@@ -1,0 +1,45 @@
+import { readdir, readFile, rm } from "node:fs/promises";
+import path from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { errorCodeOf, ignoreMissingFile, ignoreSystemError } from "@holdfast/base";
+import { isOurProcess } from "./process-identity.ts";
+import { lockRunFolder } from "./run-lock.ts";
+
+const rolePidFile = /^(master|node|gateway)-\d+\.pid$/;
+const exitPollMs = 20;
+
+/**
+ * Kills the masters, nodes and gateway that outlived an earlier supervisor, and deletes their pid files. It holds the
+ * lock meanwhile, so it never kills the processes of a running supervisor. Errors: those of `lockRunFolder`.
+ */
+export async function killLeftovers(dataPath: string, report: (line: string) => void): Promise<void> {
+  const runPath = path.join(dataPath, "run");
+  // If the folder is unreadable, claiming the data directory reports that later.
+  const names = (await readdir(runPath).catch(ignoreSystemError)) ?? [];
+  const pidFiles = names.filter((name) => rolePidFile.test(name)).map((name) => path.join(runPath, name));
+  if (pidFiles.length === 0) return;
+  // Every role has a path inside the data directory among its arguments.
+  const argument = `${dataPath}/`;
+  const lock = await lockRunFolder(dataPath);
+  try {
+    for (const file of pidFiles) {
+      const pid = Number(await readFile(file, "utf8").catch(ignoreMissingFile));
+      if (await isOurProcess(pid, argument)) {
+        report(`${path.basename(file, ".pid")} was left over from an earlier run (process ${pid}); stopping it`);
+        killIfRunning(pid);
+        while (await isOurProcess(pid, argument)) await delay(exitPollMs);
+      }
+      await rm(file, { force: true });
+    }
+  } finally {
+    await lock.release();
+  }
+}
+
+function killIfRunning(pid: number): void {
+  try {
+    process.kill(pid, "SIGKILL");
+  } catch (error) {
+    if (errorCodeOf(error) !== "ESRCH") throw error;
+  }
+}

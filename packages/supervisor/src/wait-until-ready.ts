@@ -1,0 +1,50 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { HoldfastError, secondMs } from "@holdfast/base";
+import type { ClusterOptions, RunningMachine } from "./machine/start-machine.ts";
+import { explainNotReady } from "./not-ready.ts";
+import { probeGateway } from "./probe-gateway.ts";
+
+/** The message for the operator of a machine that was removed. */
+export const removedMessage =
+  "An administrator removed this machine from the cluster. To add it again, delete its data folder and join with a new token.";
+
+const readyTimeoutMs = 80_000;
+/** How long a start waits before it explains why it is not ready, and the minimum time between two explanations. */
+const notReadyPauseMs = 15_000;
+
+/**
+ * Waits until the cluster serves requests, and periodically reports what is missing. A machine that depends on others
+ * has no timeout, because they may start much later after a power cut.
+ */
+export async function waitUntilReady(
+  { roles, reporter, processes }: RunningMachine,
+  { origin, runPath, signal, report }: Pick<ClusterOptions, "signal" | "report"> & Record<"origin" | "runPath", string>,
+): Promise<void> {
+  const untilMs = performance.now() + readyTimeoutMs;
+  let reported: { readonly reason?: string; readonly atMs: number } = { atMs: performance.now() };
+  for (;;) {
+    if (signal.aborted)
+      throw new HoldfastError("cancelled", "Holdfast was stopped before it was ready. Your data is safe.");
+    if (roles.refusal !== undefined) throw new HoldfastError("precondition", roles.refusal);
+    const gateway = roles.gateway && { origin, answer: await probeGateway(`${origin}/readyz`) };
+    const isServing = gateway === undefined ? reporter.isSettled : gateway.answer?.isOk === true;
+    if (isServing && (roles.isAlone || reporter.isSettled)) return;
+    const ended = processes().flatMap(({ plan, refusal, deaths }) => {
+      const reason = refusal ?? deaths.last;
+      return reason === undefined ? [] : [{ name: plan.name, reason }];
+    });
+    const reason = explainNotReady({ runPath, ended, leaderTrouble: reporter.trouble, gateway });
+    const isStandalone = roles.isAlone && roles.state.host === "127.0.0.1";
+    if (isStandalone && performance.now() > untilMs)
+      throw new HoldfastError(
+        "unavailable",
+        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Your data is safe. ${reason} If data folders were lost, see docs/administration/recover-from-a-failure.md.`,
+      );
+    if (reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs) {
+      reported = { reason, atMs: performance.now() };
+      report(`Holdfast is not ready yet. ${reason}`);
+    }
+    if (await Promise.race([reporter.removed.promise.then(() => true), delay(100, false)]))
+      throw new HoldfastError("wrongCluster", removedMessage);
+  }
+}
