@@ -1,12 +1,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { LoggedEvent } from "@holdfast/proto/master/v1/status";
+import { eventsAfter, pageEventsMax, type ListEvents } from "../admin/events-after.ts";
 import { defineCommand } from "../command.ts";
 import { formatTime, isoTime, stdoutUntilClosed } from "../output.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf, wholeNumber } from "../values.ts";
 
-const limitMax = 1_000;
+/** Log indexes start at 1. */
+const beforeFirstIndex = 0n;
 const pollMs = 1_000;
 
 export const adminEvents = defineCommand({
@@ -31,25 +33,27 @@ export const adminEvents = defineCommand({
     const session = await openSession();
     const { cluster: isClusterOnly, machine = "", node = "", text = "" } = given;
     const filter = { isClusterOnly, kinds: [...given.kind], machine, node, text };
-    const limit = Math.min(limitMax, given.limit);
-    if (given.follow) stdoutUntilClosed();
-    // The log index of the newest event that was printed. It is 0 until there is one.
-    let shownIndex = 0n;
-    for (;;) {
-      const isFirst = shownIndex === 0n;
-      const page = { ...filter, limit: isFirst ? limit : limitMax, afterIndex: shownIndex };
-      const { events } = await withRetries(() => session.admin.listEvents(page));
-      // The server never splits the events of one log entry, so it may return more than the limit.
-      const fresh = isFirst ? events.slice(0, limit) : events.filter(({ index }) => index > shownIndex);
-      for (const event of fresh.reverse()) {
+    const list: ListEvents = async (page) =>
+      (await withRetries(() => session.admin.listEvents({ ...filter, ...page }), signal)).events;
+    const print = (newestFirst: readonly LoggedEvent[]): void => {
+      for (const event of newestFirst.toReversed()) {
         const { index, atMs, actor, type, summary, detail, kind, severity, drillId } = event;
         const at = isoTime(atMs);
         output.record({ index, at, actor, type, summary, detail, kind, severity, drillId: drillId || undefined });
         output.line(lineOf(event));
       }
+    };
+    if (given.follow) stdoutUntilClosed();
+    const limit = Math.min(pageEventsMax, given.limit);
+    // The server never splits the events of one log entry, so it may return more than the limit.
+    let events: readonly LoggedEvent[] = (await list({ limit })).slice(0, limit);
+    print(events);
+    let shownIndex = beforeFirstIndex;
+    while (given.follow) {
       shownIndex = events[0]?.index ?? shownIndex;
-      if (!given.follow) return;
       await delay(pollMs, undefined, { signal });
+      events = await eventsAfter(list, shownIndex);
+      print(events);
     }
   },
 });

@@ -68,7 +68,7 @@ export const adminMachineRemove = defineCommand({
   arguments: machineArgument,
   options: {
     force: {
-      help: 'remove the machine even if its nodes are not drained; files that lose their last replica are kept until you delete them with "holdfast admin fsck"',
+      help: "remove the machine even if its nodes are not drained; a machine that holds the last replica of a file is never removed",
     },
     timeout: timeoutOption,
     yes: yesOption,
