@@ -16,6 +16,8 @@ interface DriveState {
   readonly ancestors: ReadonlyMap<number, readonly number[]>;
   /** Errors of loading folders, by folder id. */
   readonly failures: ReadonlyMap<number, Failure>;
+  /** The numbers of the pages that failed to load, by folder id. A folder keeps its error until none is left. */
+  readonly failedPages: ReadonlyMap<number, readonly number[]>;
   readonly connection: Connection;
   /** Latest log index received on the change feed. */
   readonly liveIndex: number;
@@ -38,6 +40,7 @@ function initialState(): DriveState {
     folders: new Map(),
     ancestors: new Map(),
     failures: new Map(),
+    failedPages: new Map(),
     connection: "connecting",
     liveIndex: 0,
     fresh: new Set(),

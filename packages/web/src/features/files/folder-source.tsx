@@ -8,7 +8,7 @@ import { entryActions } from "./actions.ts";
 import { folderName } from "./drag.ts";
 import { entriesOf, useDrive } from "./drive-store.ts";
 import { FilterChips } from "./filter-chips.tsx";
-import { ensureRows, loadAllRows, loadIds, loadPage } from "./load-folder.ts";
+import { ensureRows, loadAllRows, loadIds, retryFolder } from "./load-folder.ts";
 import { comparisonOf, isServerOrder, type EntryOrder } from "./model/entry-order.ts";
 import { conditionsOf, fits, noFilters, type ChosenFilters, type Conditions } from "./model/filters.ts";
 import { emptyFolderPages, hasAllRows, idsOf, type FolderPages } from "./model/folder-pages.ts";
@@ -73,7 +73,7 @@ export function useFolderSource(folderId: number): RowSource {
         !isFiltering && <NothingMatches onClear={() => choose(noFilters)} />
       ),
     failure,
-    retry: () => loadPage(folderId, 0),
+    retry: () => retryFolder(folderId),
   };
 }
 

@@ -14,7 +14,7 @@ import {
   unmarkFresh,
   useDrive,
 } from "./drive-store.ts";
-import { loadPage } from "./load-folder.ts";
+import { retryFolder } from "./load-folder.ts";
 import { entryFromWire } from "./model/entry.ts";
 import { takeOwnChange } from "./own-changes.ts";
 import { reloadStars } from "./reload-stars.ts";
@@ -91,7 +91,7 @@ export function takeMessage(message: FeedMessage): void {
   if (message.isReset) {
     noteSharingChange();
     // Retry the folders that failed to load, because the user may have regained access.
-    for (const folderId of useDrive.getState().failures.keys()) void loadPage(folderId, 0);
+    for (const folderId of useDrive.getState().failures.keys()) void retryFolder(folderId);
   }
   applyChanges(message.changes, message.index);
   useDrive.setState((state) => ({

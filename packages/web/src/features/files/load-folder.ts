@@ -4,7 +4,7 @@ import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { folderPages, storeEntries, setFolderPages, useDrive } from "./drive-store.ts";
 import { entryFromWire } from "./model/entry.ts";
-import { emptyFolderPages, pageRowsMax, pagesToFetch, withPage } from "./model/folder-pages.ts";
+import { emptyFolderPages, pageRowsMax, pagesStillFailed, pagesToFetch, withPage } from "./model/folder-pages.ts";
 import { idsInRange, rowsOfPages } from "./model/rows.ts";
 
 /** The error for a shared folder that was loaded earlier and can no longer be found. */
@@ -22,11 +22,12 @@ let wanted: { readonly folderId: number; readonly page: number }[] = [];
 const inFlight = new Map<string, Promise<void>>();
 
 /**
- * Loads the visible rows if they are missing or outdated. Each call replaces the previous request, so that pages that
- * were only scrolled past are not loaded.
+ * Loads the visible rows if they are missing or outdated, and retries the pages that failed. Each call replaces the
+ * previous request, so that pages that were only scrolled past are not loaded.
  */
 export function ensureRows(folderId: number, startRow: number, endRow: number): void {
-  wanted = pagesToFetch(folderPages(folderId), startRow, endRow).map((page) => ({ folderId, page }));
+  const pages = new Set([...pagesToFetch(folderPages(folderId), startRow, endRow), ...failedPagesOf(folderId)]);
+  wanted = [...pages].map((page) => ({ folderId, page }));
   loadWanted();
 }
 
@@ -43,7 +44,12 @@ export function loadPage(folderId: number, page: number): Promise<void> {
   return request;
 }
 
-/** Returns the ids of all rows in a range, loading missing pages first. */
+/** Loads the first page again, and every other page that failed. */
+export async function retryFolder(folderId: number): Promise<void> {
+  await Promise.all([0, ...failedPagesOf(folderId)].map((page) => loadPage(folderId, page)));
+}
+
+/** Returns the ids of the rows in a range, loading missing pages first. Rows that cannot be loaded are skipped. */
 export async function loadIds(folderId: number, firstRow: number, lastRow: number): Promise<number[]> {
   const missing = pagesToFetch(folderPages(folderId), firstRow, lastRow);
   for (let start = 0; start < missing.length; start += bulkRequestsMax) {
@@ -56,7 +62,7 @@ const loadingAll = new Map<number, Promise<unknown>>();
 
 /**
  * Loads all rows of a folder that are missing or outdated. Callers share one run, because the folder changes with each
- * page that arrives. Stops at the first error, which the folder shows.
+ * page that arrives. Each worker stops at its first error, and the remaining workers retry the failed page.
  */
 export async function loadAllRows(folderId: number): Promise<void> {
   const running = loadingAll.get(folderId);
@@ -64,7 +70,7 @@ export async function loadAllRows(folderId: number): Promise<void> {
   const worker = async (): Promise<void> => {
     for (let page = nextMissing(folderId); page !== undefined; page = nextMissing(folderId)) {
       await loadPage(folderId, page);
-      if (useDrive.getState().failures.has(folderId)) return;
+      if (failedPagesOf(folderId).includes(page)) return;
     }
   };
   const run = Promise.all(Array.from({ length: bulkRequestsMax }, worker));
@@ -82,6 +88,10 @@ function nextMissing(folderId: number): number | undefined {
   const folder = folderPages(folderId);
   const missing = pagesToFetch(folder, 0, (folder.totalCount ?? 1) - 1);
   return missing.find((page) => !inFlight.has(pageKey(folderId, page)));
+}
+
+function failedPagesOf(folderId: number): readonly number[] {
+  return useDrive.getState().failedPages.get(folderId) ?? [];
 }
 
 function loadWanted(): void {
@@ -105,15 +115,20 @@ async function fetchPage(folderId: number, page: number): Promise<void> {
     const loaded = { ids, totalCount: answer.totalCount, readAtIndex: safeInteger(answer.index) };
     setFolderPages(folderId, withPage(folderPages(folderId), page, loaded));
     const ancestorIds = ancestors.map((entry) => entry.id);
+    const stillFailed = pagesStillFailed(folderPages(folderId), failedPagesOf(folderId), page);
     useDrive.setState((state) => {
       const failures = new Map(state.failures);
-      failures.delete(folderId);
-      return { failures, ancestors: new Map(state.ancestors).set(folderId, ancestorIds) };
+      if (stillFailed.length === 0) failures.delete(folderId);
+      const failedPages = new Map(state.failedPages).set(folderId, stillFailed);
+      return { failures, failedPages, ancestors: new Map(state.ancestors).set(folderId, ancestorIds) };
     });
   } catch (thrown) {
     const failure = explainFailure(thrown);
     const isLost = failure.kind === "notFound" && useDrive.getState().ancestors.get(folderId)?.[1] === sharedWithMeId;
-    useDrive.setState((state) => ({ failures: new Map(state.failures).set(folderId, isLost ? accessLost : failure) }));
+    useDrive.setState((state) => ({
+      failures: new Map(state.failures).set(folderId, isLost ? accessLost : failure),
+      failedPages: new Map(state.failedPages).set(folderId, [...new Set(failedPagesOf(folderId)).add(page)]),
+    }));
     if (isLost) setFolderPages(folderId, emptyFolderPages);
   }
 }

@@ -14,7 +14,7 @@ import { closeDialog } from "../../ui/overlay-store.ts";
 import overlay from "../../ui/overlay.module.css";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
 import { entriesOf } from "../files/drive-store.ts";
-import { entryFromWire, formatSize, type DriveEntry } from "../files/model/entry.ts";
+import { entryFromWire, formatEntrySize, type DriveEntry } from "../files/model/entry.ts";
 import { AccessList } from "./access-list.tsx";
 import { AccessReview } from "./access-review.tsx";
 import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
@@ -109,7 +109,7 @@ function Head({ entry, mayShare }: { readonly entry: DriveEntry | undefined; rea
         <Dialog.Title>{titleOf(entry, mayShare)}</Dialog.Title>
         <small>
           {fileCount > 0 && `${t("{count, plural, one {# file} other {# files}}", { count: fileCount })} · `}
-          {entry && formatSize(entry)}
+          {entry && formatEntrySize(entry)}
         </small>
       </div>
       <IconButton label={t("Close")} onClick={closeDialog}>

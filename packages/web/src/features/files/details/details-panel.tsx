@@ -4,7 +4,7 @@ import { useState, type MouseEvent, type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
 import { copyText } from "../../../lib/copy-text.ts";
 import { kindName } from "../../../lib/file-kind.ts";
-import { formatMoment, formatSize as formatBytes } from "../../../lib/format.ts";
+import { formatMoment, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { useNow } from "../../../ui/use-now.ts";
@@ -17,7 +17,7 @@ import { folderName } from "../drag.ts";
 import { useDrive } from "../drive-store.ts";
 import { FolderPicture } from "../folder-picture.tsx";
 import { LockNote } from "../locks/lock-note.tsx";
-import { formatSize, isTrashed, noParentId, type DriveEntry } from "../model/entry.ts";
+import { formatEntrySize, isTrashed, noParentId, type DriveEntry } from "../model/entry.ts";
 import { selectedCount } from "../model/selection.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
@@ -76,7 +76,7 @@ function ManySelected({ count }: { readonly count: number }): ReactNode {
   return (
     <div className={styles["body"]}>
       <h2 className={styles["name"]}>{formatItemCount(count)}</h2>
-      {sizeBytes !== undefined && <p className={styles["muted"]}>{formatBytes(sizeBytes)}</p>}
+      {sizeBytes !== undefined && <p className={styles["muted"]}>{formatSize(sizeBytes)}</p>}
     </div>
   );
 }
@@ -119,7 +119,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
 
 function fileSummary(entry: DriveEntry, { widthPx, heightPx, durationMs, pageCount }: Tags): string[] {
   return [
-    formatSize(entry),
+    formatEntrySize(entry),
     widthPx === undefined || heightPx === undefined ? "" : `${widthPx}\u00a0×\u00a0${heightPx}`,
     durationMs === undefined ? "" : formatPlayingTime(durationMs),
     pageCount === undefined ? "" : t("{count, plural, one {# page} other {# pages}}", { count: pageCount }),
@@ -131,7 +131,7 @@ function folderSummary(folder: DriveEntry): string[] {
   if (folder.below === undefined) return [formatItemCount(folder.childCount), t("size unknown")];
   const { fileCount, folderCount } = folder.below;
   return [
-    formatSize(folder),
+    formatEntrySize(folder),
     fileCount === 0 ? "" : t("{count, plural, one {# file} other {# files}}", { count: fileCount }),
     folderCount === 0 ? "" : t("{count, plural, one {# folder} other {# folders}}", { count: folderCount }),
   ].filter(Boolean);

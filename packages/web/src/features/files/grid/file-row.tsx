@@ -1,7 +1,7 @@
 import { kindOf } from "@holdfast/base";
 import { Check, Ellipsis } from "lucide-react";
 import { memo, type ReactNode } from "react";
-import { formatMoment, formatSize as formatBytes, formatWhen } from "../../../lib/format.ts";
+import { formatMoment, formatSize, formatWhen } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { kindColour } from "../../../ui/type-tile.tsx";
 import { useNow } from "../../../ui/use-now.ts";
@@ -10,7 +10,7 @@ import { useDropTarget } from "../drag.ts";
 import { useDrive } from "../drive-store.ts";
 import { EntryLink } from "../entry-link.tsx";
 import styles from "./file-grid.module.css";
-import { formatSize, isTrashed, type DriveEntry } from "../model/entry.ts";
+import { formatEntrySize, isTrashed, type DriveEntry } from "../model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
 import type { EntryAction, RowInfo } from "../row-source.ts";
 import { useSelection } from "../selection-store.ts";
@@ -109,7 +109,7 @@ export const FileRow = memo(function FileRow({ id, row, info, top, actions, isSe
 
 /** Formats the size that the row source provides, or otherwise the entry's own size. */
 export function sizeText(entry: DriveEntry, info: RowInfo | undefined): string {
-  return info?.sizeBytes === undefined ? formatSize(entry) : formatBytes(info.sizeBytes);
+  return info?.sizeBytes === undefined ? formatEntrySize(entry) : formatSize(info.sizeBytes);
 }
 
 function RowButtons({ name, actions }: { readonly name: string; readonly actions: readonly EntryAction[] }): ReactNode {
@@ -181,7 +181,7 @@ function WhenCell({ entry, atMs }: { readonly entry: DriveEntry; readonly atMs: 
     <div role="gridcell" className={styles["when"]} title={formatMoment(atMs)}>
       {formatWhen(atMs, nowMs)}
       {/* On phones the size is shown here, because there is no column for it. */}
-      <small> · {formatSize(entry)}</small>
+      <small> · {formatEntrySize(entry)}</small>
     </div>
   );
 }

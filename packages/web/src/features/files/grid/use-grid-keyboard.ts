@@ -10,6 +10,7 @@ import { emptyTypeAhead, findTyped, withLetter } from "../model/type-ahead.ts";
 import type { EntryAction, List, RowSource } from "../row-source.ts";
 import { actionsFor, openSelectionMenu, withSelected } from "../selected-entries.ts";
 import { changeSelection, toggleDetails, useSelection } from "../selection-store.ts";
+import { loadWholeRange } from "./load-whole-range.ts";
 import { focusTarget, isListCovered } from "./use-list-focus.ts";
 
 interface GridKeyboard {
@@ -95,12 +96,12 @@ async function moveToRow(grid: GridKeyboard, row: number, how: MoveMode): Promis
   grid.goToRow(row);
 }
 
-/** Selects all rows from the selection's anchor to `row`. */
+/** Selects all rows from the selection's anchor to `row`, or none of them if some cannot be loaded. */
 export async function extendTo(source: RowSource, row: number, id: number): Promise<void> {
   const { anchorId } = useSelection.getState().selection;
   const anchorRow = anchorId === undefined ? row : (source.rows.rowOf(anchorId) ?? row);
-  const ids = await source.loadIds(Math.min(anchorRow, row), Math.max(anchorRow, row));
-  changeSelection((selection) => selectRange(selection, ids, id));
+  const ids = await loadWholeRange(source, Math.min(anchorRow, row), Math.max(anchorRow, row));
+  if (ids !== undefined) changeSelection((selection) => selectRange(selection, ids, id));
 }
 
 function handleListKey(grid: GridKeyboard, event: KeyboardEvent): boolean {

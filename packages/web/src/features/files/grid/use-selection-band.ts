@@ -4,6 +4,7 @@ import { rowsInBox, type Box, type GridLayout } from "../model/grid-layout.ts";
 import { emptySelection, selectMore } from "../model/selection.ts";
 import type { RowSource } from "../row-source.ts";
 import { changeSelection, useSelection } from "../selection-store.ts";
+import { loadWholeRange } from "./load-whole-range.ts";
 import { scrollingArea } from "./use-list-place.ts";
 
 /** A shorter movement counts as a click. */
@@ -115,7 +116,8 @@ async function selectUnloaded(source: RowSource, rows: readonly number[]): Promi
   const [first = 0, last = 0] = [rows[0], rows.at(-1)];
   if (rows.every((row) => source.rows.idAt(row) !== undefined)) return;
   const { selection } = useSelection.getState();
-  const ids = await source.loadIds(first, last);
+  const ids = await loadWholeRange(source, first, last);
+  if (ids === undefined) return;
   const covered = rows.flatMap((row) => ids[row - first] ?? []);
-  if (ids.length > last - first) changeSelection((now) => (now === selection ? selectMore(now, covered) : now));
+  changeSelection((now) => (now === selection ? selectMore(now, covered) : now));
 }

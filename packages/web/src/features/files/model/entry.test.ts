@@ -2,7 +2,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { EntryKind, EntrySchema } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { comparisonOf } from "./entry-order.ts";
-import { entryFromWire, formatSize, withNewerTotals } from "./entry.ts";
+import { entryFromWire, formatEntrySize, withNewerTotals } from "./entry.ts";
 
 const folder = (fields: Omit<MessageInitShape<typeof EntrySchema>, "$typeName">) =>
   entryFromWire(create(EntrySchema, { kind: EntryKind.FOLDER, treeFolderCount: 0n, ...fields }));
@@ -14,7 +14,7 @@ test("a folder's size is the total of its contents, and is used for sorting", ()
 
 test("an empty folder, a folder of empty files and an unknown size are formatted differently", () => {
   const folders = [folder({}), folder({ treeFolderCount: 1n }), folder({ treeFolderCount: undefined })];
-  expect(folders.map(formatSize)).toEqual(["Empty", "0 B", "–"]);
+  expect(folders.map(formatEntrySize)).toEqual(["Empty", "0 B", "–"]);
 });
 
 test("a late response does not replace a newer folder size", () => {

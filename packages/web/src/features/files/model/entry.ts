@@ -1,6 +1,6 @@
 import { safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import { EntryKind, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
-import { formatSize as formatBytes } from "../../../lib/format.ts";
+import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 
 /** The `parentId` that the server sends for an entry without a parent. No entry has this id. */
@@ -101,9 +101,9 @@ export function withNewerTotals(entry: DriveEntry, other: DriveEntry | undefined
 }
 
 /** Formats an entry's size, such as "6.2 GB". An empty folder is shown as "Empty", and an unknown size as "–". */
-export function formatSize({ kind, sizeBytes, below }: DriveEntry): string {
+export function formatEntrySize({ kind, sizeBytes, below }: DriveEntry): string {
   if (kind === "folder" && below === undefined) return "–";
-  return below?.fileCount === 0 && below.folderCount === 0 ? t("Empty") : formatBytes(sizeBytes);
+  return below?.fileCount === 0 && below.folderCount === 0 ? t("Empty") : formatSize(sizeBytes);
 }
 
 let collator: Intl.Collator | undefined;

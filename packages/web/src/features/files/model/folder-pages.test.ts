@@ -5,6 +5,7 @@ import {
   idAtRow,
   isComplete,
   pageRowsMax,
+  pagesStillFailed,
   pagesToFetch,
   rowOfId,
   withAllStale,
@@ -121,4 +122,11 @@ describe("folder pages", () => {
     expect(idAtRow(folder, 3)).toBe(30);
     expect(pagesToFetch(folder, 0, 9)).toEqual([0]);
   });
+});
+
+test("a page stays failed until it loads or the folder no longer has it, even if other pages load", () => {
+  const withFirstPage = (totalCount: number) => withPage(emptyFolderPages, 0, { ids: [], totalCount, readAtIndex: 1 });
+  expect(pagesStillFailed(withFirstPage(600), [1, 2], 0)).toEqual([1, 2]);
+  expect(pagesStillFailed(withFirstPage(600), [1, 2], 1)).toEqual([2]);
+  expect(pagesStillFailed(withFirstPage(400), [1, 2], 0)).toEqual([1]);
 });

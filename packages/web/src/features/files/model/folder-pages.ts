@@ -48,6 +48,12 @@ export function pagesToFetch(folder: FolderPages, startRow: number, endRow: numb
   return needed;
 }
 
+/** Returns the failed pages that the folder still needs after `loadedPage` has arrived. */
+export function pagesStillFailed(folder: FolderPages, failedPages: readonly number[], loadedPage: number): number[] {
+  const needed = pagesToFetch(folder, 0, (folder.totalCount ?? 1) - 1);
+  return failedPages.filter((page) => page !== loadedPage && needed.includes(page));
+}
+
 /** Adds a page from the server. It is marked as stale if it is older than the latest change. */
 export function withPage(
   folder: FolderPages,
