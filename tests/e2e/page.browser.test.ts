@@ -96,7 +96,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await leave();
   });
 
-  test("an invalid set-up link shows an error message", async () => {
+  test("an invalid setup link shows an error message", async () => {
     const { page, leave } = await shown.visit();
     await page.goto("/setup");
     await page.getByText("open the setup link").waitFor();
@@ -104,7 +104,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await page.getByLabel("E-mail").fill("first@example.org");
     await page.getByLabel("Password").fill("a long pass phrase");
     await page.getByRole("button", { name: "Create account" }).click();
-    await page.getByRole("alert").getByText("This set-up link is not valid").waitFor();
+    await page.getByRole("alert").getByText("This setup link is not valid").waitFor();
     await leave();
   });
 

@@ -20,7 +20,7 @@ import { expectTrueFigures, type Witnesses } from "./src/cluster-figures.ts";
 const account = { email: "grace@example.org", password: "a long passphrase" } as const;
 const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
-/** The tests run in order on a cluster of real processes, starting with the set-up link. */
+/** The tests run in order on a cluster of real processes, starting with the setup link. */
 describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluster", () => {
   let cluster: LocalCluster;
   let browser: Browser;
@@ -48,7 +48,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
     return readFile(file);
   }
 
-  test("the set-up link creates the first account, signs it in, and works only once", async () => {
+  test("the setup link creates the first account, signs it in, and works only once", async () => {
     const link = /link works once\): (\S+)/.exec(cluster.output())?.[1] ?? "";
     const { page } = visitor;
     await page.goto(link);

@@ -34,7 +34,7 @@ export const gatewaySettings = defineSettings({
     "The supervisor's addresses.json, which lists the masters and the other gateways. It replaces --masters whenever it changes.",
   ),
   webDirectory: { type: "text", default: "packages/web/dist", help: "The folder of the built web app." },
-  runDirectory: optionalText("The folder to which the set-up link is written. Without it, no link is created."),
+  runDirectory: optionalText("The folder to which the setup link is written. Without it, no link is created."),
   clusterId: optionalText("Connect only to the cluster with this id. By default, any cluster is accepted."),
   preset: {
     type: "choice",

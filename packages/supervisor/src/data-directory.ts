@@ -29,7 +29,7 @@ export interface ClusterIdentity {
 
 export interface DataDirectory {
   readonly path: string;
-  /** `<data>/run`: pid files, logs and the set-up link. */
+  /** `<data>/run`: pid files, logs and the setup link. */
   readonly runPath: string;
   readonly identity: ClusterIdentity;
   /** Whether the previous run ended without releasing the lock. */

@@ -1,6 +1,6 @@
 // The cluster in compose/compose.yaml has no supervisor, so this program performs two of the supervisor's tasks:
 //   keys GATEWAY_URL...        creates the missing keys and the address list in the data folder
-//   welcome SHOWN_URL OWN_URL  waits until the gateway is ready, and then prints the set-up link and the ready line
+//   welcome SHOWN_URL OWN_URL  waits until the gateway is ready, and then prints the setup link and the ready line
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";

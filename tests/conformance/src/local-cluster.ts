@@ -28,7 +28,7 @@ export interface LocalClusterOptions {
   readonly s3Port?: number;
   /** Additional flags of `npm start`. */
   readonly flags?: readonly string[];
-  /** Starts without an account, to test the set-up link. */
+  /** Starts without an account, to test the setup link. */
   readonly isWithoutUser?: boolean;
   readonly environment?: Readonly<Record<string, string>>;
 }

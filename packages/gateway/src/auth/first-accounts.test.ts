@@ -51,7 +51,7 @@ describe("while the default user is being created", () => {
     await expect(signIn()).rejects.toMatchObject({ kind: "unavailable" });
   });
 
-  test("the web app is not told to ask for a set-up link", async () => {
+  test("the web app is not told to ask for a setup link", async () => {
     const { gateway, settle, scope } = await startSlowly(2000);
     expect(await settle(gateway.sessions.needsSetUp(scope()))).toBe(false);
   });
@@ -87,7 +87,7 @@ describe("the first accounts", () => {
     expect(simulated.setupTokens).toEqual([]);
   });
 
-  test("without accounts, a set-up link is published, works once and is removed", async () => {
+  test("without accounts, a setup link is published, works once and is removed", async () => {
     const { gateway, world, setupTokens, scope, settle } = await startSimulatedGateway({ firstAccounts: none });
     await world.runFor(1000);
     expect(setupTokens).toHaveLength(1);
@@ -117,7 +117,7 @@ describe("the first accounts", () => {
     expect(setupTokens).toEqual([]);
   });
 
-  test("the set-up link is removed as soon as an account is created at another gateway", async () => {
+  test("the setup link is removed as soon as an account is created at another gateway", async () => {
     const { masters, world, setupTokens, scope, settle } = await startSimulatedGateway({ firstAccounts: none });
     await world.runFor(1000);
     expect(setupTokens).toHaveLength(1);
@@ -128,7 +128,7 @@ describe("the first accounts", () => {
     expect(setupTokens).toEqual([]);
   });
 
-  test("a gateway that cannot publish a set-up link does not invalidate another gateway's link", async () => {
+  test("a gateway that cannot publish a setup link does not invalidate another gateway's link", async () => {
     const simulated = await startSimulatedGateway({ firstAccounts: none });
     const { gateway, masters, process, world, setupTokens, scope, settle } = simulated;
     await world.runFor(1000);
@@ -146,7 +146,7 @@ describe("the first accounts", () => {
     expect((await settle(gateway.sessions.setUp(request, scope()))).caller.isAdmin).toBe(true);
   });
 
-  test("the set-up link is renewed before it expires, with no queries in between", async () => {
+  test("the setup link is renewed before it expires, with no queries in between", async () => {
     const { masters, process, settle, world } = await startSimulatedGateway({ firstAccounts: none });
     const nobody = await settle(masters.queries.listUsers(create(ListUsersRequestSchema)));
     let askedCount = 0;

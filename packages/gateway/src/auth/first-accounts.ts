@@ -26,7 +26,7 @@ import type { PasswordHasher } from "./password-hasher.ts";
 import { newToken, tokenSha256 } from "./token.ts";
 import type { ImportedAccount } from "./user-store.ts";
 
-/** Port that gives the one-time set-up link to the person who started the cluster. */
+/** Port that gives the one-time setup link to the person who started the cluster. */
 export interface SetupLink {
   /**
    * Shows a link with this secret token, replacing the previous link. Undefined if this gateway has no way to show
@@ -73,7 +73,7 @@ const temporaryKinds = ["unavailable", "notLeader", "deadline", "tooBusy", "canc
 
 /**
  * Creates the first accounts, retrying until there is a leader. Existing accounts are not changed. If the cluster still
- * has no account afterwards, this function issues a set-up token and returns true. Errors: cancelled.
+ * has no account afterwards, this function issues a setup token and returns true. Errors: cancelled.
  */
 export async function seedFirstAccounts(
   deps: FirstAccountsDeps,
@@ -100,7 +100,7 @@ export async function seedFirstAccounts(
   return isSetUpNeeded;
 }
 
-/** Renews the set-up link until there is an account, and then removes it. Errors: cancelled. */
+/** Renews the setup link until there is an account, and then removes it. Errors: cancelled. */
 export async function followSetUp(
   deps: FirstAccountsDeps & { readonly feed: Pick<ChangeFeed, "whenReady" | "listen"> },
   signal: AbortSignal,

@@ -118,7 +118,7 @@ const { createUser, listOutbox, inviteUser, createJoinToken, createPasswordLink 
 test("no secret appears in plain text in any file, log, output or error message", { timeout: 600_000 }, async () => {
   const ada = { email: "ada@example.org", password: "canary of ada" };
   const setupLink = await readFile(path.join(cluster.dataPath, "run/setup-url"), "utf8");
-  const token = must(/token=(\S+)/.exec(setupLink)?.[1], "the set-up link has a token");
+  const token = must(/token=(\S+)/.exec(setupLink)?.[1], "the setup link has a token");
   const { cookie } = await call(setUp, { ...ada, token });
   await call(signIn, { ...ada, password: "canary of another site" });
   const cli = { channel: "cli" };
@@ -169,7 +169,7 @@ test("no secret appears in plain text in any file, log, output or error message"
   await callTheRest(admin);
 
   told.push(await (await fetch(`${cluster.origin}/metrics`)).text(), ...(await processesInfo()));
-  // `npm start` prints the set-up link on purpose, for the person who starts the cluster.
+  // `npm start` prints the setup link on purpose, for the person who starts the cluster.
   told.push(cluster.output().replaceAll(token, ""));
   await cluster.stop();
   const places = await everyPlace();

@@ -46,7 +46,7 @@ export interface Sessions {
   authorise(request: AccessRequest, scope: RequestScope): Promise<Caller>;
   /** Ends the caller's current session. */
   signOut(caller: Caller, scope: RequestScope): Promise<void>;
-  /** Creates the first account with the set-up token and signs it in. Errors: denied, invalidArgument, tooBusy. */
+  /** Creates the first account with the setup token and signs it in. Errors: denied, invalidArgument, tooBusy. */
   setUp(request: SetUpRequest, scope: RequestScope): Promise<StartedSession>;
   /** Whether there is no account yet. Errors: unavailable. */
   needsSetUp(scope: RequestScope): Promise<boolean>;

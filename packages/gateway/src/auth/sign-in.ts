@@ -25,7 +25,7 @@ export interface SignInAttempt extends SignInOrigin {
   readonly deviceToken?: string | undefined;
 }
 
-/** A request to create the first account, with the token from the set-up link. */
+/** A request to create the first account, with the token from the setup link. */
 export interface SetUpRequest extends SignInOrigin {
   readonly token: string;
   readonly email: string;
@@ -80,7 +80,7 @@ export async function setUp(deps: SessionsDeps, request: SetUpRequest, scope: Re
   if (!isTokenShaped(request.token))
     throw new HoldfastError(
       "denied",
-      phrase("This set-up link is not valid. Use the most recent link that Holdfast printed at startup."),
+      phrase("This setup link is not valid. Use the most recent link that Holdfast printed at startup."),
     );
   const passwordHash = await deps.hasher.hash(request.password, anonymousClient(request.ip));
   const value = create(CreateUserSchema, {

@@ -75,9 +75,9 @@ test("a password link sets a password only once", async () => {
   expect(await countSuccesses(edge, use)).toBe(1);
 });
 
-test("a set-up link creates only one account", async () => {
+test("a setup link creates only one account", async () => {
   const edge = await startSimulatedGateway({ firstAccounts: { defaultUser: undefined, imported: [] } });
-  const token = must(edge.setupTokens.at(-1), "a new cluster has a set-up link");
+  const token = must(edge.setupTokens.at(-1), "a new cluster has a setup link");
   const origin = { ip: undefined, client: "" };
   const use = ({ sessions }: Gateway, time: number) =>
     sessions.setUp({ ...origin, token, email: `admin-${time}@example.org`, password: "battery staple" }, edge.scope());

@@ -65,7 +65,7 @@ export interface SimulatedGateway extends ConnectedGateway {
   readonly world: SimWorld;
   /** Contains the master `master-1` and the nodes `node-1` to `node-3`. */
   readonly cluster: SimulatedCluster;
-  /** All issued set-up tokens, with the newest last. The list is emptied when the set-up link is withdrawn. */
+  /** All issued setup tokens, with the newest last. The list is emptied when the setup link is withdrawn. */
   readonly setupTokens: string[];
   /** Kills the master, or restarts it. */
   setMastersDown(areDown: boolean): void;

@@ -5,7 +5,7 @@ import type { AccountRecovery, SetupLink } from "../first-accounts.ts";
 import { normalisedEmail } from "../policy.ts";
 
 /**
- * Writes the set-up link to `<runDirectory>/setup-url`, readable only by its owner, and deletes it when it is not
+ * Writes the setup link to `<runDirectory>/setup-url`, readable only by its owner, and deletes it when it is not
  * needed any more.
  */
 export function createFileSetupLink(runDirectory: string, origin: string): SetupLink {

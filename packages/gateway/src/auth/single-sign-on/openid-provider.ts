@@ -192,7 +192,7 @@ function reportFailure(cause: unknown, { issuer }: ProviderConfig, logger: Logge
   const { error = "", code = "" } = cause as { readonly error?: string; readonly code?: string };
   if (refusedCodes.has(error)) {
     const message = phrase(
-      "The identity provider did not sign you in, or this page was loaded twice. Nothing was changed. Try again.",
+      "The single sign-on provider did not sign you in, or this page was loaded twice. Nothing was changed. Try again.",
     );
     return new HoldfastError("unauthenticated", message, { cause });
   }
@@ -200,7 +200,7 @@ function reportFailure(cause: unknown, { issuer }: ProviderConfig, logger: Logge
   const advice = adviceByError[error] ?? adviceByError[code] ?? "";
   logger.warn("gateway.single_sign_on_failed", { issuer, error, code, reason, advice });
   if (isUnreachable(cause, code)) {
-    const message = phrase("The identity provider is not responding. Try again, or sign in with your password.");
+    const message = phrase("The single sign-on provider is not responding. Try again, or sign in with your password.");
     return new HoldfastError("unavailable", message, { cause });
   }
   const message = phrase(

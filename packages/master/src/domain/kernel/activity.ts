@@ -1,5 +1,5 @@
 /** The types with which an event declares the activity that users see. `files/activity` stores and lists it (ADR 49). */
-import { type Phrase } from "@holdfast/base";
+import { phrase, type Phrase } from "@holdfast/base";
 import type { TableReader } from "../store/tables.ts";
 
 /** The part of an event's declaration that records one kind of activity. */
@@ -85,3 +85,8 @@ export interface SentenceParts {
 
 /** All declared kinds of activity, by name. */
 export type ActivityKinds = ReadonlyMap<string, ActivityKind>;
+
+/** Puts a name in the quotation marks of the reader's language. */
+export function quoted(name: string): Phrase {
+  return phrase("“{name}”", { name });
+}

@@ -46,7 +46,7 @@ const notFoundMessages = {
   item: phrase("The file or folder does not exist."),
   link: phrase("The public link does not exist."),
   newOwner: phrase("The account that was chosen to receive the files does not exist."),
-  offer: phrase("The transfer request does not exist."),
+  offer: phrase("The transfer offer does not exist."),
   oneOfAccounts: phrase("One of the accounts does not exist."),
   oneOfItems: phrase("One of the files or folders does not exist."),
   passkey: phrase("The passkey does not exist."),

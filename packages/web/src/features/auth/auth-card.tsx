@@ -11,7 +11,7 @@ interface AuthCardProps {
   readonly children: ReactNode;
 }
 
-/** The layout of the sign-in and set-up pages. */
+/** The layout of the sign-in and setup pages. */
 export function AuthCard({ title, lead, children }: AuthCardProps): ReactNode {
   return (
     <main className={styles["page"]}>

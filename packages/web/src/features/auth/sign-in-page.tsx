@@ -32,7 +32,7 @@ export function SignInPage(): ReactNode {
   const { data: options } = useQuery({
     queryKey: ["signInOptions"],
     queryFn: () => sessions.getSignInOptions({}),
-    // The set-up link may have been opened in another tab.
+    // The setup link may have been opened in another tab.
     refetchOnWindowFocus: ({ state }) => state.data?.needsSetUp === true,
   });
 

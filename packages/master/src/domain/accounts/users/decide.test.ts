@@ -69,7 +69,7 @@ describe("createUser", () => {
     expect(world.tables.get(sessionTable, [token])).toBeUndefined();
   });
 
-  it("accepts the set-up token once, before it expires, and only for the first account", () => {
+  it("accepts the setup token once, before it expires, and only for the first account", () => {
     const tokenSha256 = world.token();
     world.must({ kind: "issueSetupToken", tokenSha256, lifetimeMs: 1000 });
     expect(world.run(createUser({ setupTokenSha256: world.token() }))).toBe("denied");
@@ -84,7 +84,7 @@ describe("createUser", () => {
     expect(world.run({ kind: "issueSetupToken", tokenSha256, lifetimeMs: 1000 })).toBe("precondition");
   });
 
-  it("refuses malformed set-up tokens", () => {
+  it("refuses malformed setup tokens", () => {
     expect(world.run({ kind: "issueSetupToken", tokenSha256: new Uint8Array(31), lifetimeMs: 1000 })).toBe(
       "invalidArgument",
     );

@@ -14,7 +14,7 @@ import { endLinks } from "./links.ts";
 import { setupTable } from "./state.ts";
 
 /**
- * Creates an account. The request comes from an administrator, from the set-up link, or from a gateway at startup.
+ * Creates an account. The request comes from an administrator, from the setup link, or from a gateway at startup.
  * Errors: `invalidArgument`, `denied`, `nameTaken`, `precondition`, `unavailable`.
  */
 export function decideCreateUser(
@@ -35,7 +35,7 @@ export function decideCreateUser(
   if (isSetup && !isValidSetupToken(tables, command.setupTokenSha256, context))
     return refuseVerbatim(
       "denied",
-      phrase("This set-up link is invalid, has expired or has already been used. Restart Holdfast to get a new link."),
+      phrase("This setup link is invalid, has expired or has already been used. Restart Holdfast to get a new link."),
     );
   const present = accountByEmail(tables, email);
   if (present !== undefined) return decidePresentUser(tables, command, present);
@@ -101,7 +101,7 @@ export function decideIssueSetupToken(
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(problem);
   if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax)
-    return invalid("The lifetime of a set-up link must be between 1 ms and 30 days.");
+    return invalid("The lifetime of a setup link must be between 1 ms and 30 days.");
   if (orderedCount(tables, usersSet) > 0) {
     return refuseVerbatim(
       "precondition",

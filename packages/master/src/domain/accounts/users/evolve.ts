@@ -12,7 +12,7 @@ import { newestFirstKey, oldestFirstKey } from "../../store/time-key.ts";
 import { indexProviderSession, unindexProviderSession } from "./provider-sessions.ts";
 import { sessionExpirySet, sessionsSet, sessionTable, setupTable, type SessionRecord } from "./state.ts";
 
-/** Stores an account with its root folder, and invalidates the set-up link. */
+/** Stores an account with its root folder, and invalidates the setup link. */
 export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">, context: EvolveContext): void {
   const { kind: _kind, userId, ...fields } = event;
   noteId(tables, "user", userId);

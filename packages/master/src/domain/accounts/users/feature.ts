@@ -193,7 +193,7 @@ export const usersFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveSetupTokenIssued,
-    describe: () => "Set-up link created",
+    describe: () => "Setup link created",
     timeline: accountEvent,
   }),
   defineEvent("attemptsCounted", {

@@ -47,7 +47,7 @@ export const sessionTable = defineTable({
   }),
 });
 
-/** The current set-up link: one row, which is removed when the first account is created. */
+/** The current setup link: one row, which is removed when the first account is created. */
 export const setupTable = defineTable({
   name: "setup",
   tag: 0x0d,

@@ -1,6 +1,6 @@
 /** Building blocks with which features declare the `activity` of their events. */
 import { phrase, type Phrase } from "@holdfast/base";
-import { type Action, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
+import { quoted, type Action, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
@@ -47,9 +47,9 @@ function moveSentence({ items, folder, source }: SentenceParts): Phrase {
 /** Returns both names in quotation marks, if the line is about a single item whose name has changed. */
 export function renameIn({
   single,
-}: SentenceParts): { readonly oldName: string; readonly newName: string } | undefined {
+}: SentenceParts): { readonly oldName: Phrase; readonly newName: Phrase } | undefined {
   if (single === undefined || single.formerName === "" || single.formerName === single.name) return undefined;
-  return { oldName: `“${single.formerName}”`, newName: `“${single.name}”` };
+  return { oldName: quoted(single.formerName), newName: quoted(single.name) };
 }
 
 /** An entry was restored. */

@@ -3,7 +3,7 @@ import { must, phrase, type Phrase } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
-import type { ActivityKind, SentenceParts } from "../../kernel/activity.ts";
+import { quoted, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
 import { profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "../tree/entries.ts";
@@ -80,7 +80,7 @@ function partsOf(
     if (folder === undefined || items.some((item) => item[end]?.entryId !== folder.entryId)) return undefined;
     const isObvious = kind.isMove !== true && folder.entryId === reader.entryId;
     if (isObvious) return undefined;
-    return folder.entry.name === "" ? phrase("“My files”") : `“${folder.entry.name}”`;
+    return folder.entry.name === "" ? phrase("“My files”") : quoted(folder.entry.name);
   };
   return {
     items: isSingle ? nameOf(tables, first) : countEntries(items, kind),
@@ -93,10 +93,10 @@ function partsOf(
 
 /** Names the entry of an item. Deleted entries and root folders have no name, so a team folder uses its team's name. */
 function nameOf(tables: TableReader, { entryId, name, folderCount, folderId }: SeenItem): Phrase | string {
-  if (name !== "") return `“${name}”`;
+  if (name !== "") return quoted(name);
   const root = folderId === 0 ? tables.get(entryTable, [entryId]) : undefined;
   const teamName = root && profileOf(tables, root.ownerId)?.name;
-  if (teamName) return `“${teamName}”`;
+  if (teamName) return quoted(teamName);
   return folderCount > 0 ? phrase("a folder") : phrase("a file");
 }
 

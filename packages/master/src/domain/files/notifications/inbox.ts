@@ -1,5 +1,6 @@
 /** Reads a person's notifications, and puts them into words. */
 import { asAccount, must, phrase, roleOf, type Phrase } from "@holdfast/base";
+import { quoted } from "../../kernel/activity.ts";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -126,7 +127,7 @@ function readableTarget(tables: TableReader, { kind, readerId, entryId }: Receiv
   const folderId = entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId);
   // Team folders are the only root folders that notifications refer to.
   const isTeamFolder = found.entry.parentId === 0;
-  const name = `“${entry.name}”`;
+  const name = quoted(entry.name);
   return {
     item: isTeamFolder ? phrase("the team folder {name}", { name }) : name,
     ownerId: found.ownerId,

@@ -1,6 +1,6 @@
 /** The activity and notifications for an entry that gets a new owner through a transfer or a move (ADR 48, ADR 82). */
 import { asAccount, phrase, roles, sharedWithMeId, sharedWithMeName, type Phrase } from "@holdfast/base";
-import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
+import { quoted, type ActivityKind, type ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { idsIn, profileName } from "../../kernel/groups.ts";
 import type { NotificationKind, NotificationRule, Notice, ShownNotice } from "../../kernel/notifications.ts";
@@ -55,7 +55,7 @@ export const offerNotification: NotificationRule<EventOf<"transferOffered">> = {
       const open = offerOf("accept", entryId)(tables, asAccount(readerId));
       if (!open.ok || open.value.offer.userId !== actorId) return undefined;
       const place = { entryId: sharedWithMeId, folderId: sharedWithMeId, path: `/${sharedWithMeName}` };
-      return { item: `“${open.value.found.entry.name}”`, ownerId: open.value.offer.receiverId, place };
+      return { item: quoted(open.value.found.entry.name), ownerId: open.value.offer.receiverId, place };
     },
   },
   notice: ({ entryId, userId, receiverId }, tables) => ({

@@ -35,7 +35,7 @@ purifier.addHook("afterSanitizeAttributes", (node) => {
   if (node instanceof HTMLInputElement) {
     node.type = "checkbox";
     node.disabled = true;
-    node.ariaLabel = node.checked ? t("Done") : t("To do");
+    node.ariaLabel = node.checked ? t("Task completed") : t("To do");
   }
 });
 

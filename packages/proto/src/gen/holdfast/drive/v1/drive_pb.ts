@@ -861,7 +861,7 @@ export type GetSignInOptionsResponse = Message<"holdfast.drive.v1.GetSignInOptio
   providerName: string;
 
   /**
-   * Whether there are no accounts yet. The first account is created with the set-up link.
+   * Whether there are no accounts yet. The first account is created with the setup link.
    *
    * @generated from field: bool needs_set_up = 2;
    */
@@ -1309,7 +1309,7 @@ export const WhoAmIResponseSchema: GenMessage<WhoAmIResponse> = /*@__PURE__*/
  */
 export type SetUpRequest = Message<"holdfast.drive.v1.SetUpRequest"> & {
   /**
-   * The token from the set-up link.
+   * The token from the setup link.
    *
    * @generated from field: string token = 1;
    */
@@ -5236,7 +5236,7 @@ export const SessionService: GenService<{
     output: typeof WhoAmIResponseSchema;
   },
   /**
-   * Creates the first account with the one-time set-up token, and signs it in. Errors: denied, invalidArgument.
+   * Creates the first account with the one-time setup token, and signs it in. Errors: denied, invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.SessionService.SetUp
    */
