@@ -14,9 +14,18 @@ const failed = await runSteps([
   { name: "translations", command: process.execPath, parameters: ["tools/translations.ts", "--verify"] },
   { name: "unused code and dependencies (knip)", command: "knip", parameters: ["--no-progress"] },
   {
-    name: "tidy, and planted defects fit",
+    name: "tidy, vocabulary, and planted defects fit",
     command: "vitest",
-    parameters: ["run", "--project", "unit", "--reporter", "dot", "tools/tidy.test.ts", "tests/defects"],
+    parameters: [
+      "run",
+      "--project",
+      "unit",
+      "--reporter",
+      "dot",
+      "tools/tidy.test.ts",
+      "tools/vocabulary.test.ts",
+      "tests/defects",
+    ],
   },
 ]);
 console.log(failed.length === 0 ? "All checks passed." : `${failed.length} checks failed: ${failed.join(", ")}.`);

@@ -48,7 +48,7 @@ function describeOfflineMachine(machine: Machine, nodes: readonly Node[]): Findi
     sinceMs: deadSinceMs,
     title: `${name} is offline${isInMaintenance ? " for maintenance" : ""}`,
     cause: `The machine at ${host} has stopped reporting.`,
-    action: "Restart it. If the machine is gone for good, remove it and add a new one.",
+    action: "Restart it. If the machine is gone permanently, remove it and add a new one.",
     helpPage: "administration/replace-a-failed-machine",
   };
 }

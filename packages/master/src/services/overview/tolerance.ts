@@ -133,7 +133,7 @@ function recoveryStep({ machines, status }: OverviewInput, online: readonly Mach
   const offline = machines.filter(({ liveness }) => liveness === "away");
   const [firstOffline] = offline;
   if (firstOffline !== undefined) {
-    const nextStep = `Restart ${namesOf(offline)}. If a machine is gone for good, remove it and add a new one.`;
+    const nextStep = `Restart ${namesOf(offline)}. If a machine is gone permanently, remove it and add a new one.`;
     const candidate = gatewayCandidate(online);
     if (candidate !== undefined) {
       const withGateway = `${nextStep} In the meantime, add the gateway role to ${candidate.name}.`;

@@ -52,7 +52,7 @@ export interface Sharing {
 /** Returns a refusal if an entry cannot have shares or links, which is the case for a person's root folder. */
 export function checkShareable(tables: TableReader, { entry, ownerId }: LocatedEntry): Refused | undefined {
   if (entry.parentId !== 0 || tables.get(usersTable, [ownerId])?.isTeam === true) return undefined;
-  return invalid(phrase("You can't share all your files at once. Share a folder instead."));
+  return invalid(phrase("You can't share all of “My files”. Share a folder instead."));
 }
 
 /** Gives a role to all the grantees, or refuses for all. Errors: `invalidArgument`, `notFound`, `denied`, `precondition`. */
@@ -147,7 +147,7 @@ function checkNewShare(
   if (orderedCount(tables, receivedSet(granteeId)) < limit) return undefined;
   return refuse(
     "precondition",
-    phrase("{name} already has {limit} shares and can't receive any more.", {
+    phrase("{name} already has {limit} shares and can't receive additional ones.", {
       name: profileName(tables, granteeId),
       limit,
     }),

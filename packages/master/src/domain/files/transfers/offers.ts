@@ -120,8 +120,7 @@ export function decideOfferTransfer(
   const { found } = context;
   const { userId } = context.account;
   const { entryId, entry, ownerId } = found;
-  if (entry.parentId === 0)
-    return invalid(phrase("You can't transfer all your files at once. Choose a folder instead."));
+  if (entry.parentId === 0) return invalid(phrase("You can't transfer all of “My files”. Choose a folder instead."));
   if (keptRole < 0 || keptRole > roles.manager)
     return invalid("The role that you keep must be viewer, editor or manager");
   const receiver = findReceiver(tables, userId, receiverName);

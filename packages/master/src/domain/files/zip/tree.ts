@@ -46,7 +46,7 @@ export function* getTree(
       if (entries.length === entriesMax)
         throw new HoldfastError(
           "tooLarge",
-          phrase("You can download at most {limit} files and folders at once. Select fewer items.", {
+          phrase("You can download at most {limit} files and folders at a time. Select fewer items.", {
             limit: entriesMax,
           }),
         );
