@@ -15,6 +15,12 @@ const inStore = inFolder("packages/chunkserver/src/store");
 const inMaster = inFolder("packages/master/src");
 const inAuth = inFolder("packages/gateway/src/auth");
 
+/** Source text for `decideStoreUploadPart`: the events that create the upload's file, without any content. */
+const eventsOfEmptyFile = `decideContent(tables, {
+  parent: target.folder, name: upload.name, conflict: upload.conflict, modifiedAtMs: 0,
+  sizeBytes: 0, sha256: noBytes, chunkIds: [], inlineContent: noBytes,
+}, context).value?.events.filter(({ kind }) => kind === "fileCreated") ?? []`;
+
 /** All defects outside Raft's own list, and a few from that list that are dangerous only in a whole cluster. */
 export const defectBank: readonly PlantedDefect[] = [
   {
@@ -75,7 +81,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "trimBeforeConfirm",
-    what: "a replica that was only requested counts as there, and another one is trimmed for it",
+    what: "a replica that was only requested counts as stored, so another replica is trimmed",
     patches: [
       inDomain(
         "cluster/chunks/evolve.ts",
@@ -109,7 +115,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "lostReplicaCounts",
-    what: "a replica that its node or a reader called damaged goes on counting",
+    what: "a replica still counts after its node or a reader has reported it as damaged",
     patches: [
       inDomain("cluster/chunks/evolve.ts", "withoutNode(row.confirmedNodeIds, replica.nodeId)", "row.confirmedNodeIds"),
     ],
@@ -136,17 +142,17 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "chunkIdReused",
-    what: "the counter of chunk ids forgets what it gave out",
+    what: "the counter of chunk ids forgets the ids that it has assigned",
     patches: [inDomain("cluster/chunks/evolve.ts", 'noteId(tables, "chunk", chunkId)', "undefined")],
   },
   {
     name: "uploadVisibleEarly",
-    what: "an upload shows before it is committed",
+    what: "an upload is visible before it is committed",
     patches: [
       inDomain(
         "files/uploads/decide.ts",
         "[...written.value, stored]",
-        '[...(part === 0 ? decideContent(tables, { ...found.value, userId: command.userId }).value.events.filter(({ kind }) => kind === "fileCreated") : []), ...written.value, stored]',
+        `[...(part === 0 && target !== undefined ? ${eventsOfEmptyFile} : []), ...written.value, stored]`,
       ),
     ],
   },
@@ -154,7 +160,7 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "sharedChunkFreed",
     what: "the purge of one holder frees a chunk that others share",
     patches: [
-      inDomain("files/changes/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noHolder"),
+      inDomain("files/changes/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noVersion"),
     ],
   },
   {
@@ -164,7 +170,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "staleRead",
-    what: "masters answer reads without asking whether they still lead",
+    what: "masters answer reads without checking that they are still the leader",
     patches: [
       inFolder("packages/master/src/application")("read-gate.ts", "request.atLeastIndex > 0", "true"),
       inFolder("packages/master/src/application")(
@@ -186,14 +192,14 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "tablesUnscrubbed",
-    what: "a master never reads the rows that nobody asks for",
+    what: "a master never scrubs the rows that no request reads",
     patches: [inMaster("audit/table-upkeep.ts", "clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs", "false")],
   },
   // The patch is in Raft's own list.
-  { name: "earlierTermCounts", what: "masters take messages of a lower term", patches: [] },
+  { name: "earlierTermCounts", what: "masters accept messages from an earlier term", patches: [] },
   {
     name: "endedSessionServed",
-    what: "a gateway goes on serving a session that ended",
+    what: "a gateway still accepts a session that has been signed out",
     patches: [
       inAuth(
         "session-cache.ts",
@@ -206,7 +212,7 @@ export const defectBank: readonly PlantedDefect[] = [
   },
   {
     name: "revokedShareHolds",
-    what: "a revoked share still holds while its entry has another one",
+    what: "a revoked share still grants access if its item has another share",
     patches: [inDomain("files/shares/evolve.ts", "tables.delete(shareTable, [entryId, granteeId])", "undefined")],
   },
 ];

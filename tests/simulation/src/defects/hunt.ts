@@ -17,6 +17,9 @@ export interface HuntOptions {
   readonly onResult?: (result: HuntResult) => void;
 }
 
+/** These errors mean that a patch uses code that no longer exists, so they do not count as catching the defect. */
+const outdatedPatchPattern = /ReferenceError|TypeError|is not defined|is not a function|Cannot read properties/;
+
 interface Hunted {
   readonly defect: PlantedDefect;
   nextSeed: number;
@@ -24,7 +27,7 @@ interface Hunted {
   result: HuntResult | undefined;
 }
 
-/** Plants all defects, one at a time, and runs the seeds 1, 2, 3 and so on until one of them fails. */
+/** Plants all defects, one at a time, and runs the seeds 1, 2, 3 and so on until one of them fails. Throws if a patch is outdated. */
 export async function huntDefects(options: HuntOptions): Promise<readonly HuntResult[]> {
   const hunts: Hunted[] = defectBank.map((defect) => ({ defect, nextSeed: 1, doneCount: 0, result: undefined }));
   await runSeedPool({
@@ -36,6 +39,8 @@ export async function huntDefects(options: HuntOptions): Promise<readonly HuntRe
       if (hunt === undefined || hunt.result !== undefined) return;
       hunt.doneCount++;
       const [violation] = report.violations;
+      if (violation !== undefined && outdatedPatchPattern.test(violation))
+        throw new Error(`The defect "${defect}" crashed instead of planting its bug. Update its patch.\n${violation}`);
       if (violation !== undefined) hunt.result = { defect: hunt.defect, seedCount: seed, caught: { seed, violation } };
       else if (hunt.doneCount === options.seedsMax)
         hunt.result = { defect: hunt.defect, seedCount: options.seedsMax, caught: undefined };
