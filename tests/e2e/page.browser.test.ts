@@ -130,15 +130,15 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
       await node.getByText(/^\d+ chunks?, /).waitFor();
       await page
         .getByRole("banner")
-        .getByText(/^live, /)
+        .getByText(/^Updated /)
         .waitFor();
       const { machine } = shown.cluster.cluster.nodes[2] ?? {};
       machine?.pause();
       await node.getByText(/^offline since/).waitFor();
-      await page.getByRole("heading", { level: 1, name: /^node-3 is dead\./ }).waitFor();
+      await page.getByRole("heading", { level: 1, name: /^node-3 is offline\./ }).waitFor();
       await page.locator("[data-problem=machine_away]:first-child").waitFor();
       machine?.resume();
-      await node.getByText(/^live, /).waitFor();
+      await node.getByText(/^online, /).waitFor();
       expect(problems).toEqual([]);
       await leave();
     });

@@ -16,7 +16,7 @@ const missing =
   (await containersMissing()) ?? ((await hasCommand([...program, "version"])) ? undefined : "needs Docker Compose");
 if (missing !== undefined) process.stdout.write(`skipped: the try-out cluster of compose/ ${missing}\n`);
 
-/** Waits until what the Admin page shows is so. Calls fail while a gateway starts or the masters elect. */
+/** Waits until the Admin overview meets a condition. Calls fail while a gateway starts or during an election. */
 async function untilShown(
   { origin, token }: EdgeClient,
   what: string,

@@ -8,19 +8,23 @@ const timeout = 600_000;
 const missing = await containersMissing();
 if (missing !== undefined) process.stdout.write(`skipped: the container driver of the chaos suite ${missing}\n`);
 
-it.skipIf(missing !== undefined)("the same with every process in a container of its own", { timeout }, async () => {
-  const report = await runChaos({
-    driver: "container",
-    seed: 7,
-    durationMs: 12_000,
-    faultsMin: 5,
-    clients: 4,
-    // It is slow, and has a part of its own in `npm run soak`.
-    without: ["rollingRestart"],
-    report: (line) => process.stdout.write(`${line}\n`),
-  });
-  process.stdout.write(`${tableOf(report)}\n`);
-  expect(report.violations, report.violations[0]?.detail).toEqual([]);
-  expect(report.operations).toBeGreaterThan(10);
-  expect(report.injected.length).toBeGreaterThan(1);
-});
+it.skipIf(missing !== undefined)(
+  "the cluster survives faults with each process in its own container",
+  { timeout },
+  async () => {
+    const report = await runChaos({
+      driver: "container",
+      seed: 7,
+      durationMs: 12_000,
+      faultsMin: 5,
+      clients: 4,
+      // Rolling restarts are slow, and `npm run soak` tests them separately.
+      without: ["rollingRestart"],
+      report: (line) => process.stdout.write(`${line}\n`),
+    });
+    process.stdout.write(`${tableOf(report)}\n`);
+    expect(report.violations, report.violations[0]?.detail).toEqual([]);
+    expect(report.operations).toBeGreaterThan(10);
+    expect(report.injected.length).toBeGreaterThan(1);
+  },
+);

@@ -15,24 +15,24 @@ import { runUpgrade } from "./upgrade/run-upgrade.ts";
 
 const help = `npm run chaos -- [--minutes 5] [--seed N] [--driver process|container|machine] [--clients 6]
                [--plant defect,defect] [--json chaos-report.json]
-Starts a cluster of real processes, hurts it under load for so long, and checks everything afterwards.
-Every role has a process or a container of its own; with "machine" all share one, as in npm start.
-Exit code 1 when something was lost, wrong, resurrected, or out of order.
+Starts a cluster of real processes, injects faults under load for the given time, and then checks the data.
+Each role runs in its own process or container. With "machine", all roles share one process, as in npm start.
+Exits with code 1 if data was lost, corrupted or reordered, or if deleted data reappeared.
 
-npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/administration
+npm run chaos -- --month                 simulates a month on five machines with the commands in docs/administration
 npm run chaos -- --bit-rot [--cases PATTERN] [--seed N]
-               every kind of file with a flipped bit, cut short, and missing; a case is named like leveldb-journal/flip/3
-npm run chaos -- --month --short         four of its days, on machines with --small --processes
+               corrupts, truncates and deletes every kind of file; cases have names such as leveldb-journal/flip/3
+npm run chaos -- --month --short         simulates four of those days, on machines with --small --processes
 npm run chaos -- --sync [--minutes 5] [--seed N] [--only kills|rewinds] [--lose-trash]
                two people sync while processes are killed, and then through restores, rollbacks and changing shares,
                with nextcloudcmd and owncloudcmd; --lose-trash must make it fail
 npm run chaos -- --leader-kills 50 [--silent]
-               time without writes when the leader is killed under load (or falls silent, as without power)
-npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
+               measures how long writes pause when the leader is killed under load (--silent simulates a power cut)
+npm run chaos -- --rolling-restarts 3    restarts every process in turn under load, this many times
 npm run chaos -- --upgrade-from COMMIT
-               an earlier build with data in it, upgraded process by process under load
+               stores data with an earlier build, then upgrades it one process at a time under load
 npm run chaos -- --repair 200 [--declared]
-               a node with so many MiB lost permanently (and declared dead by an administrator): time, rate, readers`;
+               measures the repair after losing a node with this many MiB (--declared marks the node as failed)`;
 
 function report(line: string): void {
   console.log(`${new Date().toISOString().slice(11, 19)} ${line}`);
@@ -106,7 +106,7 @@ async function main(): Promise<number> {
   return result.violations.length === 0 ? 0 : 1;
 }
 
-/** The parts share the time. Errors: an unknown part. */
+/** Runs the parts of the sync test, which share the available time. Throws if a part is unknown. */
 async function runSyncParts(only: string, options: SyncOptions): Promise<FigureReport> {
   const parts = Object.entries({ kills: runSync, rewinds: runRewinds }).filter(
     ([name]) => only === "" || name === only,
@@ -134,6 +134,6 @@ function finish(result: FigureReport): number {
   return result.violations.length === 0 ? 0 : 1;
 }
 
-// On an early end, all processes end with this one; the next run removes the rest.
+// If the run is interrupted, its child processes exit too. The next run removes any other leftovers.
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => process.exit(130));
 process.exit(await main());

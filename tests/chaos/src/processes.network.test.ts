@@ -19,7 +19,7 @@ it(
       durationMs: 15_000,
       faultsMin: 6,
       clients: 4,
-      // It is slow, and has a part of its own in `npm run soak`.
+      // Rolling restarts are slow, and `npm run soak` tests them separately.
       without: ["rollingRestart"],
       report,
     });

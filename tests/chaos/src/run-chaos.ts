@@ -18,7 +18,7 @@ export interface ChaosRunOptions {
   readonly seed: number;
   /** Duration of the faults, without start and final checks. */
   readonly durationMs: number;
-  /** The faults go on until there were so many, so that a slow machine does not see fewer. */
+  /** The minimum number of faults. The run continues until it is reached, so a slow machine does not test less. */
   readonly faultsMin?: number;
   readonly report: (line: string) => void;
   /** Defects to plant into every process, to check that the suite finds them. Not for the driver "machine". */

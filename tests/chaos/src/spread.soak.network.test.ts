@@ -137,7 +137,7 @@ async function started(): Promise<World> {
 }
 
 it.skipIf(missing !== undefined)(
-  "a cluster of npm start is joined from another machine over mutual TLS; whoever does not belong is told why",
+  "another machine joins a cluster over mutual TLS, and unauthorised nodes are told why they are refused",
   async () => {
     const world = await started();
     const token = await world.token();

@@ -41,8 +41,8 @@ async function killAndAwaitRestart(name: string): Promise<void> {
 }
 
 /**
- * Uploads with three clients while `disturb` runs. Returns the acknowledged files. `untilUploaded` waits until each
- * client has had a further file of every size acknowledged, as they have before `disturb` begins.
+ * Uploads with three clients while `disturb` runs, and returns the acknowledged files. `untilUploaded` waits until each
+ * client has uploaded another file of every size. It is also awaited once before `disturb` starts.
  */
 async function uploadDuring(
   client: EdgeClient,
@@ -88,7 +88,7 @@ describe("kill -9 in the middle of uploads loses nothing acknowledged", () => {
   });
 
   // The last test, because it ends the cluster.
-  it("everything at once, then a new start in one process", async () => {
+  it("all processes are killed at once, and the cluster restarts as a single process", async () => {
     const client = await signInAsNewUser(admin);
     const acknowledged = await uploadDuring(client, () => cluster.killEverything());
     const again = await startLocalCluster({ dataPath: cluster.dataPath, port: cluster.port, flags });

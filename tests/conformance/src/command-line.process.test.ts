@@ -74,7 +74,7 @@ async function hashTree(root: string): Promise<ReadonlyMap<string, string>> {
   return hashes;
 }
 
-/** What needs no process is in packages/cli/src/commands.io.test.ts. */
+/** Tests that need no separate process are in packages/cli/src/commands.io.test.ts. */
 describe("holdfast on the command line", () => {
   it("uploads and downloads a folder with unusual names, byte for byte", async () => {
     const source = path.join(folder, "source");
@@ -84,7 +84,7 @@ describe("holdfast on the command line", () => {
     expect(await hashTree(path.join(folder, "back"))).toEqual(hashes);
   });
 
-  it("stores standard input, prints files, and ends with the code of a refusal", async () => {
+  it("stores standard input, prints files, and exits with the matching code when a request is refused", async () => {
     for (const input of ["one", "two\n"]) await holdfast.ok(["put", "-", "/a.txt"], { input });
     expect((await holdfast.run(["put", "--no-clobber", "-", "/a.txt"], { input: "three" })).code).toBe(4);
     await holdfast.ok(["put", "-", "/b.txt"], { input: "other\n" });

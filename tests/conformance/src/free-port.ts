@@ -3,9 +3,9 @@ import { createServer } from "node:net";
 import { choosePorts } from "../../../packages/supervisor/src/ports.ts";
 
 /**
- * A port is free for a moment only: an outgoing connection or another test may take it before its server listens. So
- * each process of tests has a block of ports for itself, below those of `npm start` and of outgoing connections. It
- * holds the block by listening on its first port.
+ * An outgoing connection or another test could take a free port before its server listens. Each test process therefore
+ * has its own block of ports, below the ports of `npm start` and of outgoing connections. It reserves the block by
+ * listening on the first port.
  */
 const firstPort = 10_000;
 const blockCount = 25;
@@ -14,7 +14,7 @@ const blockPorts = 400;
 const clusterPorts = 100;
 
 let block: Promise<number> | undefined;
-/** The latest ports of `freePort`. Earlier ones are used again if they are free, or a long run would use up the block. */
+/** The ports that `freePort` returned recently. Older ports are reused, or a long run would exhaust the block. */
 const given: number[] = [];
 const givenMax = 200;
 
@@ -48,7 +48,7 @@ export async function freePort(): Promise<number> {
   }
 }
 
-/** So many ports of `freePort`. */
+/** Returns `count` ports from `freePort`. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const ports: number[] = [];
   while (ports.length < count) ports.push(await freePort());

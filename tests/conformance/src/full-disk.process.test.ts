@@ -57,7 +57,7 @@ async function hashOf(client: EdgeClient, entryId: bigint): Promise<string> {
 // `npm test` reads, refuses and writes again on a real full disk in the last test of this file.
 if (inject("isSoak"))
   it.skipIf(!isRoot)(
-    "with everything on a full disk files are read, writers are told, nobody keeps dying, and it goes on when there is room",
+    "on a full disk, reads work, writes are refused, no process keeps crashing, and writes resume when space is freed",
     { timeout: 180_000 },
     async () => {
       const folder = await smallDisk();
@@ -120,7 +120,7 @@ async function makeRoomAndUseIt(origin: string): Promise<void> {
 // `npm test` has the reserves in chunk-trash.sim.test.ts and server.sim.test.ts, and deleting on a real full disk below.
 if (inject("isSoak"))
   it.skipIf(!isRoot)(
-    "a cluster that was filled by uploads can be emptied, and what was deleted makes room at once",
+    "a cluster that was filled by uploads can be emptied, and deleting files frees space immediately",
     { timeout: 240_000 },
     async () => {
       const folder = await smallDisk(600 * 1024 * 1024);

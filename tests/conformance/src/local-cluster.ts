@@ -11,10 +11,12 @@ const root = path.resolve(import.meta.dirname, "../../..");
 /** The account that is created by `DFS_DEFAULT_USER_*`. */
 export const testUser = { email: "ada@example.org", password: "correct horse battery" } as const;
 
-/** Flags for three roles instead of eight: for tests in which neither Raft nor replicas are the subject. */
+/** Flags that start three roles instead of eight, for tests that are not about Raft or replication. */
 export const smallestCluster = ["--masters", "1", "--chunkservers", "1", "--replication", "1"] as const;
 
-/** Flags for a process and a pid file for every role, which costs more than twice as much: for tests that kill or pause one. */
+/**
+ * Flags that give each role its own process and pid file, for tests that kill or pause a role. This doubles the cost.
+ */
 export const separateProcesses = ["--processes"] as const;
 
 /** Flags for tests that wait for a repair or a trim. */

@@ -15,7 +15,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-/** For the tests that neither stop it nor count its nodes. */
+/** A shared cluster for the tests that neither stop it nor count its nodes. */
 let shared: { readonly cluster: LocalCluster; readonly client: EdgeClient };
 beforeAll(async () => {
   const cluster = await startLocalCluster({ flags: small });
@@ -50,7 +50,7 @@ function nodeStart(words: readonly string[]): NodeStart {
 }
 
 describe("the chunkservers of npm start", () => {
-  it("can be added and stopped, and stay so after a restart", async () => {
+  it("can be added and stopped, and keep that state after a restart", async () => {
     const { cluster, client } = await started();
     const { isAvailable, nodes } = await client.admin.listLocalNodes({});
     expect(isAvailable).toBe(true);
@@ -152,7 +152,7 @@ describe("holdfast node start", () => {
 
   // `npm test` shows this refusal in joining.sim.test.ts, and others with real processes above.
   if (inject("isSoak"))
-    it("is refused with the token of another cluster and in the directory of one", async () => {
+    it("is refused with another cluster's token, and in another cluster's data folder", async () => {
       const [one, other] = [shared, await started()];
       const folder = await mkdtemp(path.join(tmpdir(), "holdfast-node-"));
       cleanups.push(() => rm(folder, { recursive: true, force: true }));

@@ -44,7 +44,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-it("codes are sent as the settings of npm start say", async () => {
+it("codes are sent through the services that are configured for npm start", async () => {
   expect(cluster.output()).not.toContain("outbox");
   const admin = new CommandLine(path.join(folder, "admin"));
   const at = ["login", "--server", cluster.origin, "--password-stdin", "--email"];

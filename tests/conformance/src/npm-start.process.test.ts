@@ -101,7 +101,7 @@ const hasProc = process.platform === "linux";
 if (!hasProc) console.log("skipped: how npm start ends (needs /proc)");
 
 describe.skipIf(!hasProc)("npm start", () => {
-  it("ends cleanly, and npm last, when npm alone is asked to (kill, a container, systemd's KillMode=process)", async () => {
+  it("stops cleanly, with npm exiting last, when only npm is signalled (kill, a container, KillMode=process)", async () => {
     const start = await NpmStart.create();
     // npm, the launcher and the supervisor with all roles.
     expect((await start.processes()).length).toBeLessThanOrEqual(3);
@@ -111,7 +111,7 @@ describe.skipIf(!hasProc)("npm start", () => {
     expect(start.output).toContain("Stopped. All data is safe on disk.");
   });
 
-  it("ends cleanly when every process is asked at once (systemd's control group, a machine that goes down)", async () => {
+  it("stops cleanly when every process is signalled (systemd's control group, a shutdown)", async () => {
     const start = await NpmStart.create((words) => [...words, ...separateProcesses]);
     for (const name of ["supervisor", "master-1", "node-1", "gateway-1"])
       expect(await readFile(`/proc/${await start.pid(name)}/environ`, "utf8")).not.toContain(password);

@@ -1,4 +1,5 @@
-// What another user of the machine can get from a cluster. Plain JavaScript: it runs far from this repository's packages.
+// Finds out what another user of the machine can access in a cluster. It is plain JavaScript, because it runs without
+// this repository's packages.
 import { once } from "node:events";
 import { open, readdir, readFile } from "node:fs/promises";
 import { connect } from "node:http2";
@@ -33,7 +34,7 @@ const services = await Promise.all(
   }),
 );
 
-/** What can be opened of these. */
+/** Returns the paths that this user can open. */
 async function readable(paths) {
   const found = [];
   for (const path of paths) {

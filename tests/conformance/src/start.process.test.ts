@@ -42,7 +42,7 @@ async function refusal(
 }
 
 describe("npm start refuses with a reason", () => {
-  it("a taken port", async () => {
+  it("if a port is in use", async () => {
     const server = createServer();
     const port = await freePort();
     await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
@@ -57,7 +57,7 @@ describe("npm start refuses with a reason", () => {
     expect(forS3).toEqual({ code: 1, output: expect.stringContaining("Choose another port with --s3-port.") });
   });
 
-  it("a data directory with other files, and does not change it", async () => {
+  it("if the data directory contains other files, which it leaves unchanged", async () => {
     const folder = await temporaryFolder();
     await writeFile(path.join(folder, "thesis.doc"), "years of work");
     const { code, output } = await refusal(folder, await freePort());
@@ -66,7 +66,7 @@ describe("npm start refuses with a reason", () => {
     expect(await readdir(folder)).toEqual(["thesis.doc"]);
   });
 
-  it("a data directory that cannot be written", async () => {
+  it("if the data directory is not writable", async () => {
     for (const unwritable of ["/proc/holdfast/data", "/dev/null/data"]) {
       const { code, output } = await refusal(unwritable, await freePort());
       expect(code).toBe(1);
@@ -74,7 +74,7 @@ describe("npm start refuses with a reason", () => {
     }
   });
 
-  it("data that its master refuses, with the master's message and without endless restarts", async () => {
+  it("if the master rejects its data, and shows the master's message instead of restarting forever", async () => {
     const flags = smallestCluster;
     const cluster = await started({ flags });
     await cluster.stop();
@@ -86,7 +86,7 @@ describe("npm start refuses with a reason", () => {
     expect(output).not.toContain("restarting it");
   });
 
-  it("settings that are wrong, all of them at once", async () => {
+  it("if settings are invalid, and lists all of them", async () => {
     const folder = await temporaryFolder();
     const { code, output } = await refusal(folder, await freePort(), [
       "--masters",
@@ -156,7 +156,7 @@ async function expectFilesAndAddSome({ origin }: LocalCluster, files: Map<string
   return client;
 }
 
-/** Every role has figures of its own, although all share a process. */
+/** Checks that each role reports its own metrics, although all roles share a process. */
 async function expectMetricsByRole(cluster: LocalCluster): Promise<void> {
   const read = async (name: string) => (await fetch(`${await cluster.healthOrigin(name)}/metrics`)).text();
   const masters = await Promise.all(roleNames.filter((name) => name.startsWith("master")).map(read));

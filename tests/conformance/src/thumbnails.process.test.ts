@@ -54,7 +54,7 @@ test("npm start shows thumbnails, to users who may read the file", async () => {
 
 // `npm test` shows many at once and a deleted cache in limits.process.test.ts.
 if (inject("isSoak"))
-  test("many at once, while the gateway dies and its cache vanishes", async () => {
+  test("serves many thumbnails concurrently while the gateway is killed and its cache is deleted", async () => {
     const files = await Promise.all(Array.from({ length: 200 }, (_, index) => store(`${index}.psd`)));
     const first = Promise.allSettled(files.map(askUntilShown));
     await ask(files[0] ?? (await store("b.psd")));

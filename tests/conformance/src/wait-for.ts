@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 /**
- * Waits until a condition is true; throws its name after the timeout, whose default is enough on a busy machine. Errors of
- * the condition are thrown at once.
+ * Waits until a condition is true, and throws an error that names it after the timeout. The default timeout is long
+ * enough for a busy machine. An error from the condition is thrown immediately.
  */
 export async function waitFor(
   name: string,
@@ -13,7 +13,7 @@ export async function waitFor(
   while (!(await condition())) {
     const waitedMs = performance.now() - startedAtMs;
     if (waitedMs > timeoutMs) throw new Error(`waited ${timeoutMs} ms in vain for ${name}`);
-    // Asking costs processor time, so the pauses grow with the wait.
+    // Polling costs processor time, so the interval grows the longer the wait lasts.
     await delay(Math.min(25 + waitedMs / 20, 250));
   }
 }

@@ -174,7 +174,7 @@ describe("uploading and downloading folders", () => {
     const proxy = createHttpServer((incoming, outgoing) => {
       const { method, headers, url = "" } = incoming;
       const [, part] = /\/parts\/(\d+)$/.exec(url) ?? [];
-      // The first part goes alone, so it is stored when another one comes.
+      // The first part is sent on its own, so it has been stored by the time another part arrives.
       if (part !== undefined && part !== "0" && isHolding) return held.resolve();
       if (part !== undefined) parts.push(part);
       const forwarded = request(cluster.origin + url, { method, headers }, (answer) =>

@@ -36,7 +36,7 @@ async function listAll(client: EdgeClient): Promise<readonly string[]> {
   return names;
 }
 
-it("a folder of hundreds is listed whole by masters that were killed and read its order from their disks, and their tables agree", async () => {
+it("masters that were killed and restarted list a folder with hundreds of items completely, and their tables agree", async () => {
   const cluster = await startLocalCluster({ flags });
   try {
     const client = await signIn(cluster.origin);

@@ -41,7 +41,7 @@ const hasCurl = spawnSync("curl", ["--version"]).error === undefined;
 // `npm test` continues a zip at another gateway in archive-routes.io.test.ts.
 if (inject("isSoak"))
   it.skipIf(!hasCurl)(
-    `a zip goes on where it was when its gateway is killed${hasCurl ? "" : " (no curl here)"}`,
+    `a zip download resumes after its gateway is killed${hasCurl ? "" : " (no curl here)"}`,
     async () => {
       const headers = { Authorization: `Bearer ${client.token}` };
       const body = JSON.stringify({ entryIds: [String(folderId)] });
@@ -86,7 +86,7 @@ async function untilServed(request: () => Promise<Response>): Promise<Response> 
   return request();
 }
 
-it("the command line knows what uses the space, and writes a folder as one zip", async () => {
+it("the CLI shows storage usage, and downloads a folder as one zip file", async () => {
   const shell = new CommandLine(folder);
   const login = ["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"];
   expect((await shell.run(login, { input: testUser.password })).code).toBe(0);

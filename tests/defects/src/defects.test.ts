@@ -39,7 +39,7 @@ const sum = (find: string): Defect => ({ name: `no ${find}`, patches: [{ file: "
 it("the error for a patch that can't be applied names its defect and file", () => {
   const patch = (...finds: string[]): string => applyPatches("sum.ts", "a + b + bc", finds.map(sum));
   expect(patch("a", "a")).toBe('(isPlanted("no a") ? (0) : (isPlanted("no a") ? (0) : (a))) + b + bc');
-  expect(() => patch("d")).toThrow('"no d" does not fit sum.ts any more: "d" stands there nowhere');
-  expect(() => patch("b")).toThrow('"no b" does not fit sum.ts any more: "b" stands there more than once');
+  expect(() => patch("d")).toThrow('"no d" no longer applies to sum.ts: "d" occurs nowhere');
+  expect(() => patch("b")).toThrow('"no b" no longer applies to sum.ts: "b" occurs more than once');
   expect(() => patch("a + b", "b + bc")).toThrow("overlap in sum.ts");
 });

@@ -32,7 +32,7 @@ export function applyPatches(file: string, source: string, defects: readonly Def
       const start = source.indexOf(find);
       if (start === -1 || source.includes(find, start + 1)) {
         const count = start === -1 ? "nowhere" : "more than once";
-        throw new Error(`The defect "${name}" does not fit ${file} any more: "${find}" stands there ${count}.`);
+        throw new Error(`The defect "${name}" no longer applies to ${file}: "${find}" occurs ${count}.`);
       }
       const otherwise = places.get(find)?.choice ?? `(${find})`;
       const choice = `(isPlanted(${JSON.stringify(name)}) ? (${replace}) : ${otherwise})`;

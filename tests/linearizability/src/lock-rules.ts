@@ -7,7 +7,7 @@ export interface ModelLock {
   readonly isDeep: boolean;
 }
 
-/** What these rules need to know of an entry. */
+/** The properties of an entry that the lock rules use. */
 export interface LockableEntry {
   readonly key: string;
   parent?: string;
@@ -23,15 +23,15 @@ export function locksCovering(tree: Tree, key: string | undefined): readonly Mod
   return lineageOf(tree, key).flatMap(({ locks = [] }, depth) => locks.filter(({ isDeep }) => isDeep || depth === 0));
 }
 
-/** Whether a new lock would cover something that another covers, unless both are shared. */
+/** Returns whether a new lock overlaps an existing lock. Two shared locks do not conflict. */
 export function isInConflict(tree: Tree, key: string, lock: ModelLock): boolean {
   const covered = tree.filter((one) => one.key === key || (lock.isDeep && isWithin(tree, one.key, key)));
   return covered.some((one) => locksCovering(tree, one.key).some(({ isShared }) => !isShared || !lock.isShared));
 }
 
 /**
- * Whether locks allow a change to somebody who presents the tokens of this holder. Removes from `after` the locks of what
- * has left its place.
+ * Returns whether the locks allow a change by a client that presents this holder's tokens. It also removes the locks of
+ * entries that were moved or deleted from `after`.
  */
 export function judgeChange(before: Tree, after: Tree, holder: string | undefined): boolean {
   const touched: (string | undefined)[] = [];
@@ -53,7 +53,7 @@ function isWithin(tree: Tree, key: string, folderKey: string): boolean {
   return lineageOf(tree, key).some((one) => one.key === folderKey);
 }
 
-/** An entry and the folders above it, up to a root folder or to what was put into the trash. */
+/** Returns an entry and its ancestors, up to a root folder or to the entry that was moved to the trash. */
 function lineageOf(tree: Tree, key: string | undefined): Tree {
   const entry = tree.find((one) => one.key === key);
   if (entry === undefined) return [];

@@ -44,7 +44,7 @@ export class HistoryRecorder<Input, Output> {
     if (this.#open.delete(operation)) this.#closed.push({ ...operation, output, returnAt });
   }
 
-  /** The operation did not happen and will not. */
+  /** Cancels an operation that has not happened and never will. */
   cancel(operation: OpenOperation<Input>): void {
     this.#open.delete(operation);
   }

@@ -25,9 +25,9 @@ export function searchOrder<State, Input, Output>(
 /** The start of a possible order. Numbers are indexes of the sorted operations. */
 interface Beginning<State> {
   readonly state: State;
-  /** All known operations below this index are done. */
+  /** All operations with a known outcome and a lower index are already in the order. */
   readonly doneBelow: number;
-  /** Known operations above it that are done, ascending. */
+  /** The other operations with a known outcome that are in the order, in ascending order. */
   readonly doneBeyond: readonly number[];
   /** Operations with an unknown outcome that have happened, ascending. */
   readonly happened: readonly number[];

@@ -1,11 +1,11 @@
 /**
- * The rules of sharing (ADR 46 and 47) and of locks, written down once more in the plainest way: one tree, searched for every answer. It
- * uses no code of the product, and knows no names, groups or team folders.
+ * An independent model of the rules for sharing (ADR 46 and 47) and for locks. It keeps one tree and searches it for
+ * every answer. It shares no code with the product, and does not model names, groups or team folders.
  */
 import { isInConflict, judgeChange, locksCovering, type LockableEntry } from "./lock-rules.ts";
 import { refusedStep, type Model } from "./model.ts";
 
-/** Each has a root folder with their name as its key. */
+/** The people in the model. Each has a root folder, which uses the person's name as its key. */
 export const people = ["ann", "bob", "cy"] as const;
 export type Person = (typeof people)[number];
 
@@ -18,7 +18,7 @@ const [viewer, editor, manager, owner] = [1, 2, 3, 4] as const;
 export type SharingInput = { readonly by: string; readonly hasTokens?: boolean } & (
   | { readonly kind: "listReceived" | "listTrash" | "emptyTrash" }
   | { readonly kind: "stat" | "list" | "read" | "trash" | "restore" | "purge" | "unhide"; readonly key: string }
-  /** Without content it makes a folder. */
+  /** Creates a file, or a folder if there is no content. */
   | { readonly kind: "create"; readonly key: string; readonly made: string; readonly content?: string }
   | { readonly kind: "write"; readonly key: string; readonly content: string }
   /** A copy has the key `made`, and what is below it `made.KEY`. */
@@ -40,9 +40,9 @@ export type SharingInput = { readonly by: string; readonly hasTokens?: boolean }
 
 export interface ModelEntry extends LockableEntry {
   owner: string;
-  /** Stays when the entry goes to the trash. A root folder has none. */
+  /** The parent is kept when the entry is moved to the trash. A root folder has no parent. */
   parent?: string;
-  /** A folder has none. */
+  /** Undefined for a folder. */
   content?: string;
   trashedBy?: string;
   readonly shares: Record<string, { role: number; isHidden: boolean; sharer: string }>;
@@ -57,9 +57,10 @@ export type SharingState = readonly ModelEntry[];
 export const emptyAccounts: SharingState = people.map((key) => ({ key, owner: key, shares: {}, links: {} }));
 
 /**
- * The answer is "done", what was read, or a refusal: "notFound", "denied", "locked", or "refused" for any other and for every
- * refusal of a visitor. It is undefined where the model has no rule: for a restore that makes folders again, for writing
- * under the name of a file that is gone, and for a move by which an editor brings shares or links to another owner.
+ * Applies an operation. The answer is "done", the data that was read, or a refusal: "notFound", "denied", "locked", or
+ * "refused" for all other refusals and for every refusal of a visitor. The answer is undefined in three cases that the
+ * model does not cover: a restore that recreates folders, a write to the name of a deleted file, and an editor's move
+ * that transfers shares or links to another owner.
  */
 export function applySharing(
   state: SharingState,
@@ -80,7 +81,7 @@ export function applySharing(
   }
 }
 
-/** The same for a check of linearizability. All operations have one key. */
+/** Adapts the model to the linearizability checker. All operations use the same key. */
 export const sharingModel: Model<SharingState, SharingInput, string> = {
   initial: emptyAccounts,
   step(before, input, output) {
@@ -93,7 +94,7 @@ export const sharingModel: Model<SharingState, SharingInput, string> = {
     `${kind} ${Object.values(rest).join(" ")} -> ${output ?? "unknown"}`,
 };
 
-/** Whether it is one of `people`, and not a link. */
+/** Returns whether the requester is one of `people` rather than a link's visitor. */
 export function isPerson(by: string): by is Person {
   return people.some((person) => person === by);
 }
@@ -118,7 +119,7 @@ function refuseIf(condition: boolean, kind: "notFound" | "denied" | "locked" | "
   if (condition) throw new Refusal(kind);
 }
 
-/** All entries, as one person or visitor works with them. */
+/** All entries, from the point of view of one person or visitor. */
 class Drive {
   entries: SharingState;
   readonly #by: string;
@@ -278,7 +279,7 @@ class Drive {
     const moved = this.entries.filter((one) => this.#lineage(one).includes(entry));
     const isShared = moved.some(({ shares, links }) => Object.keys({ ...shares, ...links }).length > 0);
     if (isShared && this.#role(folder) < manager) return undefined;
-    // What was trashed from a folder stays with its owner, and no longer goes back there.
+    // Entries that were moved to the trash from this folder stay with their owner, and are no longer restored into it.
     for (const one of this.entries)
       if (one.trashedBy !== undefined && moved.some(({ key }) => key === one.parent)) one.parent = "gone";
     for (const one of moved) one.owner = folder.owner;
@@ -341,14 +342,14 @@ class Drive {
       : this.#needAlive(key, editor);
   }
 
-  /** For taking an entry out of its folder. */
+  /** Checks the permission to remove an entry from its folder. */
   #needPlace(entry: ModelEntry, role: number): ModelEntry {
     refuseIf(this.#roleAbove(entry) < role, "denied");
     refuseIf(entry.parent === undefined, "refused");
     return entry;
   }
 
-  /** 0 = none. */
+  /** Returns the requester's role, or 0 if the requester has no access. */
   #role(entry: ModelEntry): number {
     const by = this.#by;
     if (entry.owner === by) return owner;
@@ -357,7 +358,7 @@ class Drive {
       return Math.max(
         ...lineage.map(({ shares, links }) => (links[by]?.kind === "view" ? viewer : (shares[by]?.role ?? 0))),
       );
-    // In the trash, only for who put it there, while they are an editor of the place to which it would go back.
+    // An entry in the trash is visible only to the person who put it there, while they can edit its original folder.
     let place: ModelEntry | undefined = entry;
     while (place !== undefined && this.#isInTrash(place)) place = this.#find(place.parent);
     const role = place === undefined || lineage.at(-1)?.trashedBy !== by ? 0 : this.#role(place);
@@ -369,7 +370,7 @@ class Drive {
     return this.#role({ ...entry, shares: {}, links: {} });
   }
 
-  /** The topmost of the entry and its folders that is shared with them; one that they have hidden only if all are. */
+  /** Returns the topmost shared entry on the path to this one. Hidden shares count only if all are hidden. */
   #topOf(entry: ModelEntry): ModelEntry | undefined {
     const by = this.#by;
     const shared = this.#lineage(entry).filter(({ shares, links }) => by in shares || by in links);
@@ -384,7 +385,7 @@ class Drive {
     return this.#lineage(entry).at(-1)?.trashedBy !== undefined;
   }
 
-  /** An entry and the folders above it, up to a root folder or to what was put into the trash. */
+  /** Returns an entry and its ancestors, up to a root folder or to the entry that was moved to the trash. */
   #lineage(entry: ModelEntry): readonly ModelEntry[] {
     const folder = entry.trashedBy === undefined ? this.#find(entry.parent) : undefined;
     return folder === undefined ? [entry] : [entry, ...this.#lineage(folder)];

@@ -12,12 +12,12 @@ import { shrinkSeed } from "./run/shrink-seed.ts";
 import { type SimulationTotals, TotalsCounter } from "./run/totals.ts";
 import { viewPage } from "./view/view-page.ts";
 
-const usage = `npm run sim --                     200 seeds
-  --seeds N [--from M] [--workers W] [--json]   many seeds, in W processes
-  --defects [--seeds N]                         plants defects and tells which seed caught each
-  --seed N [--verbose] [--view FILE.html]       one seed, twice: is it replayed exactly?
-           [--only JSON] [--plant DEFECT]       less of it; with a defect
-  --seed N --shrink [--runs R]                  makes a red seed smaller while it stays red
+const usage = `npm run sim --                     runs 200 seeds
+  --seeds N [--from M] [--workers W] [--json]   runs N seeds in W processes
+  --defects [--seeds N]                         plants each defect and reports the seed that catches it
+  --seed N [--verbose] [--view FILE.html]       runs one seed twice and checks that both runs are identical
+           [--only JSON] [--plant DEFECT]       restricts the run; plants a defect
+  --seed N --shrink [--runs R]                  reduces a failing seed to a smaller run that still fails
 `;
 
 /** Print the progress after this many seeds. */

@@ -11,13 +11,13 @@ const expected: Readonly<Record<string, Outcome>> = {
   "leveldb-journal/flip/1": "healed",
 };
 
-test("a damaged file costs no byte: it heals, or a message names the way out", async () => {
+test("a damaged file loses no data: the cluster repairs it, or a message explains how to recover", async () => {
   const filter = new RegExp(`^(${Object.keys(expected).join("|")})$`);
   const results = await runSweep({ filter, seed: inject("seed"), report: console.log });
   console.log(sweepTable(results));
   expect(Object.fromEntries(results.map(({ sweepCase, outcome }) => [sweepCase.name, outcome]))).toEqual(expected);
 });
 
-test("a new kind of file does not escape the sweep", () => {
+test("the sweep notices an unknown kind of file", () => {
   expect(unknownFiles(["join.secret", "master-1/novelty"])).toEqual(["master-1/novelty"]);
 });

@@ -1,24 +1,24 @@
 import { damages, fileKinds, type Damage, type FileKind, type RestoreSource } from "./file-kinds.ts";
 
-/** The data folder that a case begins with. It has as many nodes as masters. */
+/** Describes the data folder that a case starts with. It has as many nodes as masters. */
 export interface Shape {
   readonly masterCount: 1 | 3;
   /** The masters were restored from a backup once, so they have a snapshot file and a log that begins there. */
   readonly isAfterSnapshot: boolean;
 }
 
-/** One file with one damage. */
+/** A test case, which damages one file in one way. */
 export interface SweepCase {
   /** Such as "leveldb-journal/flip/3", "raft-log/cut/1/snapshot" or "backup/flip/1/restore". */
   readonly name: string;
   readonly kind: FileKind;
   readonly damage: Damage;
   readonly shape: Shape;
-  /** All masters are lost too, and the cluster is restored from this. */
+  /** If set, the case also deletes all masters and restores the cluster from this source. */
   readonly restoreSource?: RestoreSource;
 }
 
-/** All cases whose name matches. */
+/** Returns the cases with a name that matches `filter`. */
 export function listCases(filter: RegExp): readonly SweepCase[] {
   const cases: SweepCase[] = [];
   for (const kind of fileKinds) {

@@ -19,7 +19,7 @@ export async function chooseFiles(kind: FileKind, fixture: Fixture): Promise<rea
   );
 }
 
-/** A matching file of master-1, node-1 or the machine; of several, the largest. */
+/** Chooses a matching file of master-1, node-1 or the machine. If several files match, it chooses the largest. */
 async function chooseFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes: Buffer) => true): Promise<string> {
   // Of a master's two folders of tables, only one is in use.
   const unused = fixture.tablesFolder.endsWith("-b") ? "/projections/" : "/projections-b/";
@@ -29,7 +29,8 @@ async function chooseFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes:
       .map(async (file) => ({ file, bytes: await readFile(path.join(fixture.dataPath, file)) })),
   );
   const wanted = candidates.filter(({ bytes }) => isWanted(bytes));
-  // A table that compaction has replaced may still lie there. The newest one with a file's content is in use.
+  // A table that compaction has replaced may still be on disk. The newest table that contains a file's content is in
+  // use.
   const table = wanted.findLast(
     ({ file, bytes }) => file.endsWith(".ldb") && fixture.files.some((stored) => bytes.includes(stored.bytes)),
   );
@@ -38,7 +39,7 @@ async function chooseFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes:
   return chosen.file;
 }
 
-/** Damages a file as the case says. Returns what was done, in words. */
+/** Damages a file as the case specifies, and returns a description of the damage. */
 export async function damageFile(
   file: string,
   { kind, damage }: SweepCase,
@@ -69,7 +70,7 @@ function unpaddedLength(bytes: Buffer): number {
   return bytes.findLastIndex((byte) => byte !== 0 && byte !== 0x20 && byte !== 0x0a) + 1;
 }
 
-/** The places at which a kind aims, each as start and end. */
+/** Returns the byte ranges, as start and end, in which a bit of this kind of file may be flipped. */
 function rangesOf(bytes: Buffer, { aim }: FileKind, stored: readonly StoredFile[]): (readonly [number, number])[] {
   // Damage at the very end of a log looks like a write that a crash has torn; "cut" is the case for that.
   if (aim === undefined) return [[0, Math.ceil(0.7 * unpaddedLength(bytes))]];
@@ -84,7 +85,10 @@ function rangesOf(bytes: Buffer, { aim }: FileKind, stored: readonly StoredFile[
   });
 }
 
-/** The bits whose flip leaves a digit a digit, or a letter a letter. No parser notices these. */
+/**
+ * Returns the bits that turn a digit into another digit, or a letter into another letter. No parser notices such a
+ * flip.
+ */
 function plausibleBits(byte: number): readonly number[] {
   const bits = [0, 1, 2, 3, 4, 5, 6, 7];
   const sameClass = [/\d/, /[a-f]/, /[a-z]/, /[A-Z]/].find((pattern) => pattern.test(String.fromCharCode(byte)));

@@ -6,13 +6,13 @@ import { makeContent, sha256Of } from "../workload/contents.ts";
 import { storeFile, type Fixture, type StoredFile } from "./fixture.ts";
 import type { RunningCluster } from "./running-cluster.ts";
 
-/** What a started cluster turned out to do. */
+/** The observed behaviour of a cluster that was started with a damaged file. */
 export interface Finding {
   /**
-   * - `sound`: every file is listed and right, uploads work, and health has nothing to say.
-   * - `complaint`: it stopped, or health asks for an administrator. `text` has its words.
-   * - `wrongBytes`, `absent`: it answered with success, and with other content or without a file.
-   * - `deadEnd`: a stack trace, a restart loop, or no end to its errors.
+   * - `sound`: every file is listed and correct, uploads work, and the health check reports no problem.
+   * - `complaint`: the cluster stopped, or the health check asks for an administrator. `text` has the message.
+   * - `wrongBytes`, `absent`: a request succeeded, but returned the wrong content or omitted a file.
+   * - `deadEnd`: the cluster printed a stack trace, kept restarting, or never stopped returning errors.
    */
   readonly kind: "sound" | "complaint" | "wrongBytes" | "absent" | "deadEnd";
   readonly text: string;
@@ -27,11 +27,11 @@ export interface Expectation {
   readonly requireRepaired: () => Promise<void>;
 }
 
-/** Only ends a case that would never heal. */
+/** The time limit for a case. It only matters if the cluster never heals. */
 const patienceMs = 90_000;
 const restartsMax = 4;
 const writtenLater = "written after the damage";
-/** Problems that say something about the machine of the test. */
+/** Problems that are caused by the machine that runs the test, not by the damage. */
 const foreignProblems = ["disk_filling"];
 /** Problems that don't go away by themselves. */
 const lastingProblems = ["backup_key_damaged"];
@@ -45,7 +45,7 @@ class Verdict extends Error {
   }
 }
 
-/** Watches a cluster from its start until it is sound, or something else is certain. Errors are retried; wrong answers never. */
+/** Watches a cluster until it is healthy or the outcome is certain. Errors are retried, but wrong answers are not. */
 export async function examine(cluster: RunningCluster, fixture: Fixture, expected: Expectation): Promise<Finding> {
   const untilMs = performance.now() + patienceMs;
   for (;;) {
@@ -68,7 +68,7 @@ export async function examine(cluster: RunningCluster, fixture: Fixture, expecte
   }
 }
 
-/** Waits for the start alone. */
+/** Waits for the cluster to start, without checking its files. */
 export async function examineStart(cluster: RunningCluster): Promise<Finding> {
   await waitFor("the start", () => cluster.isReady || findTrouble(cluster) !== undefined, patienceMs);
   return findTrouble(cluster) ?? { kind: "sound", text: "" };
@@ -128,7 +128,7 @@ async function listFiles(cluster: RunningCluster, folderId: bigint, prefix: stri
   return files;
 }
 
-/** Returns the error, if the gateway answers with one or breaks the download off. */
+/** Checks a download. Returns the error if the gateway reports one or aborts the download. */
 async function checkDownload(cluster: RunningCluster, address: string, sha256: string): Promise<readonly string[]> {
   const answer = await cluster.fetch(address);
   const bytes = await answer.bytes().catch(() => undefined);

@@ -11,25 +11,25 @@ export interface FileKind {
   /** Matches paths in the data folder. Of several files, one of master-1 or node-1 is damaged. */
   readonly pattern: RegExp;
   /**
-   * Where the bit is flipped: in the first group of a pattern, or in a stored file's content or name. Default: in any
-   * byte that is not padding.
+   * Where to flip the bit: in the first group of a pattern, or in a stored file's content or name. By default, any byte
+   * except padding may be chosen.
    */
   readonly aim?: RegExp | "content" | "name";
-  /** Default: all three. */
+  /** The kinds of damage to apply. The default is all three. */
   readonly damages?: readonly Damage[];
   /** Nothing depends on these files, so one case damages all of them. */
   readonly isDisposable?: boolean;
-  /** It only counts as healed when it has its old bytes again. A new key in place of a lost one must not pass. */
+  /** The file counts as healed only when it has its old bytes again, so that replacing a lost key does not pass. */
   readonly isIrreplaceable?: boolean;
-  /** It only counts as healed when a file that matches this has been written since the damage. */
+  /** The file counts as healed only when a file that matches this pattern has been written since the damage. */
   readonly replacement?: RegExp;
   /** With a single node there is no other replica, so the best outcome is a loss that is reported. */
   readonly isReplica?: boolean;
-  /** Also, or only, swept on a master that has a snapshot file, and a log that does not reach back to the beginning. */
+  /** Whether the file is also, or only, tested on a master that has a snapshot file and a truncated log. */
   readonly afterSnapshot?: "also" | "only";
   /** A second file that gets the same damage. */
   readonly companion?: RegExp;
-  /** Also swept with all masters lost, in a restore from this source. */
+  /** If set, an additional case deletes all masters and restores the cluster from this source. */
   readonly restoreSource?: RestoreSource;
   /** Only read by a start with `--https private`. */
   readonly needsHttps?: boolean;
@@ -45,7 +45,8 @@ const hexDigits = /([0-9a-f]{64})/;
 const pemBody = /\n([A-Za-z0-9+/]{64})(?=\n)/;
 
 /**
- * Every kind of file that Holdfast keeps (docs/reference/formats/data-directory.md). A file of no kind fails the sweep.
+ * Every kind of file that Holdfast stores (docs/reference/formats/data-directory.md). The sweep fails if it finds a
+ * file of any other kind.
  */
 export const fileKinds: readonly FileKind[] = [
   { name: "raft-log", pattern: /^master-\d+\/raft\/log-[0-9a-f]{16}$/, afterSnapshot: "also" },
@@ -80,14 +81,14 @@ export const fileKinds: readonly FileKind[] = [
   },
   { name: "records-keys", pattern: recordKeysFile, replacement: recordKeysFile, restoreSource: "records" },
   { name: "backup", pattern: backupFile, replacement: backupFile, restoreSource: "backup" },
-  // Earlier versions wrote no checksum, so a missing one is no damage.
+  // Earlier versions wrote no checksum, so a missing checksum does not count as damage.
   {
     name: "backup-checksum",
     pattern: /^backups\/[^/]+\/SHA256SUMS$/,
     replacement: backupFile,
     damages: ["flip", "cut"],
   },
-  // A missing key is no damage: administrators are told to take it away.
+  // A missing key does not count as damage, because administrators are told to move it off the machine.
   {
     name: "backup-key",
     pattern: /^backup\.key$/,
@@ -135,7 +136,7 @@ export const fileKinds: readonly FileKind[] = [
   },
 ];
 
-/** The paths that belong to no kind. */
+/** Returns the paths that match no known kind of file. */
 export function unknownFiles(paths: readonly string[]): readonly string[] {
   return paths.filter((file) => !fileKinds.some(({ pattern }) => pattern.test(file)));
 }

@@ -19,11 +19,11 @@ export interface StoredFile {
 export interface Fixture {
   readonly dataPath: string;
   readonly shape: Shape;
-  /** Of all files in the data folder, relative to it and sorted. */
+  /** The sorted paths of all files, relative to the data folder. */
   readonly paths: readonly string[];
   /** The folder of tables that master-1 uses: "projections" or "projections-b". */
   readonly tablesFolder: string;
-  /** Of a session of the administrator, who owns the files. */
+  /** A session token of the administrator, who owns the files. */
   readonly token: string;
   readonly files: readonly StoredFile[];
   readonly thumbnail: { readonly entryId: bigint; readonly sha256: string };

@@ -10,10 +10,10 @@ import { listBackups, listPaths, removeMasters, type Fixture } from "./fixture.t
 import { httpsFlags, RunningCluster } from "./running-cluster.ts";
 
 /**
- * How a case ended. The first three are right:
- * - `healed`: everything is as before, and nobody had to do anything.
- * - `wayOut`: a message named a way out. The sweep followed it, and then everything was as before.
- * - `reportedLoss`: the only copy of something was damaged, and Holdfast says so.
+ * The outcome of a case. The first three outcomes are acceptable:
+ * - `healed`: the cluster repaired the damage automatically.
+ * - `wayOut`: a message explained how to recover, and following it repaired the damage.
+ * - `reportedLoss`: the only replica was damaged, and Holdfast reports the loss.
  */
 export type Outcome = "healed" | "wayOut" | "reportedLoss" | "wrongBytes" | "silentLoss" | "deadEnd" | "internalError";
 
@@ -31,7 +31,7 @@ interface Scene {
   readonly dataPath: string;
   /** Relative to `dataPath`. */
   readonly damagedPaths: readonly string[];
-  /** Since 1970. */
+  /** The time of the damage, in ms since 1970. */
   readonly damagedAtMs: number;
 }
 
@@ -123,7 +123,9 @@ async function startAndExamine(
   return { ...finding, output: cluster.output };
 }
 
-/** Does what a message asks of the administrator. Returns the flags of the next start; undefined if it asks for nothing. */
+/**
+ * Follows the instructions in a message. Returns the flags for the next start, or undefined if it has no instructions.
+ */
 async function followWayOut(
   message: string,
   { fixture, dataPath, damagedPaths: [damagedPath = ""] }: Scene,
@@ -132,7 +134,7 @@ async function followWayOut(
   const damagedFile = path.join(dataPath, damagedPath);
   const backups = await listBackups(dataPath);
   if (damagedPath === "backup.key" && message.includes(damagedFile)) {
-    // Health asks for this as long as the file is there, also after a restore with a copy of the key.
+    // The health check reports the damaged file for as long as it exists, even after a restore with a copy of the key.
     await rm(damagedFile);
     // The fixture's key stands for the one in the administrator's password manager.
     if (message.includes("--restore-key-file"))

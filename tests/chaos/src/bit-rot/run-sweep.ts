@@ -24,9 +24,11 @@ const columns: Readonly<Record<Outcome, string>> = {
   wayOut: "stopped with a way out",
   reportedLoss: "only replica lost, and reported",
 };
-/** Copies of one fixture have the same ports and certificates, so they can't run side by side. Longer lists get several. */
+/**
+ * Copies of a fixture share ports and certificates, so they cannot run in parallel. Longer lists use several fixtures.
+ */
 const casesPerFixtureMax = 60;
-/** A case waits for elections and heartbeats about as long as it computes. */
+/** A case spends about half of its time waiting for elections and heartbeats. */
 const laneCount = Math.min(8, availableParallelism() + 1);
 
 /** Runs the cases, several at a time. The data folder of a failed case is kept. Throws if it meets an unknown kind of file. */
@@ -69,12 +71,12 @@ async function runOnOneFixture(cases: readonly SweepCase[], { seed, report }: Sw
   return results;
 }
 
-/** Whether a case broke the promise. */
+/** Returns whether a case had an unacceptable outcome. */
 export function isFailure({ outcome }: CaseResult): boolean {
   return outcome === "wrongBytes" || outcome === "silentLoss" || outcome === "deadEnd" || outcome === "internalError";
 }
 
-/** One line about a case. */
+/** Describes the result of a case in one line. */
 export function describeResult(result: CaseResult): string {
   return `${isFailure(result) ? "FAILED " : ""}${result.sweepCase.name}: ${result.outcome} (${result.detail})`;
 }

@@ -25,7 +25,7 @@ export class RunningCluster {
   readonly drive: Client<typeof DriveService>;
   readonly admin: Client<typeof AdminService>;
   readonly overview: Client<typeof OverviewService>;
-  /** Of the administrator's session. */
+  /** The administrator's session token. */
   token = "";
   readonly #supervisor: StartedSupervisor;
   readonly #askToStop = (): void => void this.#supervisor.child.kill("SIGTERM");
@@ -85,7 +85,7 @@ export class RunningCluster {
     });
   }
 
-  /** Names of the masters and nodes that don't say that they are ready. */
+  /** Returns the names of the masters and nodes that do not report that they are ready. */
   async unreadyNames(): Promise<readonly string[]> {
     const unready: string[] = [];
     for (const name of [...this.#namesOf("master"), ...this.#namesOf("node")]) {
@@ -103,14 +103,16 @@ export class RunningCluster {
     return readMetric(`${await readHealthOrigin(this.dataPath, master)}/metrics`, `holdfast_raft_${gauge}`);
   }
 
-  /** The first master that says that it leads, apart from `ignored`. */
+  /** Returns the first master, other than `ignored`, that reports that it is the leader. */
   async leader(ignored = ""): Promise<string | undefined> {
     for (const name of this.#namesOf("master"))
       if (name !== ignored && (await this.raftGauge(name, "is_leader")) === 1) return name;
     return undefined;
   }
 
-  /** Only with a process for every role. Throws if the process does not run. */
+  /**
+   * Returns a role's process id. Requires a separate process for each role, and throws if the process is not running.
+   */
   async pidOf(name: string): Promise<number> {
     const pid = await readPid(this.dataPath, name);
     if (pid !== undefined) return pid;

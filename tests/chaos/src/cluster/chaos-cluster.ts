@@ -23,14 +23,14 @@ export interface ChaosClusterOptions extends Partial<Omit<ClusterShape, "cluster
 type ProcessState = "down" | "up" | "paused";
 
 const restartDelayMs = 1_000;
-/** After this many deaths, waiting for a process is given up. */
+/** The test stops waiting for a process after it has exited this many times. */
 const hopelessExits = 8;
 
 /** A cluster of real processes with methods for all kinds of faults. */
 export class ChaosCluster implements CheckedCluster {
   readonly shape: ClusterShape;
   readonly names: readonly string[];
-  /** Why network faults or full disks are not possible on this machine; undefined = they are. */
+  /** The reasons why this machine cannot simulate network faults or full disks, or undefined if it can. */
   readonly missing: { readonly cut: string | undefined; readonly fullDisk: string | undefined };
   readonly unexpectedExits: UnexpectedExit[] = [];
   readonly #driver: ClusterDriver;

@@ -13,13 +13,13 @@ export interface UnexpectedExit {
   readonly lastLines: readonly string[];
 }
 
-/** What the load and the checks of a chaos run need of a cluster, whatever its driver. */
+/** The operations that the workload and the checks of a chaos run need. Every driver provides them. */
 export interface CheckedCluster {
   readonly driver: DriverName;
   readonly shape: Pick<ClusterShape, "clusterId" | "replication" | "chunkSizeBytes" | "basePath">;
   /** URLs of all gateways, such as "http://10.1.2.8:8080". */
   readonly origins: readonly string[];
-  /** Why a kind of fault is not possible on this machine; undefined = it is. */
+  /** For each kind of fault, the reason why this machine cannot simulate it, or undefined if it can. */
   readonly missing: Readonly<Record<string, string | undefined>>;
   readonly unexpectedExits: readonly UnexpectedExit[];
   ofRole(role: "master" | "node"): readonly string[];

@@ -28,7 +28,7 @@ export type ProcessSignal = "SIGKILL" | "SIGTERM" | "SIGSTOP" | "SIGCONT" | "SIG
 export interface ClusterDriver {
   readonly kind: "process" | "container";
   endpoint(name: string): Endpoint;
-  /** Why the network between hosts cannot be interrupted on this machine; undefined = it can. */
+  /** The reason why this machine cannot interrupt the network between hosts, or undefined if it can. */
   readonly cutMissing: string | undefined;
   /** Starts a process. `onExit` is called once when it ends for any reason. */
   launch(plan: ProcessPlan, onExit: (how: string) => void): Promise<void>;

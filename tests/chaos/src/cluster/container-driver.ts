@@ -14,7 +14,7 @@ import { hasCommand, runCommand } from "./run-command.ts";
 const root = path.resolve(import.meta.dirname, "../../../..");
 const image = "holdfast:chaos";
 
-/** Why containers are not available on this machine; undefined = they are. */
+/** Returns the reason why this machine cannot run containers, or undefined if it can. */
 export async function containersMissing(): Promise<string | undefined> {
   if (process.platform !== "linux") return "needs Linux";
   if (!(await hasCommand(["docker", "info"]))) return "no container engine answers";

@@ -18,7 +18,7 @@ export class Lan {
     );
   }
 
-  /** Why this is not possible on this machine; undefined = it is. */
+  /** Returns the reason why this machine cannot create a virtual network, or undefined if it can. */
   static async missing(): Promise<string | undefined> {
     if (process.getuid?.() !== 0) return "needs root";
     if (!(await hasCommand(["ip", "-V"]))) return "needs iproute2";

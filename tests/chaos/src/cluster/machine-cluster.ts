@@ -15,18 +15,18 @@ const launcherScript = path.resolve(import.meta.dirname, "../../../../tools/laun
 const roleNames = processNames({ masters: 3, nodes: 4, gateways: 1 });
 const readyTimeoutMs = 120_000;
 
-/** The cluster of `npm start` as it comes: all roles in one process, which the launcher restarts. */
+/** The default cluster of `npm start`: all roles run in one process, which the launcher restarts. */
 export class MachineCluster implements CheckedCluster {
   readonly driver = "machine";
   readonly missing = {};
   readonly shape: { -readonly [Key in keyof CheckedCluster["shape"]]: CheckedCluster["shape"][Key] };
   readonly origins: readonly string[];
-  /** An administrator's. */
+  /** An administrator's session. */
   readonly session: EdgeSession;
   readonly #port: number;
   readonly #closing = new AbortController();
   #launcher: ChildProcess | undefined;
-  /** Of all starts. */
+  /** The combined output of all starts. */
   #output = "";
   #killCount = 0;
 
@@ -51,7 +51,7 @@ export class MachineCluster implements CheckedCluster {
     }
   }
 
-  /** The launcher and the supervisor print every end that they did not ask for. */
+  /** The unexpected exits, as printed by the launcher and the supervisor. */
   get unexpectedExits(): readonly UnexpectedExit[] {
     const ends = [...this.#output.matchAll(/^(\S+) (exited \(.*|cannot start.*|did not stop.*)$/gm)];
     const kills = ends
@@ -108,7 +108,7 @@ export class MachineCluster implements CheckedCluster {
     await this.#launch();
   }
 
-  /** Every fault has ended by itself, apart from damaged replicas: a scrub finds those that nobody reads. */
+  /** Starts a scrub to find damaged replicas that nobody reads. All other faults have already ended. */
   async healEverything(): Promise<void> {
     const isScrubbing = async (): Promise<boolean> => {
       const { nodes = [] } = (await statusOf(this.session)) ?? {};

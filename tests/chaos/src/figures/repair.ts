@@ -17,7 +17,7 @@ import type { FigureReport } from "./figure.ts";
 export interface RepairOptions {
   /** Data on the node that is killed. */
   readonly mebibytes: number;
-  /** Whether an administrator declares the node dead at once. */
+  /** Whether an administrator immediately marks the node as failed. */
   readonly isDeclared: boolean;
   readonly readers: number;
   readonly report: (line: string) => void;

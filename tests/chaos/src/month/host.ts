@@ -8,7 +8,9 @@ import type { SmallDisk } from "../cluster/small-disk.ts";
 
 export const repository = path.resolve(import.meta.dirname, "../../../..");
 
-/** A line that is still running then was not meant to go on, such as a start that should have been refused. */
+/**
+ * The time limit for a command. It catches commands that should have exited, such as a start that should be refused.
+ */
 const lineMsMax = 300_000;
 
 interface Started {
@@ -18,7 +20,7 @@ interface Started {
   output: string;
 }
 
-/** A computer with a network and a disk of its own, on which lines are typed. */
+/** A simulated computer with its own network and disk, on which the test runs commands. */
 export class Host {
   readonly name: string;
   readonly disk: SmallDisk;
@@ -45,7 +47,7 @@ export class Host {
     return path.join(this.disk.path, name);
   }
 
-  /** Types a line and waits for its end. Throws unless it ends with `code`. */
+  /** Runs a command and waits for it to exit. Throws unless its exit code is `code`. */
   async run(line: string, code = 0): Promise<Pick<Started, "stdout" | "output">> {
     const started = this.#type(line);
     const limit = setTimeout(() => started.child.kill("SIGTERM"), lineMsMax);
@@ -54,7 +56,7 @@ export class Host {
     return started;
   }
 
-  /** Switches the host on, types a line that runs Holdfast, and waits until it says `words`. */
+  /** Switches the host on, runs a command that starts Holdfast, and waits until the output contains `words`. */
   async start(line: string, words = "Holdfast is ready"): Promise<void> {
     await this.#ip("link", "set", "eth0", "up");
     const server = (this.#server = this.#type(line));
@@ -73,7 +75,7 @@ export class Host {
     await this.#server?.exited;
   }
 
-  /** The cable goes first, so that nobody learns of it by a closed connection. */
+  /** Simulates a power cut. The network is disconnected first, so that other hosts do not see connections close. */
   async cutPower(): Promise<void> {
     await this.#ip("link", "set", "eth0", "down");
     for (let pids = await this.#lan.pidsOn(this.name); pids.length > 0; pids = await this.#lan.pidsOn(this.name))
@@ -81,7 +83,7 @@ export class Host {
     await this.#server?.exited;
   }
 
-  /** Deletes what matches in the data folder. */
+  /** Deletes the files and folders in the data folder that match `pattern`. */
   async lose(pattern: RegExp): Promise<void> {
     for (const name of await readdir(this.path("data")))
       if (pattern.test(name)) await rm(this.path(`data/${name}`), { recursive: true });
@@ -108,7 +110,7 @@ export class Host {
     return runCommand(this.#lan.inside(this.name, ["ip", ...words]));
   }
 
-  /** npm and npx are left out, because all hosts share one checkout. */
+  /** Starts a command without npm or npx, because all hosts share one checkout. */
   #type(line: string): Started {
     const script = path.join(this.checkout, "packages", line.startsWith("npm") ? "supervisor" : "cli", "src/main.ts");
     const typed = line.replace(/^(npm start --|npx holdfast) /, "").replace(/ +# .*/, "");

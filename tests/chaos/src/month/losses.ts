@@ -20,7 +20,7 @@ export function cutPowerInTurn(site: Site): Promise<Experience> {
   });
 }
 
-/** The first machine goes, whose gateway the laptop has signed in to. */
+/** Loses the first machine, which runs the gateway that the laptop has signed in to. */
 export function loseOneMachine(site: Site): Promise<Experience> {
   const { cellar, laptop } = site.hosts;
   return site.users.during(async () => {
@@ -119,7 +119,7 @@ export async function rollBackAllMachines(site: Site): Promise<undefined> {
   await site.untilAnyCanFail();
 }
 
-/** Loses every master, and restores on a machine that is not the first one. */
+/** Deletes every master, and restores the cluster on a machine other than the first. */
 async function restore(site: Site, line: string): Promise<void> {
   const { cellar, attic, slip, laptop } = site.hosts;
   for (const host of [attic, cellar, slip]) await host.stop();

@@ -7,7 +7,7 @@ import type { Experience } from "./users.ts";
 
 interface Day {
   readonly title: string;
-  /** Returns undefined if nobody works meanwhile. */
+  /** Runs the day's events. Returns undefined if no users work during them. */
   readonly run: (site: Site) => Promise<Experience | undefined>;
   readonly isInShortForm?: boolean;
   /** No request may fail, not even one that succeeds when it is repeated. */
@@ -32,8 +32,9 @@ const days: readonly Day[] = [
 ];
 
 /**
- * An administrator's first month, by the lines of docs/administration. After each day every acknowledged file is compared.
- * The short form has fewer days, on machines with `--small --processes`. Needs root; throws at the first thing that is wrong.
+ * Simulates an administrator's first month with the commands in docs/administration, and checks every acknowledged file
+ * after each day. The short form has fewer days, and starts machines with `--small --processes`. Requires root, and
+ * throws at the first failure.
  */
 export async function runMonth(form: "short" | "whole", report: (line: string) => void): Promise<void> {
   await using cleanup = new AsyncDisposableStack();

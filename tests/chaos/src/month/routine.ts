@@ -119,7 +119,7 @@ export function endCertificate(site: Site): Promise<Experience> {
     await issue("90 days ago 30 seconds");
     await site.restart(slip, "--gateway yes --tls-certificate site.pem --tls-key key.pem");
     await site.until("its end", ({ problems }) =>
-      problems.some(({ title }) => title === "The certificate of slip has ended"),
+      problems.some(({ title }) => title === "The certificate of slip has expired"),
     );
     await issue("now");
     await site.until("the new one", ({ problems }) => problems.every(({ kind }) => kind !== "certificate_ending"));
@@ -129,8 +129,7 @@ export function endCertificate(site: Site): Promise<Experience> {
   });
 }
 
-/** The next version is this one with a higher number and a newer format of the data. */
-/** What makes a copy of this checkout version 99, with a feature level and a data format of its own. */
+/** The edits that turn a copy of this checkout into version 99, with its own feature level and data format. */
 const changesOfNextVersion = [
   ["package.json", /(?<="version": ")\d+/, "99"],
   ["packages/base/src/feature-levels.ts", /(?<=featureLevels = \{)/, " next: 99,"],
@@ -160,7 +159,7 @@ export async function upgrade(site: Site): Promise<Experience> {
       await site.untilAnyCanFail();
     }
     const { cellar } = site.hosts;
-    // Until the leader has raised the feature level there is a way back.
+    // A downgrade is possible until the leader has raised the feature level.
     await waitFor("the data format of the next version", async () => {
       const files = globSync(cellar.path("data/master-*/projections.current"));
       return (await Promise.all(files.map((file) => readFile(file, "utf8")))).join().includes(" format 99 ");
@@ -174,7 +173,9 @@ export async function upgrade(site: Site): Promise<Experience> {
   });
 }
 
-/** Prometheus' own tool judges the metrics of the cluster and of each kind of process, and the files for Prometheus. */
+/**
+ * Uses `promtool` to check the metrics of the cluster and of each role, and the documented Prometheus configuration.
+ */
 export async function monitor(site: Site): Promise<undefined> {
   const { attic, laptop } = site.hosts;
   const token = await site.admin("npx holdfast admin metrics-token");

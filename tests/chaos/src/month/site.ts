@@ -60,14 +60,14 @@ export class Site {
     return new Site(hosts as Hosts);
   }
 
-  /** A line of docs/administration, with these words replaced. Throws if the documents don't have it. */
+  /** Returns a command from docs/administration with some words replaced. Throws if the command is not documented. */
   line(documented: string, replacements: Readonly<Record<string, string>> = {}): string {
     assert(documentedLines.includes(documented), `docs/administration lacks: ${documented}`);
     this.typedLines.add(documented);
     return Object.entries(replacements).reduce((line, [from, to]) => line.replace(from, to), documented);
   }
 
-  /** Types a documented line on the laptop, and returns what it printed. */
+  /** Runs a documented command on the laptop, and returns its output. */
   async admin(documented: string, replacements: Readonly<Record<string, string>> = {}, code = 0): Promise<string> {
     return (await this.hosts.laptop.run(this.line(documented, replacements), code)).stdout.trim();
   }
@@ -110,7 +110,7 @@ export class Site {
       if (condition(overview)) return;
       assert(
         performance.now() < untilMs,
-        `waited in vain for ${what}: ${toJsonString(GetOverviewResponseSchema, overview)}`,
+        `timed out waiting for ${what}: ${toJsonString(GetOverviewResponseSchema, overview)}`,
       );
     }
   }
@@ -129,7 +129,7 @@ export class Site {
     );
   }
 
-  /** Downloads the whole Drive with the command line, and compares every acknowledged file. */
+  /** Downloads all files with the CLI, and checks the content of every acknowledged file. */
   async checkFiles(): Promise<void> {
     const { laptop } = this.hosts;
     await laptop.run("npx holdfast get -r / copy");

@@ -13,7 +13,7 @@ export interface Experience {
   readonly longestWaitMs: number;
 }
 
-/** Somebody who keeps writing files and reading them back, and moves on to another gateway as the command line does. */
+/** Simulates users who keep writing files and reading them back. Like the CLI, they fail over to another gateway. */
 export class Users {
   /** SHA-256 of every acknowledged file, by its name. */
   readonly files = new Map<string, string>();
@@ -74,7 +74,7 @@ export class Users {
       const position = this.#position;
       const origin = origins[position % origins.length] ?? "";
       const away = new AbortController();
-      // A slow answer is waited for as long as its gateway shows signs of life.
+      // Keep waiting for a slow response as long as the gateway is still reachable.
       const watch = setInterval(
         () => void fetch(`${origin}/healthz`, { signal: AbortSignal.timeout(2000) }).catch(() => away.abort()),
         500,

@@ -19,7 +19,7 @@ function steps(seed: number, count: number, change: Partial<typeof world> = {}):
 }
 
 describe("the plan of faults", () => {
-  it("is the same for the same seed, and another for another", () => {
+  it("depends only on the seed, and differs between seeds", () => {
     expect(steps(7, 50)).toEqual(steps(7, 50));
     expect(steps(7, 50)).not.toEqual(steps(8, 50));
   });

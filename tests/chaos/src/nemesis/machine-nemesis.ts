@@ -27,8 +27,9 @@ export interface MachineNemesisOptions {
 }
 
 /**
- * Hurts a cluster that is one process: every kind of fault once in random order, then again. Signals hit the whole process,
- * and single nodes fail by drills. About every third fault of a node lasts over a fault of the process.
+ * Injects faults into a single-process cluster. Each round uses every kind of fault once, in random order. Signals
+ * affect the whole process, and failure drills stop single nodes. About every third node fault overlaps with a process
+ * fault.
  */
 export class MachineNemesis implements FaultSource {
   readonly log: FaultLog;
@@ -48,7 +49,7 @@ export class MachineNemesis implements FaultSource {
     await delay(chance.between(500, quietMsMax));
   }
 
-  /** Takes the fault at this position from those that wait. */
+  /** Removes the pending fault at this position from the queue, and injects it. */
   async #inject(position: number): Promise<void> {
     for (const kind of this.#waiting.splice(position, 1)) await this.log.record(kind, () => this.#hurt(kind));
   }

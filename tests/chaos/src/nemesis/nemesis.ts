@@ -33,7 +33,7 @@ export class FaultLog {
   }
 }
 
-/** Hurts a cluster, step by step. */
+/** Injects faults into a cluster, one step at a time. */
 export interface FaultSource {
   readonly log: FaultLog;
   /** Applies the next faults, ends them, and leaves the cluster alone for a moment. */

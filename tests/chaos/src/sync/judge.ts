@@ -1,21 +1,21 @@
-/** A content by its SHA-1, which is how the sync programs name it. */
+/** The SHA-1 hash of a file's content, which is how the sync clients identify it. */
 export type Sha1 = string;
 
 /** Contents by path. The path of a folder ends with a slash, and its content is empty. */
 export type Tree = ReadonlyMap<string, Sha1>;
 
-/** What is known at the end of a run. */
+/** The facts that are known at the end of a run. */
 export interface SyncOutcome {
-  /** Every content that a person saved, with words that tell where. */
+  /** Every content that a person saved, with a description of where it was saved. */
   readonly saved: ReadonlyMap<Sha1, string>;
-  /** Those that a person then overwrote or deleted in their own folder. */
+  /** The contents that a person later overwrote or deleted in their own folder. */
   readonly discarded: ReadonlySet<Sha1>;
-  /** Those whose upload Holdfast has acknowledged. */
+  /** The contents that Holdfast has acknowledged as uploaded. */
   readonly acknowledged: ReadonlySet<Sha1>;
   readonly server: Tree;
-  /** By person. They have renamed their conflict copies, so these are files like others. */
+  /** Each person's local folder. Conflict copies have been renamed, so they are ordinary files. */
   readonly folders: ReadonlyMap<string, Tree>;
-  /** In older versions and in the trash. */
+  /** The contents that are stored in older versions or in the trash. */
   readonly recoverable: ReadonlySet<Sha1>;
 }
 
@@ -24,7 +24,7 @@ export function differences(one: Tree, other: Tree): readonly string[] {
   return [...new Set([...one.keys(), ...other.keys()])].filter((path) => one.get(path) !== other.get(path));
 }
 
-/** The broken guarantees. A content may be gone only if a person discarded it before Holdfast had acknowledged it. */
+/** Returns the violations. A content may be missing only if a person discarded it before Holdfast acknowledged it. */
 export function judge({
   saved,
   discarded,

@@ -6,7 +6,7 @@ import { makeContent } from "../workload/contents.ts";
 import type { SeededChance } from "../workload/seeded-chance.ts";
 import type { Sha1, Tree } from "./judge.ts";
 
-/** Of both people. See `SyncOutcome`. */
+/** Records the changes of both people. See `SyncOutcome`. */
 export interface Ledger {
   readonly saved: Map<Sha1, string>;
   readonly discarded: Set<Sha1>;
@@ -14,15 +14,15 @@ export interface Ledger {
   readonly generations: Map<Sha1, number>;
 }
 
-/** Random changes skip names that begin like this. If no file stays, nextcloudcmd waits for a confirmation. */
+/** Random changes skip names with this prefix, because nextcloudcmd waits for a confirmation if no file remains. */
 export const unchangingName = "unchanging";
 
-/** With conflicts, a file then stays below the 32 versions after which the oldest is deleted on purpose. */
+/** Keeps a file below 32 versions even with conflicts. Above that number, Holdfast deletes the oldest version. */
 const generationsMax = 10;
-/** With few files, both often change the same. */
+/** A small number of files makes it likely that both people change the same file. */
 const filesMax = 30;
 
-/** Somebody who changes the files of their folder at random, between two runs of its sync program. */
+/** Simulates a person who makes random changes to a local folder between runs of the sync client. */
 export class Person {
   readonly name: string;
   readonly folder: SyncFolder;
@@ -41,7 +41,7 @@ export class Person {
     return tree;
   }
 
-  /** Runs the program, and keeps each conflict copy under a name of its own, which the next run uploads. */
+  /** Runs the sync client, and gives each conflict copy a unique name so that the next run uploads it. */
   async sync(): Promise<void> {
     const { code } = await this.folder.attempt();
     this.counts.runs++;
@@ -94,7 +94,8 @@ export class Person {
     const former = files.includes(name) ? await this.#contentOf(name) : undefined;
     const generation = former === undefined ? 0 : (generations.get(former) ?? 0) + 1;
     if (generation > generationsMax) return this.#remove(name, files);
-    // In the masters, in a pack, in a chunk of its own, and uploaded in chunks.
+    // The sizes cover files that are stored inline, in a pack and in a single chunk, and files that are uploaded in
+    // chunks.
     const bytesMax = this.#chance.pick([4000, 4000, 100_000, 100_000, 900_000, 3 * syncChunkBytes]);
     const where = `${this.name}'s change ${this.counts.changes} at ${name}`;
     const { bytes } = makeContent(where, this.#chance.between(Math.floor(bytesMax / 3), bytesMax));

@@ -1,4 +1,4 @@
-/** The cluster of `npm start`, which can be sent back to an earlier state in every way that an administrator has. */
+/** The cluster of `npm start`, which can be returned to an earlier state by every method that an administrator has. */
 import { cp, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -20,7 +20,7 @@ const masterNames = ["master-1", "master-2", "master-3"];
 export class RewindingCluster {
   readonly basePath: string;
   #cluster: LocalCluster;
-  /** A rollback also takes the logs back, so their errors are collected before it. */
+  /** A rollback also reverts the log files, so their errors are collected beforehand. */
   readonly #internalErrors = new Set<string>();
 
   private constructor(basePath: string, cluster: LocalCluster) {
@@ -32,7 +32,7 @@ export class RewindingCluster {
     return new RewindingCluster(basePath, await startLocalCluster(optionsIn(basePath)));
   }
 
-  /** It is the same after every start. */
+  /** The gateway's origin, which stays the same across restarts. */
   get origin(): string {
     return this.#cluster.origin;
   }

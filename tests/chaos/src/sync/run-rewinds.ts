@@ -18,7 +18,7 @@ import type { SyncOptions } from "./run-sync.ts";
 import { readRecoverable, readTree } from "./server-contents.ts";
 
 const programs = ["nextcloudcmd", "owncloudcmd"] as const;
-/** The clients skip a file that has failed for 25 s. */
+/** The time limit for settling. After a file fails to sync, the clients skip it for 25 s. */
 const settleMsMax = 90_000;
 
 /** Runs rewinds until the time is over, but at least one. The seed decides which comes first. */
@@ -72,7 +72,7 @@ class Scenario {
   readonly #options: SyncOptions;
   readonly #chance: SeededChance;
   readonly #ledger: Ledger = { saved: new Map(), discarded: new Set(), generations: new Map() };
-  /** Contents that no computer had when the server went back in time, and those that were reported as lost already. */
+  /** Contents that no computer had when the server was rewound, and contents that were already reported as lost. */
   readonly #excused = new Set<Sha1>();
   readonly #sessions: Record<Name, EdgeClient>;
   readonly #computers = { ann: [] as Person[], bob: [] as Person[] };
@@ -149,7 +149,7 @@ class Scenario {
     await this.#check(`after a change of shares that followed the ${rewind}`);
   }
 
-  /** Checks that Ann's computers come to equal the server, so they have uploaded what it had lost. */
+  /** Checks that Ann's computers eventually match the server, which shows that they have uploaded the files it lost. */
   async settle(): Promise<void> {
     const untilMs = performance.now() + settleMsMax;
     for (;;) {

@@ -19,10 +19,10 @@ export interface SyncOptions {
   readonly report: (line: string) => void;
 }
 
-/** The programs leave out a file that has failed for 25 s. */
+/** The time limit for settling. After a file fails to sync, the clients skip it for 25 s. */
 const settleMsMax = 180_000;
 
-/** Runs it, and checks that both folders equal the server and that nothing is lost. */
+/** Runs the scenario, and checks that both folders match the server and that nothing is lost. */
 export async function runSync(options: SyncOptions): Promise<FigureReport> {
   const cluster = await ChaosCluster.start();
   const workplaces: Workplace[] = [];
@@ -122,7 +122,7 @@ async function killUntil(endMs: number, cluster: ChaosCluster, { seed, report }:
     }
 }
 
-/** Lets both sync in turn until they equal the server, or the time is over. Returns how long it took. */
+/** Syncs both folders in turn until they match the server or the time limit is reached. Returns the duration. */
 async function settle(people: readonly Person[], owner: EdgeClient, folderId: bigint): Promise<number> {
   const startMs = performance.now();
   while (performance.now() - startMs < settleMsMax) {

@@ -1,4 +1,4 @@
-/** What the owner finds through the Drive's own API. Every content is downloaded and hashed. */
+/** Reads the owner's files through Holdfast's own API. Every file is downloaded and hashed. */
 import { hash } from "node:crypto";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { EdgeClient } from "@holdfast/tests-conformance";

@@ -6,14 +6,14 @@ import { chaosUser } from "../cluster/cluster-plan.ts";
 import { sha256Of } from "../workload/contents.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";
 
-/** A file with two versions, by their SHA-256. */
+/** A file with two versions, which are identified by their SHA-256 hashes. */
 interface OldFile {
   readonly name: string;
   readonly first: string;
   readonly second: string;
 }
 
-/** Writes a file that fits into its event, one of a chunk and one of several, twice each. */
+/** Writes two versions each of an inline file, a single-chunk file and a multi-chunk file. */
 export async function writeOldFiles(session: EdgeSession): Promise<readonly OldFile[]> {
   const folderId = await session.createFolder("old");
   const files: OldFile[] = [];
@@ -30,7 +30,7 @@ export async function writeOldFiles(session: EdgeSession): Promise<readonly OldF
   return files;
 }
 
-/** Runs a line of `holdfast` that must succeed. */
+/** Runs a `holdfast` command that must succeed. */
 export type Holdfast = (...words: readonly string[]) => ReturnType<CommandLine["run"]>;
 
 /** Signs the command line of this build in at the first gateway. */

@@ -49,7 +49,7 @@ export function parseChunkFile(file: Buffer): ParsedChunk | string {
   };
 }
 
-/** An own implementation, because the product uses that of zlib. */
+/** CRC-32 is implemented here so that the check is independent of zlib, which the product uses. */
 const crcTable = Uint32Array.from({ length: 256 }, (_, byte) => {
   let value = byte;
   for (let bit = 0; bit < 8; bit++) value = value & 1 ? (value >>> 1) ^ 0xedb88320 : value >>> 1;

@@ -18,7 +18,7 @@ export interface BadReplica {
 }
 
 export interface DiskSurvey {
-  /** Valid replicas by the SHA-256 of their data, and those of packs also by that of each file in them. */
+  /** Valid replicas, indexed by the SHA-256 of their data. A pack is also indexed by the hash of each file in it. */
   readonly replicas: ReadonlyMap<string, readonly FoundReplica[]>;
   readonly bad: readonly BadReplica[];
   readonly fileCount: number;

@@ -22,8 +22,8 @@ export async function internalErrorsInDataFolder(dataPath: string): Promise<read
 }
 
 /**
- * Returns the errors of an upgrade run that the current build is responsible for. It leaves out those that the earlier
- * build logged, and those that only pass one of them on: they quote its incident id or, for a gateway, its request id.
+ * Returns the errors of an upgrade run that the current build caused. It omits errors that the earlier build logged,
+ * and errors that only forward one of them, which quote its incident id or request id.
  */
 export function withoutErrorsOfEarlierBuild(all: readonly string[], earlier: readonly string[]): readonly string[] {
   const ids = earlier.flatMap(

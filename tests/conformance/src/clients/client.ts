@@ -1,27 +1,29 @@
-/** A real program that is tried against Holdfast, and what it gets to work with. */
+/** Describes a real client that is tested against Holdfast, and the environment in which it runs. */
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
 
-/** By the words that the table has for them. They run in this order, with one `Workplace`, and throw if they fail. */
+/**
+ * A client's checks, keyed by their names in the table. They run in order in one `Workplace`, and throw if they fail.
+ */
 type Checks = Readonly<Record<string, (workplace: Workplace) => Promise<void>>>;
 
 /** A client that has a row in docs/reference/tested-clients.md. */
 export interface Client {
   readonly name: string;
-  /** What must exist, as absolute paths. Without one of them the client is skipped. */
+  /** The absolute paths that the client requires. The client is skipped if any of them is missing. */
   readonly needs: readonly string[];
   readonly needsRoot?: boolean;
-  /** Prints the version as its first number with a dot. */
+  /** A command that prints the client's version. The first dotted number in its output is used. */
   readonly versionCommand: readonly [program: string, ...words: string[]];
   /** Only in `npm run soak -- clients`. */
   readonly isCostly?: boolean;
   /** Runs before the first check. */
   readonly prepare?: (workplace: Workplace) => Promise<void>;
   readonly checks: Checks;
-  /** These follow, only in `npm run soak`. */
+  /** Additional checks that run after the others, only in `npm run soak`. */
   readonly costlyChecks?: Checks;
 }
 
@@ -44,7 +46,7 @@ export interface Drive {
 
 export interface RunOptions {
   readonly input?: string;
-  /** After this time the program is killed. Default: just before a test's time is over. */
+  /** The time after which the program is killed. By default, it is killed just before the test times out. */
   readonly timeoutMs?: number;
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -61,11 +63,11 @@ const runMsMax = 110_000;
 /** A new account with an app password, and an empty folder in which programs run. It is also their home. */
 export class Workplace {
   readonly drive: Drive;
-  /** The account's own session, by which a check sees what has arrived. */
+  /** The account's own session, which checks use to see what the server has stored. */
   readonly api: EdgeClient;
   readonly appPassword: string;
   readonly folder: string;
-  /** Of all programs that run here. */
+  /** The environment variables for all programs that run here. */
   readonly environment: Record<string, string>;
   readonly #endings: (() => unknown)[] = [];
 
@@ -86,7 +88,7 @@ export class Workplace {
     return `${this.drive.url}/dav/`;
   }
 
-  /** Starts a program that has to run beside others. It is ended by `close`. */
+  /** Starts a program in the background. `close` stops it. */
   start(program: string, words: readonly string[], { environment }: RunOptions = {}): ChildProcessWithoutNullStreams {
     const child = spawn(program, words, { cwd: this.folder, env: { ...this.environment, ...environment } });
     // A program that does not read its input closes it early.
@@ -108,7 +110,7 @@ export class Workplace {
     }).finally(() => clearTimeout(limit));
   }
 
-  /** The same, but throws unless it succeeds. Returns its output. */
+  /** Runs a program like `attempt`, but throws if it fails. Returns its output. */
   async run(program: string, words: readonly string[], options: RunOptions = {}): Promise<string> {
     const { code, output } = await this.attempt(program, words, options);
     if (code !== 0) throw new Error(`${program} ${words.join(" ")} ended with ${code}:\n${output.slice(-4000)}`);
@@ -123,7 +125,7 @@ export class Workplace {
     return file;
   }
 
-  /** What the Drive has at a path, by its own API; undefined if there is no such file. */
+  /** Downloads a file through Holdfast's own API. Returns undefined if the file does not exist. */
   async stored(drivePath: string): Promise<Buffer | undefined> {
     const { origin, token } = this.api;
     const url = `${origin}/api/v1/content?path=${encodeURIComponent(drivePath)}`;
@@ -133,12 +135,12 @@ export class Workplace {
     return response.ok ? body : undefined;
   }
 
-  /** The id of what is at a path. */
+  /** Returns the id of the item at a path. */
   async idOf(drivePath: string): Promise<bigint> {
     return (await this.api.drive.getEntry({ path: drivePath })).entry?.entryId ?? 0n;
   }
 
-  /** Adds something for `close` to do; the last comes first. */
+  /** Registers a cleanup action. `close` runs the actions in reverse order. */
   atEnd(ending: () => unknown): void {
     this.#endings.push(ending);
   }

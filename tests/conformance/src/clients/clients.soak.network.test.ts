@@ -1,6 +1,7 @@
 /**
- * `npm run soak -- clients`: every real client against real processes, directly and behind nginx, and those of S3 also
- * over HTTPS. With HOLDFAST_WRITE_CLIENT_TABLE=1 it writes what passed every way into the tables of the guide.
+ * `npm run soak -- clients`: runs every real client against real processes, directly and behind nginx. S3 clients also
+ * run over HTTPS. With HOLDFAST_WRITE_CLIENT_TABLE=1, it writes the checks that passed in every setup to the client
+ * tables.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
@@ -102,7 +103,7 @@ describe("over HTTPS", () => {
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-tls-"));
     const [certificateFile, keyFile] = [path.join(folder, "drive.crt"), path.join(folder, "drive.key")];
-    // Rust's TLS does not take an authority's certificate for a server's.
+    // Rust's TLS library does not accept a CA certificate as a server certificate.
     const uses = "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=critical,CA:FALSE";
     const words = `req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=drive ${uses}`.split(" ");
     execFileSync("/usr/bin/openssl", [...words, "-keyout", keyFile, "-out", certificateFile], { stdio: "ignore" });

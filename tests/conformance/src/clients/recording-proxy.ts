@@ -7,20 +7,23 @@ export interface Recorded {
   readonly method: string;
   readonly path: string;
   readonly headers: IncomingHttpHeaders;
-  /** Undefined while there is no answer, and if none came. */
+  /** The response status. It is undefined until a response arrives. */
   status?: number | undefined;
 }
 
-/** Stands between a client and Holdfast, at an address that stays the same. */
+/** A proxy between a client and Holdfast that records requests. Its address never changes. */
 export interface RecordingProxy {
   readonly origin: string;
   readonly requests: Recorded[];
-  /** Requests for which this holds are answered with 503, as when no gateway runs. */
+  /** Selects requests to answer with 503, as if no gateway were running. */
   refuses: (request: Recorded) => boolean;
   stop(): void;
 }
 
-/** `originOf` is asked for every request. A connection that breaks behind the proxy is broken in front of it too. */
+/**
+ * Starts the proxy. It calls `originOf` for every request, and closes the client's connection if the upstream one
+ * breaks.
+ */
 export async function startRecordingProxy(originOf: () => string): Promise<RecordingProxy> {
   const server = createServer({ requestTimeout: 0 }, (request, response) => {
     const { method = "", url: path = "", headers } = request;

@@ -46,10 +46,10 @@ async function changePhotos(workplace: Workplace): Promise<Tree> {
   };
 }
 
-/** The second run of the command must do nothing, which it shows by printing nothing. */
+/** Runs a sync command twice. The second run must print nothing, which shows that it transferred nothing. */
 const syncTwice = (command: string) => async (workplace: Workplace) => {
   const tree = await changePhotos(workplace);
-  // Listings give whole seconds to some programs, which then take a file of the same second for newer.
+  // Some clients see only whole seconds in listings, and treat a local file from the same second as newer.
   for (const name of Object.keys(tree)) await utimes(path.join(workplace.folder, "photos", name), 1e9, 1e9);
   expect(await shell(workplace, command)).not.toBe("");
   expect(await shell(workplace, command)).toBe("");
@@ -116,7 +116,7 @@ export const rcloneForS3: Client = {
     await prepareS3("/usr/bin")(workplace);
     // Retries would hide errors.
     Object.assign(workplace.environment, { RCLONE_RETRIES: "1", RCLONE_LOW_LEVEL_RETRIES: "1" });
-    // With it, version 1.60 does not start.
+    // rclone 1.60 does not start if this variable is set.
     delete workplace.environment["AWS_CA_BUNDLE"];
   },
   checks: {
@@ -142,7 +142,7 @@ export const rcloneForS3: Client = {
       await shell(workplace, "rclone mkdir holdfast:vault", "rclone backend versioning holdfast:vault Enabled");
       await shell(workplace, "rclone copy photos/a holdfast:vault");
       const before = new Date().toISOString();
-      // S3 tells times in whole seconds.
+      // S3 reports times in whole seconds.
       await waitFor("the next second", () => new Date().toISOString().slice(0, 19) > before.slice(0, 19));
       await shell(workplace, "rclone copyto photos/B holdfast:vault/b --ignore-times", "rclone delete holdfast:vault");
       await shell(workplace, `rclone copy --s3-version-at ${before} holdfast:vault rescued`);

@@ -1,6 +1,7 @@
 /**
- * `npm run soak -- s3`: every S3 client does all its work while the leader and a node are killed again and again. Beside
- * them a writer stores small objects without retries, so that every answer can be held against what is there at the end.
+ * `npm run soak -- s3`: every S3 client runs all its checks while the leader and a node are killed repeatedly.
+ * Meanwhile, a writer stores small objects without retries, so that every response can be compared with the final
+ * state.
  */
 import { hash } from "node:crypto";
 import { paginateListObjectsV2, type S3 } from "@aws-sdk/client-s3";
@@ -14,7 +15,7 @@ import { sdkOf } from "./s3-libraries.ts";
 import { prepareS3 } from "./s3-workplace.ts";
 import { mustSkip } from "./try-clients.ts";
 
-/** A client begins again until it has met this many kills. */
+/** A client repeats its checks until this many kills have happened. */
 const killsPerClientMin = 2;
 /** Inline, in a pack, in a chunk of its own. */
 const sizesBytes = [100, 20_000, 300_000];
@@ -29,7 +30,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.destroy());
 
-/** Kills both at once, and waits until they are back. */
+/** Kills the leader and a node at the same time, and waits until both have restarted. */
 async function killLeaderAndNode(): Promise<void> {
   let leader: string | undefined;
   await waitFor("a leader", async () => {
@@ -89,7 +90,7 @@ async function workThroughKills(client: Client, signal: AbortSignal): Promise<vo
 }
 
 for (const client of s3Clients)
-  test.skipIf(mustSkip(client))(`${client.name} loses and doubles nothing`, async ({ onTestFinished }) => {
+  test.skipIf(mustSkip(client))(`${client.name} neither loses nor duplicates a write`, async ({ onTestFinished }) => {
     const workplace = await Workplace.open(drive);
     onTestFinished(() => workplace.close());
     await prepareS3("/usr/bin")(workplace);

@@ -31,7 +31,7 @@ async function runPython(workplace: Workplace, snippet: string, ...call: readonl
 function pythonLibrary(name: string, checks: Client["checks"]): Client {
   const version = `from importlib.metadata import version; print(version("${name.toLowerCase()}"))`;
   const python = `${pythonBin}/python`;
-  // `aws` comes with the libraries, or nothing does.
+  // `aws` is installed together with the libraries, so its presence shows that they are available.
   return {
     name,
     needs: [python, `${pythonBin}/aws`],
@@ -43,7 +43,7 @@ function pythonLibrary(name: string, checks: Client["checks"]): Client {
 
 export const boto3 = pythonLibrary("boto3", {
   async "upload, list, download, metadata, tags, conditions, presigned addresses and forms"(workplace) {
-    // From this size it uploads in parts.
+    // The library uses a multipart upload from this size on.
     const tree = { ...smallFiles, large: largeContent(8) };
     await writeTree(workplace, "photos", tree);
     await runPython(workplace, await guideSnippet("boto3"), "try_boto3");

@@ -1,4 +1,4 @@
-/** What the checks of all S3 clients share: a key, a tree of files, and the snippets of the guide and the page. */
+/** Shared by the checks of all S3 clients: a key, a tree of files, and the snippets from the guide and the web app. */
 import { hash, randomBytes } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import { homedir } from "node:os";
@@ -19,7 +19,9 @@ export const condaBin = path.join(homedir(), ".cache/holdfast-s3-clients/conda/b
 /** Contents by relative path. */
 export type Tree = Readonly<Record<string, string | Uint8Array>>;
 
-/** The page lists these in another order than S3: numbers, capitals, accents, and signs before and after the slash. */
+/**
+ * The web app and S3 sort these names differently: numbers, capitals, accents, and characters on either side of "/".
+ */
 export const smallFiles: Tree = {
   ...Object.fromEntries(
     ["a b", "a-1", "a.txt", "a/b", "a/c/d", "a0", "B", "file10", "file2", "Z", "ä", "～", "😀", awkwardName].map(
@@ -29,7 +31,7 @@ export const smallFiles: Tree = {
   empty: "",
 };
 
-/** In a soak it is enough for every program to upload in parts. */
+/** Returns random content. In a soak, it is large enough to make every client use a multipart upload. */
 export function largeContent(shortFormMiB = 1): Buffer {
   return randomBytes((inject("isSoak") ? 21 : shortFormMiB) * 1024 * 1024 + 17);
 }
@@ -79,7 +81,7 @@ export async function writeTree(workplace: Workplace, folder: string, tree: Tree
   for (const [name, content] of Object.entries(tree)) await workplace.write(`${folder}/${name}`, content);
 }
 
-/** Comparing hashes is quicker than comparing buffers, and a difference can be read. */
+/** Hashes are faster to compare than buffers, and give a readable diff. */
 function hashesOf(tree: Tree): Record<string, string> {
   return Object.fromEntries(Object.entries(tree).map(([name, content]) => [name, hash("sha256", content)]));
 }
@@ -95,7 +97,7 @@ export async function expectLocal(workplace: Workplace, folder: string, tree: Tr
   expect(hashesOf(found)).toEqual(hashesOf(tree));
 }
 
-/** The files below a folder of the Drive, read by the page's API. */
+/** Reads the files below a folder through the web app's API. */
 export async function storedTree(workplace: Workplace, folder: string): Promise<Record<string, Buffer>> {
   const found: Record<string, Buffer> = {};
   const { entries } = await workplace.api.drive.listFolder({ folderId: await workplace.idOf(folder) });

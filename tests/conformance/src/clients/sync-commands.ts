@@ -1,4 +1,4 @@
-/** The sync programs of Nextcloud and ownCloud, and rclone as one of them. */
+/** Checks of the Nextcloud and ownCloud sync clients, and of rclone when it uses their protocols. */
 import { hash, randomBytes, randomUUID } from "node:crypto";
 import { readFile, rename, rm, stat, utimes } from "node:fs/promises";
 import path from "node:path";
@@ -14,7 +14,7 @@ import { awkwardName, configureRclone, runRclone } from "./webdav-commands.ts";
 const methodsOf = (requests: readonly Recorded[]) => requests.map(({ method }) => method);
 const isChunk = ({ method, path: address }: Recorded) => method === "PUT" && address.includes("/dav/uploads/");
 
-/** Stores a file in a folder of an account's root, as somebody does in the page. Returns the folder's id. */
+/** Stores a file in a top-level folder, as a user of the web app would. Returns the folder's id. */
 async function saveIn(api: EdgeClient, folderName: string, name: string, text: string): Promise<bigint> {
   const { entry } = await api.drive.createFolder({ requestId: randomUUID(), name: folderName, keepExisting: true });
   const parentId = entry?.entryId ?? 0n;

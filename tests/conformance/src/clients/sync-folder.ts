@@ -7,7 +7,7 @@ import type { EdgeClient } from "../edge-client.ts";
 import type { Workplace } from "./client.ts";
 import { startRecordingProxy, type Recorded, type RecordingProxy } from "./recording-proxy.ts";
 
-/** The command-line forms of the two desktop programs. They have the same engines as these. */
+/** The command-line versions of the two desktop clients, which use the same sync engines. */
 export type SyncProgram = "nextcloudcmd" | "owncloudcmd";
 
 export interface SyncFolderOptions {
@@ -18,7 +18,7 @@ export interface SyncFolderOptions {
   readonly drivePath?: string;
   /** The program may take an hour, and writes no log. */
   readonly isLarge?: boolean;
-  /** Where the next request goes. Default: to the workplace's Drive. */
+  /** Returns the origin for the next request. The default is the workplace's server. */
   readonly originOf?: () => string;
 }
 
@@ -26,7 +26,7 @@ export interface SyncRun {
   /** Null after a signal. */
   readonly code: number | null;
   readonly output: string;
-  /** Without those for the server's status, its capabilities and the user. */
+  /** The client's requests, except for requests for the server's status, its capabilities and the user. */
   readonly requests: readonly Recorded[];
 }
 
@@ -39,7 +39,7 @@ export class SyncFolder {
   readonly proxy: RecordingProxy;
   readonly #options: SyncFolderOptions;
   #appPassword: string;
-  /** The programs notice a change by whole seconds, and leave alone what has only just changed. */
+  /** The clients compare times in whole seconds, and skip files that have only just changed. */
   static #clockSeconds = 1_700_000_000;
 
   private constructor(workplace: Workplace, proxy: RecordingProxy, options: SyncFolderOptions) {
@@ -62,7 +62,7 @@ export class SyncFolder {
     return path.join(this.workplace.folder, this.#options.name ?? "synced", name);
   }
 
-  /** Saves a file with a later time than any before. Returns that, in seconds since 1970. */
+  /** Saves a file with a later modification time than any earlier file. Returns that time in seconds since 1970. */
   async write(name: string, content: string | Uint8Array): Promise<number> {
     const atSeconds = (SyncFolder.#clockSeconds += 10);
     await utimes(
@@ -84,7 +84,7 @@ export class SyncFolder {
       .toSorted();
   }
 
-  /** Saves the wait of 25 seconds after a failure, as "Sync now" does in the programs with a window. */
+  /** Skips the 25-second wait after a failure, as "Sync now" does in the desktop clients. */
   async forgetFailures(): Promise<void> {
     const [journal = ""] = globSync(this.pathOf(".{_,}sync_*.db"));
     using database = new DatabaseSync(journal);
@@ -113,7 +113,7 @@ export class SyncFolder {
       OWNCLOUD_CHUNK_SIZE: chunkSize,
       OWNCLOUD_MIN_CHUNK_SIZE: chunkSize,
       OWNCLOUD_MAX_CHUNK_SIZE: chunkSize,
-      // A file that has failed is left out for this many seconds. They take no less.
+      // The client skips a failed file for this many seconds. It does not accept a smaller value.
       OWNCLOUD_BLACKLIST_TIME_MAX: "25",
     };
     const firstRequest = proxy.requests.length;
@@ -123,7 +123,7 @@ export class SyncFolder {
     return { code, output, requests };
   }
 
-  /** The same, but throws unless it succeeds. */
+  /** Runs the client once, and throws if it fails. */
   async sync(): Promise<readonly Recorded[]> {
     const { code, output, requests } = await this.attempt();
     if (code === 0) return requests;

@@ -34,7 +34,9 @@ async function syncedShare(outer: Workplace, program: SyncProgram) {
   return { owner, editor, entryId, folder, newAccount, shareFolder, ownersTrash };
 }
 
-/** Returns the checks for one of the two clients. They run only in the soak; `sync/access.io.test.ts` has the answers. */
+/**
+ * Returns the checks for one client. They run only in the soak; `sync/access.io.test.ts` tests the server's responses.
+ */
 export function shareChecks(program: SyncProgram): Client["checks"] {
   return {
     async "unsent files outlast the end of a share and reach nobody else"(workplace) {

@@ -21,7 +21,7 @@ export function tryClient(client: Client, drive: () => Drive, onPassed?: (check:
   });
 }
 
-/** Returns whether something that a client needs is missing, and prints what. */
+/** Returns whether a client must be skipped, and prints the missing requirement. */
 export function mustSkip({ name, needs, needsRoot = false }: Client): boolean {
   const missing = needs.find((file) => !existsSync(file)) ?? (needsRoot && process.getuid?.() !== 0 ? "root" : "");
   if (missing !== "") process.stdout.write(`skipped: the client ${name} needs ${missing}\n`);

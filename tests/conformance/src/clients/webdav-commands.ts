@@ -88,7 +88,7 @@ export const rclone: Client = {
   },
 };
 
-/** Its exit code says nothing. */
+/** Runs cadaver and returns its output. Its exit code does not show whether the commands succeeded. */
 async function runCadaver(workplace: Workplace, ...lines: readonly string[]): Promise<string> {
   await workplace.write(".netrc", `default login ${workplace.api.email} password ${workplace.appPassword}\n`);
   const output = await workplace.run("cadaver", [workplace.davUrl], { input: `${lines.join("\n")}\n` });

@@ -62,7 +62,7 @@ export const davfs2: Client = {
     async "mount, read, write"(workplace) {
       const { folder, api, appPassword, davUrl } = workplace;
       await api.put("old", Buffer.from("from the Drive"));
-      // It goes on as a user of its own.
+      // davfs2 switches to its own user, which needs access to the folder.
       await chmod(folder, 0o755);
       for (const name of ["mount", "cache"]) await mkdir(path.join(folder, name));
       await chmod(path.join(folder, "cache"), 0o777);
@@ -93,7 +93,9 @@ export const davfs2: Client = {
   },
 };
 
-/** Opens a document, says so in a file, waits for another file, adds a word and saves. */
+/**
+ * Returns a macro that opens a document, creates a signal file, waits for a second signal file, adds a word and saves.
+ */
 function editingMacro({ davUrl, api, appPassword, folder }: Workplace): string {
   const url = `${davUrl}letter.fodt`;
   return `<script:module xmlns:script="http://openoffice.org/2000/script" script:name="Module1" script:language="StarBasic">

@@ -3,7 +3,7 @@ export interface MasterView {
   readonly name: string;
   readonly isLeader: boolean;
   readonly term: number;
-  /** Whom it takes for the leader of its term; undefined if it knows none. */
+  /** The master that this master believes to be the leader of its term, or undefined if it knows of no leader. */
   readonly leaderId: number | undefined;
   readonly appliedIndex: number;
   /** Hex; hash over (index, key changes) up to the applied index. */

@@ -145,7 +145,7 @@ export class ReplicaChecker implements ReplicaHarm {
     }
   }
 
-  /** This runs before the write can be acknowledged. */
+  /** Checks a chunk's placement. This check runs before the write can be acknowledged. */
   #checkPlaced(event: EventOf<"chunkPlaced">): void {
     const { chunkId } = event;
     if (this.clusterInfo.chunks.has(chunkId)) this.#report(`chunk id ${chunkId} was used a second time`);

@@ -11,7 +11,10 @@ export function activeTables(machine: SimMachine): MemoryStoreData {
   return machine.store(`/data/${folder || "projections"}`);
 }
 
-/** Whether the rows that all masters share become equal in time. They are read past the masters and their checks. */
+/**
+ * Waits until the replicated rows of all masters are equal. It reads the stores directly, bypassing the masters'
+ * checks.
+ */
 export async function awaitEqualRows(
   world: SimWorld,
   masters: readonly SimMachine[],

@@ -44,7 +44,7 @@ export class FaultInjector {
   readonly #options: FaultInjectorOptions;
   readonly #hosts: ReadonlyMap<string, SimulatedHost<Running>>;
   readonly #undo = new Set<() => void>();
-  /** The master whose log or tables were damaged. Only one may be, because with two the majority could lose data. */
+  /** The master with a damaged log or tables. Only one master may be damaged, or the majority could lose data. */
   #rottenMaster: string | undefined;
 
   constructor(options: FaultInjectorOptions) {

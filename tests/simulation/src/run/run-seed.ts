@@ -19,7 +19,7 @@ import { drawShape, type WorldShape } from "../world/world-shape.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { latencyOf, type SimulationReport } from "./seed-report.ts";
 
-/** Deviations from what the seed determines, for viewing and shrinking a run. */
+/** Options that override the choices of the seed, for viewing and shrinking a run. */
 export interface RunOptions {
   readonly log?: (line: string) => void;
   readonly recorder?: RunRecorder;

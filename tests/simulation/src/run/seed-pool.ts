@@ -18,11 +18,11 @@ export interface SeedPoolOptions {
   /** Returns the next seed; undefined if none is left. */
   readonly next: () => SeedRequest | undefined;
   readonly onAnswer: (answer: SeedAnswer) => void;
-  /** Whether commands name defects: then the workers run the patched product. */
+  /** Whether requests can name defects. If so, the workers run the patched product. */
   readonly plantsDefects?: boolean;
 }
 
-/** So that garbage is collected less often, and without threads that take the cores of other workers. */
+/** These flags make garbage collection less frequent, and keep its threads from competing with other workers. */
 const nodeFlags = [
   "--external-memory-accounted-in-global-limit",
   "--initial-old-space-size=512",

@@ -13,7 +13,7 @@ process.on("unhandledRejection", (error) => uncaught.push(`nobody caught ${Strin
 /** Runs the requested seed. */
 async function answer({ seed, defect }: SeedRequest): Promise<SeedAnswer> {
   const report = defect === undefined ? await runSeed(seed) : await withPlanted(defect, () => runSeed(seed));
-  // Node.js tells of unhandled rejections between two turns of its event loop.
+  // Node.js reports unhandled rejections between two turns of its event loop.
   await setImmediate();
   return { seed, defect, report: { ...report, violations: [...uncaught.splice(0), ...report.violations] } };
 }

@@ -67,7 +67,7 @@ async function startCluster() {
   return { world, cluster, staged: checker.clusterInfo.staged, upload, verify, status };
 }
 
-test("only files of a series are staged, and the status waits for their pack", async () => {
+test("only files that are uploaded in a series are staged, and the status waits for their pack", async () => {
   const { world, staged, upload, verify, status } = await startCluster();
   await upload(1);
   await world.runFor(1500);

@@ -26,22 +26,22 @@ import type { WorkloadMeter } from "./workload-meter.ts";
 export interface SharingPeopleDeps {
   readonly world: SimWorld;
   readonly meter: WorkloadMeter;
-  /** Of a new client process with this name. */
+  /** Creates a new client process with this name. */
   readonly callerDeps: (name: string) => PatientCallerDeps;
-  /** How long they will work. Their steps are spread over it. */
+  /** How long the people work. Their steps are spread over this time. */
   readonly spanMs: number;
   /** Maximum number of steps of each person. */
   readonly stepsMax: number;
 }
 
-/** Of each person, on average. */
+/** The average number of steps for each person. */
 const stepsInSpan = 10;
 /** A lock without a timeout lasts longer. */
 const lockedMsMin = 80 * 60_000;
 const checkStepsMax = 200_000;
 const onConflict = ConflictPolicy.REPLACE;
 
-/** Ann has /top/inner/file and /beside. Only `inner` moves and goes to the trash, so the model has a rule for everything. */
+/** Ann owns /top/inner/file and /beside. Only `inner` is moved or deleted, so the model covers every operation. */
 const opening: readonly SharingInput[] = [
   { by: "ann", kind: "create", key: "ann", made: "top" },
   { by: "ann", kind: "create", key: "ann", made: "beside" },
@@ -53,8 +53,9 @@ const opening: readonly SharingInput[] = [
 ];
 
 /**
- * Three people and the visitor of a link, who share, revoke, lock, read and write at the same time through all gateways.
- * Their history must be linearizable, so whoever asks after a revocation or a lock was acknowledged is refused.
+ * Simulates three people and a link's visitor, who share, revoke, lock, read and write concurrently through all
+ * gateways. Their history must be linearizable, so any request after an acknowledged revocation or lock must be
+ * refused.
  */
 export class SharingPeople {
   stepCount = 0;
@@ -63,9 +64,9 @@ export class SharingPeople {
   readonly #callers = new Map<string, Caller>();
   readonly #entryIds = new Map<string, bigint>();
   readonly #tokens = new Map<string, string>();
-  /** Of the links whose creation was acknowledged, oldest first. */
+  /** The links that were created and acknowledged, oldest first. */
   readonly #linkIds = new Map<string, bigint>();
-  /** Of the locks that anybody has asked for, oldest first. */
+  /** The locks that anyone has requested, oldest first. */
   readonly #lockTokens: string[] = [];
   #madeCount = 0;
   #isWanted = true;
@@ -75,7 +76,7 @@ export class SharingPeople {
     this.#deps = deps;
   }
 
-  /** Makes the accounts, and what they share at first. */
+  /** Creates the accounts and their initial shares. */
   async setUp(administrator: Caller): Promise<void> {
     const deps = this.#deps.callerDeps("sharing");
     const patient = new PatientCaller(deps);
@@ -104,7 +105,7 @@ export class SharingPeople {
     await Promise.all([...people, "visitor" as const].map(runOne));
   }
 
-  /** The model's locks last for good. So nobody takes one in a run whose clocks may jump beyond its end. */
+  /** Locks never expire in the model, so nobody takes a lock in a run where a clock may jump past its expiry. */
   expectClockJumps(jumpsMs: readonly number[]): void {
     this.#mayLock = jumpsMs.reduce((sumMs, byMs) => sumMs + Math.max(0, byMs), 0) < lockedMsMin;
   }

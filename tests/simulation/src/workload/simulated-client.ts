@@ -159,7 +159,10 @@ export class SimulatedClient {
     );
   }
 
-  /** Small files at one gateway at once, so that they share a pack. Most are purged, so that it is compacted. */
+  /**
+   * Uploads small files concurrently through one gateway, so that they share a pack. Most of them are then purged, so
+   * that the pack is compacted.
+   */
   async #writeTogether(): Promise<void> {
     const { caller, random } = this.#deps;
     const files = Array.from({ length: 4 }, () => ({ name: this.#newName(), bytes: random.bytes(packedBytes) }));
@@ -174,7 +177,10 @@ export class SimulatedClient {
     for (const { name } of files.slice(0, -1)) await this.#remove(name, true);
   }
 
-  /** Small files one after another, so that they are staged. The last one is copied or purged before it is moved. */
+  /**
+   * Uploads small files in sequence, so that they are staged. The last file is copied or purged before it moves to a
+   * pack.
+   */
   async #writeSeries(): Promise<void> {
     const { random } = this.#deps;
     const [first, last] = [this.#newName(), this.#newName()];

@@ -17,7 +17,7 @@ export class SimulatedCluster {
   /** Includes the spare nodes, which are started later. */
   readonly nodes: readonly SimulatedHost<Chunkserver>[];
   readonly gateways: readonly SimulatedHost<Gateway>[];
-  /** What it was made from. */
+  /** The options that the cluster was created with. */
   readonly shape: WorldShape;
   readonly #appliedListeners: ((batch: AppliedBatch, master: string) => void)[] = [];
   /** Latest view of each master's tables; updated when the master has applied an entry. */
