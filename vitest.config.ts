@@ -6,7 +6,10 @@ const soakSeed = process.env["SOAK_SEED"];
 const exclude = ["**/node_modules/**", "**/dist/**", ...(soakSeed === undefined ? ["**/*.soak.*.test.ts"] : [])];
 const setupFiles = ["tools/test-setup.ts"];
 
-/** Node itself loads the code, as it does in the product. Through Vite every call between two modules costs a lookup. */
+/**
+ * Node loads the code directly, as it does in production. With Vite, every call between two modules would cost a
+ * lookup.
+ */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 
 /**
@@ -24,14 +27,16 @@ const execArgv = [
 /** Without `isolate`, files share the modules that are loaded, which saves each a second or two. */
 const common = { isolate: false, experimental, execArgv, setupFiles, exclude };
 
-/** As long as Playwright waits for an element. The default of a second would make every poll a timed test. A look at a page costs up to 20 ms. */
+/**
+ * Polls wait as long as Playwright does, because the default of 1 s would make them flaky. One poll takes up to 20 ms.
+ */
 const expect = { poll: { timeout: 30_000, interval: 100 } };
 
-/** Only ends a test that hangs: how long a pure test takes depends on what else the machine does. */
+/** This timeout only stops a test that hangs. The duration of a pure test depends on the machine's load. */
 const pureTimeoutMs = 1_200_000;
 const pureTimeouts = { testTimeout: pureTimeoutMs, hookTimeout: pureTimeoutMs, expect: { poll: { timeout: 60_000 } } };
 
-/** Projects by suffix: what a test may touch is in its name (CONTRIBUTING.md, "Tests"). */
+/** A test's file suffix selects its project and says which resources it may use (CONTRIBUTING.md, "Tests"). */
 export default defineConfig({
   test: {
     provide: { isSoak: soakSeed !== undefined, seed: Number(soakSeed ?? 1) },

@@ -1,5 +1,6 @@
-// The launcher loads this into every process (ADR 21). A program whose bundle is up to date is started from it, in half the
-// time that its hundreds of modules take; any other from its sources. Plain JavaScript, because Node 20 loads it too.
+// The launcher loads this module into every process (ADR 21). A program starts from its bundle if that is up to date,
+// which takes half as long as loading hundreds of modules, and from its sources otherwise. This file is plain
+// JavaScript, because Node 20 loads it too.
 import module from "node:module";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -7,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 // An `import` would read all of its exports, and so load Node's streams.
 const fs = module.createRequire(import.meta.url)("node:fs");
 
-/** Of the repository. */
+/** The root of the repository. */
 export const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 
 const roles = ["master", "chunkserver", "gateway"];
@@ -15,9 +16,10 @@ const sourceOf = (name) =>
   path.join(root, "packages", name === "recovery" ? "master/src/recovery" : `${name}/src`, "main.ts");
 
 /**
- * The programs that are started often, with the folders of their bundles. `embedded` are those that it may import and
- * run in its own process: they are in its bundle, so that no module is loaded twice. With `leavesLibraries` those of its
- * own package stay where they are, beside their native code and WebAssembly.
+ * The frequently started programs, with the folders of their bundles. `embedded` lists other programs that a program
+ * may run in its own process. They are included in its bundle, so that no module is loaded twice. With
+ * `leavesLibraries`, the libraries of the program's package are not bundled, and stay beside their native code and
+ * WebAssembly.
  */
 export const programs = [...roles, "cli", "supervisor", "recovery", "previews"].map((name) => ({
   source: sourceOf(name),
@@ -26,15 +28,15 @@ export const programs = [...roles, "cli", "supervisor", "recovery", "previews"].
   folder: path.join(root, "node_modules/.cache/bundles", name),
 }));
 
-/** Changes whenever the file does. */
+/** Returns a stamp that changes whenever the file changes. */
 export function stampOf(file) {
   const { ctimeMs, size } = fs.statSync(file);
   return `${ctimeMs} ${size}`;
 }
 
 /**
- * The names in a program's folder: all `files` of its bundle, and its `entries` by the paths of their sources in the
- * repository. Undefined if there is no bundle, or any source has changed since.
+ * Describes a program's bundle: `files` lists all of its files, and `entries` maps source paths to entry files. Returns
+ * undefined if there is no bundle, or if a source file has changed since it was built.
  */
 export function freshBundle({ source, folder }) {
   try {

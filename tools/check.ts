@@ -1,6 +1,6 @@
 import { runSteps } from "./run-steps.ts";
 
-/** Everything that can be said about the code without running the product; meant to stay under a minute. */
+/** Runs all static checks. Together they should take less than a minute. */
 const failed = await runSteps([
   { name: "format", command: "oxfmt", parameters: ["--check", "."] },
   { name: "lint (type-aware)", command: "oxlint", parameters: ["--type-aware"] },
@@ -14,7 +14,7 @@ const failed = await runSteps([
   { name: "translations", command: process.execPath, parameters: ["tools/translations.ts", "--verify"] },
   { name: "unused code and dependencies (knip)", command: "knip", parameters: ["--no-progress"] },
   {
-    name: "tidy, vocabulary, and planted defects fit",
+    name: "tidy, vocabulary, and defect patches",
     command: "vitest",
     parameters: [
       "run",

@@ -15,7 +15,7 @@ async function filesBelow(folder: string): Promise<ReadonlyMap<string, string>> 
   return contents;
 }
 
-/** Generates into a folder of its own and names what differs from the checked-in code. */
+/** Generates the code into a separate folder, and lists the files that differ from the committed code. */
 async function verify(): Promise<number> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-gen-"));
   try {
@@ -25,7 +25,7 @@ async function verify(): Promise<number> {
     const kept = await filesBelow(generated);
     const names = new Set([...fresh.keys(), ...kept.keys()]);
     const drifted = [...names].filter((name) => fresh.get(name) !== kept.get(name));
-    for (const name of drifted) console.error(`${name} is not what buf generates; run: npm run gen`);
+    for (const name of drifted) console.error(`${name} is out of date. Run: npm run gen`);
     return drifted.length === 0 ? 0 : 1;
   } finally {
     await rm(folder, { recursive: true, force: true });
@@ -34,7 +34,7 @@ async function verify(): Promise<number> {
 
 if (process.argv.includes("--verify")) process.exitCode = await verify();
 else if (process.argv.includes("--baseline")) {
-  // What `buf breaking` compares with: moved on only when a release fixes the protocol.
+  // Updates the baseline for `buf breaking`. Do this only when a release freezes the protocol.
   process.exitCode = await runStep({
     name: "buf build",
     command: "buf",

@@ -9,8 +9,8 @@ import { freshBundle, programs, root, stampOf } from "./bundles.mjs";
 const leftInPlace = /^(level|sharp|@node-rs\/crc32)$/;
 
 /**
- * Lets our modules find files and packages from where their sources are, and notes which ones were read. All paths are
- * relative to the bundle's folder, so that it also works in an image.
+ * Makes bundled modules resolve files and packages relative to their source files, and records which sources were read.
+ * All paths are relative to the bundle's folder, so that the bundle also works in a container image.
  */
 function asFromSources(folder, stamps) {
   const relative = (file) => path.relative(folder, file).split(path.sep).join("/");
@@ -36,14 +36,14 @@ function asFromSources(folder, stamps) {
 }
 
 /**
- * Loads each of Node's own modules when it is first used. An `import` would load it at once and read all of its exports,
- * some of which load more: those of `node:http` the whole fetch client, for 70 ms of processor time (Node 26.10).
+ * Loads each built-in module on first use. An `import` would load it immediately and read all of its exports, some of
+ * which load more code. For example, `node:http` loads the whole fetch client, which takes 70 ms (Node 26.10).
  */
 const lazyBuiltins = {
   name: "lazy-builtins",
   resolveId(name, _importer, { kind }) {
     if (kind !== "import-statement" || !isBuiltin(name)) return undefined;
-    // Some modules are classes, which a list of getters can't stand for.
+    // Some modules are classes, which cannot be replaced by a list of getters.
     if (typeof process.getBuiltinModule(name) !== "object") return undefined;
     return `\0builtin-${name.replace("node:", "")}.cjs`;
   },
@@ -69,7 +69,7 @@ const withoutLibraries = (sourceFolder) => ({
   },
 });
 
-/** Other processes may be reading or making the same file. */
+/** Writes a file atomically, because other processes may be reading or writing it. */
 function writeAtomically(file, text) {
   writeFileSync(`${file}.${process.pid}`, text);
   renameSync(`${file}.${process.pid}`, file);
@@ -93,7 +93,7 @@ for (const { source, embedded, leavesLibraries, folder } of stale) {
   });
   if (!leavesLibraries && output.some(({ code }) => code.includes("import.meta.resolve(")))
     throw new Error(
-      `${source} reaches import.meta.resolve, which a bundle would answer from its own place; use createRequire`,
+      `${source} uses import.meta.resolve, which would resolve relative to the bundle. Use createRequire instead.`,
     );
   mkdirSync(folder, { recursive: true });
   for (const { fileName, code } of output) writeAtomically(path.join(folder, fileName), code);

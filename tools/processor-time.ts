@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 
-/** Linux counts in ticks of this length for programs, whatever its own are. */
+/** Linux reports process times in ticks of this length, regardless of the kernel's internal tick rate. */
 const tickMs = 10;
 const sampleIntervalMs = 300;
 
@@ -8,7 +8,7 @@ interface ProcessTimes {
   readonly pid: number;
   readonly parentPid: number;
   readonly ownMs: number;
-  /** Of the children that it has waited for, and of theirs. */
+  /** The processor time of the children that this process has waited for, including their descendants. */
   readonly childrenMs: number;
 }
 
@@ -33,18 +33,19 @@ function timesOf(pid: number): ProcessTimes | undefined {
 
 /**
  * Measures the processor time of this process and, on Linux, of its descendants. Returns a function that ends the
- * measurement and gives the time in ms.
- *
- * The kernel adds up only descendants that their parents waited for, which leaves out Chromium's renderers and the
- * children of a killed supervisor. With `isSampled` the descendants are also looked at regularly, which misses the last
- * moments of each. The larger of both sums counts. Containers are no descendants.
+ * measurement and returns the time in ms.
+ * The kernel only counts descendants that their parents waited for, which excludes Chromium's renderers and the
+ * children of a killed supervisor. With `isSampled`, the descendants are also sampled regularly, which misses the last
+ * moments of each. The larger of the two sums is used. Containers are not descendants, so they are not counted.
  */
 export function measureProcessorTime({ isSampled }: { readonly isSampled: boolean }): () => number {
   const ownAtStart = process.cpuUsage();
   const awaitedMs = (): number => timesOf(process.pid)?.childrenMs ?? 0;
   const awaitedAtStartMs = awaitedMs();
   const sampledMsByPid = new Map<number, number>();
-  /** Read once: reading every process of the machine in every sample would itself cost what a test file does. */
+  /**
+   * These processes are read only once, because reading all of them for every sample would cost as much as a test file.
+   */
   const unrelatedPids = new Set<number>();
   const sample = (): void => {
     const pids = readdirSync("/proc")

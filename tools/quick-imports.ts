@@ -3,7 +3,7 @@ import { registerHooks, setSourceMapsSupport, type ResolveFnOutput } from "node:
 // Our own code needs no source maps, and Node would read those of every library.
 setSourceMapsSupport(false);
 
-/** By the package that asks, the conditions and the name. */
+/** Caches resolved imports, keyed by the importing package, the conditions and the name. */
 const resolvedNames = new Map<string, ResolveFnOutput>();
 
 // Vitest sends a message for each import of ours, so that its watch mode knows what to run again, and Node looks at the

@@ -5,17 +5,17 @@ import path from "node:path";
 /** Root of the repository. */
 export const root = path.resolve(import.meta.dirname, "..");
 
-/** Linux then gives a thread a third of the share of others. */
+/** At this niceness, Linux gives a thread a third of the processor time of a normal thread. */
 const backgroundNiceness = 5;
 
-/** One command of a larger one. */
+/** A command that runs as one step of a script. */
 export interface Step {
   readonly name: string;
   readonly command: string;
   readonly parameters: readonly string[];
   /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** It gets little of a processor that others want. */
+  /** Runs the command at a low priority. */
   readonly isInBackground?: boolean;
 }
 
@@ -30,7 +30,7 @@ export function runStep(step: Step, output: "live" | "atEnd" = "live"): Promise<
       env: { ...process.env, ...step.environment },
       stdio: output === "live" ? "inherit" : ["ignore", "pipe", "pipe"],
     });
-    // Only root may raise a priority that is lower already.
+    // Only root may raise a priority, so leave it unchanged if it is already lower.
     if (step.isInBackground === true && child.pid !== undefined)
       setPriority(child.pid, Math.max(getPriority(), backgroundNiceness));
     const held: Buffer[] = [];
@@ -58,7 +58,7 @@ export function exitOnSignals(): void {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => process.exit(130));
 }
 
-/** Runs all steps, also after one failed, and sums up. Resolves with the names of those that failed. */
+/** Runs all steps, even after a failure, and prints a summary. Returns the names of the steps that failed. */
 export async function runSteps(steps: readonly Step[], output: "live" | "atEnd" = "live"): Promise<readonly string[]> {
   const failed: string[] = [];
   for (const step of steps) {

@@ -3,16 +3,16 @@ import path from "node:path";
 import { root } from "./run-steps.ts";
 
 /**
- * Prints what the cluster's processes need to run, one path per line relative to the repository: the packages without
- * their tests, their bundles, and of `node_modules` only what they depend on, directly or through others. For images,
- * after `npm run build`.
+ * Prints the files that a container image needs, one path per line relative to the repository: the packages without
+ * their tests, their bundles, and their direct and indirect dependencies in `node_modules`. Run it after `npm run
+ * build`.
  */
 const processes = ["master", "chunkserver", "gateway", "cli", "supervisor"];
 
 interface Manifest {
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;
-  /** Native parts for this kind of machine; those for others are not installed. */
+  /** Native modules. Only the modules for this platform are installed. */
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 
@@ -23,7 +23,7 @@ function relative(file: string): string {
   return path.relative(root, file);
 }
 
-/** A package with links to its dependencies: ours under packages/, others where pnpm keeps them. */
+/** Visits a package and its dependencies. Our packages are in packages/, and all others are in pnpm's store. */
 function visit(folder: string): void {
   if (visited.has(folder)) return;
   visited.add(folder);
@@ -42,7 +42,7 @@ function visit(folder: string): void {
   }
 }
 
-/** Where Node would find it: in the package, or beside it. */
+/** Returns the path at which Node would find a dependency: inside the package or beside it. */
 function linkOf(folder: string, name: string): string | undefined {
   for (let at = folder; at !== path.dirname(at); at = path.dirname(at)) {
     const link = path.join(at, "node_modules", name);

@@ -23,7 +23,7 @@ function tests(name: string, ...words: readonly string[]): Step {
 }
 
 function simulation(name: string, ...words: readonly string[]): Step {
-  // One core is left to the real processes that run beside it.
+  // Leave one core for the tests with real processes, which run at the same time.
   const workers = Math.max(1, availableParallelism() - (isWhole ? 1 : 0));
   return script(name, "tests/simulation/src/main.ts", ...words, "--workers", String(workers));
 }
@@ -40,7 +40,7 @@ function filesWithLongForms(): readonly string[] {
   return execFileSync("git", search, { cwd: root, encoding: "utf8" }).trim().split("\n");
 }
 
-/** These need nothing but a processor, and run beside the others. */
+/** The simulated parts only need processor time, so they run in parallel with the other parts. */
 const simulatedParts: readonly Step[] = [
   tests("properties", "--unit"),
   tests("port-properties", "--sim", "--io", "file-reader", "node-ports", "sim-ports"),

@@ -11,8 +11,8 @@ const empty: TestReport = {
   testResults: [],
 };
 
-describe("what npm test says last", () => {
-  it("names each failed test with its file and the first of its words, without the runner's own frames", () => {
+describe("the summary of npm test", () => {
+  it("names each failed test with its file and the start of its message, without the runner's stack frames", () => {
     const report: TestReport = {
       ...empty,
       numPassedTests: 1,
@@ -47,7 +47,7 @@ describe("what npm test says last", () => {
     expect(tally.failures[0]).toContain("no such module");
   });
 
-  it("is not green when the runner is not, and cuts long words off", () => {
+  it("reports a failure if the runner fails, and truncates long messages", () => {
     expect(tallyReport(empty, 1).failed).toBe(1);
     expect(tallyReport(empty, 0).failed).toBe(0);
     const failureMessages = [Array.from({ length: 40 }, (_, line) => `line ${line}`).join("\n")];

@@ -1,20 +1,20 @@
 import path from "node:path";
 import { root } from "./run-steps.ts";
 
-/** What one project of vitest.config.ts, or all together, came to. */
+/** The test results of one project in vitest.config.ts, or of all projects together. */
 export interface TestTally {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
-  /** One text per failure: file, name, and the first lines of what was said. */
+  /** Describes each failure with its file, its test name and the first lines of its message. */
   readonly failures: readonly string[];
 }
 
-/** What a file of tests cost, from before its imports until after its last hook. */
+/** The cost of a test file, measured from before its imports until after its last hook. */
 export interface FileCost {
   /** Relative to the root. */
   readonly name: string;
-  /** With the processes that it started. */
+  /** The processor time, including that of the processes that the file started. */
   readonly processorMs: number;
   readonly tookMs: number;
 }
@@ -39,7 +39,9 @@ export interface TestReport {
 
 const linesMax = 12;
 
-/** Counts a report. A file that cannot be loaded has no failed test of its own and counts as one; so does an exit code alone. */
+/**
+ * Counts the results in a report. A file that fails to load counts as one failure, as does an unexplained exit code.
+ */
 export function tallyReport(report: TestReport, exitCode: number): TestTally {
   const failures: string[] = [];
   for (const file of report.testResults) {
@@ -72,7 +74,7 @@ export function describeCosts(files: readonly FileCost[]): string {
   ].join("\n");
 }
 
-/** Adds up. */
+/** Adds up several tallies. */
 export function addTallies(tallies: readonly TestTally[]): TestTally {
   return tallies.reduce(
     (sum, tally) => ({
@@ -85,7 +87,7 @@ export function addTallies(tallies: readonly TestTally[]): TestTally {
   );
 }
 
-/** The count in words. */
+/** Describes a tally in words. */
 export function describeTally(tally: TestTally): string {
   return `${tally.passed} passed, ${tally.failed} failed, ${tally.skipped} skipped`;
 }

@@ -21,7 +21,7 @@ process.env["XDG_STATE_HOME"] = `${tmpdir()}/holdfast-test-state-${userInfo().ui
 
 fc.configureGlobal({ seed: inject("seed") });
 
-// Vitest compares bytes one by one, which takes seconds for a megabyte. Unequal arrays are left to it, for its message.
+// Vitest compares bytes one by one, which takes seconds per megabyte. It still handles unequal arrays, to print a diff.
 expect.addEqualityTesters([
   (one: unknown, other: unknown) =>
     one instanceof Uint8Array &&

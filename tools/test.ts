@@ -14,15 +14,15 @@ import {
   type TestTally,
 } from "./test-report.ts";
 
-/** Projects of vitest.config.ts that wait for real time: `network`, and then the longest first, so that short ones fill the end. */
+/** The projects that wait for real time. `network` runs first, then the others from longest to shortest. */
 const waitingProjects = ["network", "process", "browser", "io"];
-/** These only compute, and no test of theirs depends on how long that takes. */
+/** The projects that only compute. None of their tests depends on timing. */
 const computingProjects = ["sim", "unit", "defect"];
 const projects = [...waitingProjects, ...computingProjects];
 
 /**
- * Jobs that run at a time. Tests of processes and browsers wait for about a third of their time, so it takes three to
- * keep two cores busy on average. In the moments when they leave one idle, a computing project in the background uses it.
+ * The number of concurrent jobs. Process and browser tests wait for about a third of their time, so three jobs keep two
+ * cores busy on average. A computing project runs in the background to use any idle time.
  */
 const jobsAtOnce = 3;
 
@@ -32,10 +32,13 @@ interface Job {
   readonly shard?: string;
 }
 
-/** Projects whose files run one after the other, and that would end long after the rest. */
+/** Projects that run their files sequentially, and would finish long after the others unless they were split. */
 const halvedProjects = ["process", "browser"];
 
-/** Among others, the longest projects run in two halves. Without them `io` is the longest, and waits while a core is idle. */
+/**
+ * Splits the longest projects in two when they run with others. Without them, `io` is the longest and leaves a core
+ * idle.
+ */
 function jobsOf(chosen: readonly string[]): Job[] {
   const halved = halvedProjects.some((project) => chosen.includes(project)) ? halvedProjects : ["io"];
   return chosen.flatMap((project): Job[] =>
@@ -44,8 +47,8 @@ function jobsOf(chosen: readonly string[]): Job[] {
 }
 
 /**
- * Runs the jobs in their order, several at a time. Browsers let others pass until `network` has ended: whenever an address
- * of this machine comes or goes, Chromium fails the requests that it is opening (ERR_NETWORK_CHANGED), also to 127.0.0.1.
+ * Runs the jobs in order, several at a time. Browser jobs wait until `network` has finished, because Chromium fails new
+ * requests with ERR_NETWORK_CHANGED whenever this machine gains or loses an address, even requests to 127.0.0.1.
  */
 async function runJobs(jobs: readonly Job[], run: TestRun): Promise<readonly TestTally[]> {
   const waiting = [...jobs];
@@ -69,7 +72,7 @@ async function runJobs(jobs: readonly Job[], run: TestRun): Promise<readonly Tes
   return tallies;
 }
 
-/** Runs a job; words after the command name narrow it down as vitest does. */
+/** Runs a job. Additional command-line arguments filter the tests, as they do in vitest. */
 async function runJob({ project, shard }: Job, run: TestRun): Promise<TestTally> {
   const startedAtMs = performance.now();
   const name = shard === undefined ? project : `${project} ${shard}`;
@@ -95,7 +98,7 @@ async function runJob({ project, shard }: Job, run: TestRun): Promise<TestTally>
       ...run.filters,
     ],
   };
-  if (!run.isAlone) console.log(`${name}: started; its output follows at its end`);
+  if (!run.isAlone) console.log(`${name}: started; its output is printed when it finishes`);
   const code = await runStep(step, run.isAlone ? "live" : "atEnd");
   const tally = await readTally(name, report, code);
   const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(0);
@@ -108,7 +111,7 @@ interface TestRun {
   /** Where reports are written. */
   readonly folder: string;
   readonly filters: readonly string[];
-  /** Nothing runs beside it: it may show its output as it comes. */
+  /** Whether this is the only job, in which case its output is printed immediately. */
   readonly isAlone: boolean;
 }
 
@@ -141,7 +144,7 @@ async function main(): Promise<number> {
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
-  // Said again at the end: of a long output people and CI keep the last lines.
+  // Repeat the failures at the end, because people and CI systems keep only the last lines of a long output.
   for (const failure of total.failures) console.log(failure);
   console.log(describeTally(total));
   return total.failed === 0 && total.passed > 0 ? 0 : 1;

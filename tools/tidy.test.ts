@@ -6,30 +6,30 @@ const root = path.resolve(import.meta.dirname, "..");
 const messages = (file: string, text: string): readonly string[] =>
   checkSource(file, text).map((finding) => finding.message);
 
-describe("tidy: each rule bites", () => {
-  it("refuses clocks, chance and timers behind which no port stands", () => {
+describe("tidy: each rule reports its violations", () => {
+  it("refuses clocks, randomness and timers that bypass the ports", () => {
     expect(messages("packages/master/src/application/a.ts", "const a = Date.now();")).toEqual([
       "read time through the Clock port",
     ]);
     expect(messages("packages/master/src/application/a.ts", "const a = Math.random();")).toEqual([
-      "draw from the Random port",
+      "get random numbers from the Random port",
     ]);
     expect(messages("packages/client/src/a.ts", "setTimeout(run, 5);")).toEqual(["use the Timers port"]);
     expect(messages("packages/runtime/src/node/a.ts", "setTimeout(run, 5);")).toEqual([]);
     expect(messages("packages/client/src/a.ts", "AbortSignal.any([a, b]);")).toEqual([
-      "use linkAbort: Node never forgets a signal of any",
+      "use linkAbort instead, because Node leaks the signals of AbortSignal.any",
     ]);
   });
-  it("refuses addresses that hold only where the Drive has a host for itself", () => {
+  it("refuses URLs that break when Holdfast is served under a path prefix", () => {
     expect(messages("packages/web/src/features/a.ts", "fetch(`/api/v1/files`);")[0]).toContain("use gatewayUrl");
     expect(messages("packages/web/src/features/a.ts", "fetch(gatewayUrl(`api/v1/files`));")).toEqual([]);
   });
-  it("refuses what browsers have only over HTTPS", () => {
+  it("refuses browser features that are only available over HTTPS", () => {
     const text = "const id = crypto.randomUUID();";
     expect(messages("packages/web/src/features/a.ts", text)[0]).toContain("only over HTTPS");
     expect(messages("packages/web/src/lib/a.ts", text)).toEqual([]);
   });
-  it("refuses assertions that look at a page once", () => {
+  it("refuses assertions that check a page only once", () => {
     const file = "tests/e2e/a.browser.test.ts";
     expect(messages(file, 'expect(await page.getByRole("row").count()).toBe(2);')[0]).toContain(
       "use await expect.poll",
@@ -60,33 +60,33 @@ describe("tidy: each rule bites", () => {
     expect(messages(file, "} catch {\n  return [];\n}")[0]).toContain("which one is expected");
     expect(messages(file, "} catch {\n  // The text is not a certificate.\n  return false;\n}")).toEqual([]);
   });
-  it("refuses waiting in a decision", () => {
-    expect(messages("packages/master/src/domain/a.ts", "await x;")).toEqual(["decisions are synchronous"]);
+  it("refuses asynchronous code in decision logic", () => {
+    expect(messages("packages/master/src/domain/a.ts", "await x;")).toEqual(["decision logic must be synchronous"]);
     expect(messages("packages/master/src/observed/liveness/plan.ts", "async () => 1;")).toEqual([
-      "decisions are synchronous",
+      "decision logic must be synchronous",
     ]);
   });
-  it("refuses arrows that are not in the table", () => {
+  it("refuses imports between packages that the import rules do not allow", () => {
     expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/master";')[0]).toContain(
       "gateway may not import master",
     );
     expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/client";')).toEqual([]);
   });
-  it("refuses imports that run up inside a package", () => {
+  it("refuses imports from a higher layer of a package", () => {
     const imports = (file: string, target: string): readonly string[] =>
       messages(`packages/master/src/${file}`, `import type { A } from "${target}";`);
     expect(imports("observed/a.ts", "../services/fleet/b.ts")).toEqual([
       "observed may not import services, which is above it (layers in tools/import-rules.ts)",
     ]);
     expect(imports("controllers/repair/a.ts", "../../server.ts")[0]).toContain("controllers may not import .,");
-    expect(imports("controllers/a.ts", "../new/b.ts")[0]).toContain("new has no place in the layers of master");
+    expect(imports("controllers/a.ts", "../new/b.ts")[0]).toContain("new is missing from the layers of master");
     expect(imports("services/fleet/a.ts", "../../observed/b.ts")).toEqual([]);
     expect(imports("services/fleet/a.ts", "../command-service.ts")).toEqual([]);
     expect(imports("server.ts", "./services/a.ts")).toEqual([]);
     expect(imports("domain/files/zip/a.ts", "../../accounts/users/b.ts")[0]).toContain("files may not import accounts");
     expect(imports("domain/kernel/a.ts", "../features.ts")[0]).toContain("kernel may not import .,");
   });
-  it("refuses imports that run up or would close a circle in domain/files", () => {
+  it("refuses imports from a higher layer, and circular imports, in domain/files", () => {
     const imports = (folder: string, target: string): readonly string[] =>
       messages(`packages/master/src/domain/files/${folder}/a.ts`, `import type { A } from "../${target}/b.ts";`);
     expect(imports("changes", "tree")).toEqual([]);
@@ -94,9 +94,9 @@ describe("tidy: each rule bites", () => {
     expect(imports("changes", "entries")[0]).toContain("changes may not import entries");
     expect(imports("s3", "uploads")).toEqual([]);
     expect(imports("uploads", "s3")[0]).toContain("uploads may not import s3");
-    expect(imports("undo", "tree")[0]).toContain("undo has no place in the layers of master/domain/files");
+    expect(imports("undo", "tree")[0]).toContain("undo is missing from the layers of master/domain/files");
   });
-  it("refuses imports that run up or would close a circle in the gateway", () => {
+  it("refuses imports from a higher layer, and circular imports, in the gateway", () => {
     const imports = (file: string, target: string): readonly string[] =>
       messages(`packages/gateway/src/${file}`, `import type { A } from "${target}";`);
     expect(imports("webdav/a.ts", "../gateway.ts")).toEqual([]);
@@ -123,15 +123,15 @@ describe("tidy: each rule bites", () => {
     expect(check("0001-a.md", "Status: withdrawn.")[0]).toContain("list it as withdrawn");
     expect(check("0002-b.md", "Status: accepted.")[0]).toContain("list it as accepted");
   });
-  it("refuses links and paths that lead nowhere", () => {
+  it("refuses broken links and paths", () => {
     expect(
       checkDocument(root, "README.md", "[a](docs/none.md) `packages/none/a.ts`").map((finding) => finding.message),
-    ).toEqual(["the link to docs/none.md leads nowhere", "there is no packages/none/a.ts"]);
+    ).toEqual(["the link to docs/none.md is broken", "there is no packages/none/a.ts"]);
   });
 });
 
 describe("tidy: the project", () => {
-  it("keeps every rule", () => {
+  it("follows every rule", () => {
     const found = checkProject(root).map((finding) => `${finding.file}:${finding.line} ${finding.message}`);
     expect(found).toEqual([]);
   });

@@ -2,20 +2,20 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { arrows, layers } from "./import-rules.ts";
 
-/** A broken rule: where, and what to do instead. */
+/** A violation of a rule, with its location and how to fix it. */
 export interface Finding {
   readonly file: string;
   readonly line: number;
   readonly message: string;
 }
 
-/** Folders in which decisions live: no time, no chance, no waiting. */
+/** Returns whether a file contains pure decision logic, which must not use time, randomness or asynchronous code. */
 const isPure = (file: string): boolean =>
   /^packages\/[^/]+\/src\/(.*\/)?(core|domain)\//.test(file) ||
   /\/(plan|policy)\.ts$/.test(file) ||
   file.startsWith("packages/base/");
 
-/** Places that may touch the machine; everything else goes through ports. */
+/** Returns whether a file may use the operating system directly. All other code goes through ports. */
 const mayTouchMachine = (file: string): boolean =>
   /^(tools|tests|bench)\//.test(file) ||
   /\/src\/(testing|sim)\//.test(file) ||
@@ -42,27 +42,27 @@ const needsPorts = (file: string): boolean => !mayTouchMachine(file) && !isTest(
 
 const bannedTexts: readonly BannedText[] = [
   { pattern: /\bDate\.now\(|\bnew Date\(\)/, message: "read time through the Clock port", appliesTo: needsPorts },
-  { pattern: /\bMath\.random\(/, message: "draw from the Random port", appliesTo: needsPorts },
+  { pattern: /\bMath\.random\(/, message: "get random numbers from the Random port", appliesTo: needsPorts },
   { pattern: /\b(setTimeout|setInterval|setImmediate)\(/, message: "use the Timers port", appliesTo: needsPorts },
   { pattern: /\bAbortSignal\.timeout\(/, message: "use the Timers port and an AbortController", appliesTo: needsPorts },
   {
     pattern: /\bAbortSignal\.any\(/,
-    message: "use linkAbort: Node never forgets a signal of any",
+    message: "use linkAbort instead, because Node leaks the signals of AbortSignal.any",
     appliesTo: needsPorts,
   },
   {
     pattern: /\bprocess\.env\b/,
-    message: "settings come from the config table, parsed once in main.ts",
+    message: "add the setting to the config table, which main.ts parses once",
     appliesTo: needsPorts,
   },
   {
     pattern: /from "node:(fs|net|http|https|http2|os|dgram|child_process|worker_threads|timers)/,
-    message: "I/O lives behind ports",
+    message: "use a port for I/O",
     appliesTo: needsPorts,
   },
   {
     pattern: /\b(async|await)\b/,
-    message: "decisions are synchronous",
+    message: "decision logic must be synchronous",
     appliesTo: (file) => isPure(file) && !isTest(file) && !/base\/src\/(async-queue|index)\.ts$/.test(file),
   },
   {
@@ -83,17 +83,25 @@ const bannedTexts: readonly BannedText[] = [
     appliesTo: (file) => !isTool(file),
     isForComments: true,
   },
-  { pattern: /\b(it|test|describe)\.(only|todo)\(/, message: "no test is left out", appliesTo: isTest },
+  {
+    pattern: /\b(it|test|describe)\.(only|todo)\(/,
+    message: "remove .only or .todo, so that every test runs",
+    appliesTo: isTest,
+  },
   {
     pattern:
       /\bexpect\(\[?await .*\.(count|is(Visible|Hidden|Enabled|Disabled|Checked)|getAttribute|inputValue|innerText|textContent|all\w+|title|evaluate\w*)\(/,
-    message: "this looks at the page once; use await expect.poll(() => ...), which looks until it is so",
+    message: "this checks the page only once; use await expect.poll(() => ...), which retries",
     appliesTo: (file) => file.endsWith(".browser.test.ts"),
   },
-  { pattern: /@ts-(ignore|nocheck)/, message: "mend the type", appliesTo: (file) => !isTool(file) },
+  {
+    pattern: /@ts-(ignore|nocheck)/,
+    message: "fix the type error instead of suppressing it",
+    appliesTo: (file) => !isTool(file),
+  },
   {
     pattern: /catch\s*(\([^)]*\))?\s*\{\s*\}/,
-    message: "an error is handled, or the reason why not is written down",
+    message: "handle the error, or explain in a comment why it can be ignored",
     appliesTo: (file) => !isTool(file),
   },
   {
@@ -103,24 +111,24 @@ const bannedTexts: readonly BannedText[] = [
   },
   {
     pattern: /\.\.\/shared\//,
-    message: "the project stands without ../shared",
+    message: "do not refer to ../shared, which is not part of the repository",
     appliesTo: (file) => !isTool(file) && !file.startsWith("packages/raft/src/testing/"),
   },
   {
     pattern: /["'`]\/(api|holdfast\.)/,
-    message: "the Drive may lie under a path: use gatewayUrl of lib/base-path.ts",
+    message: "Holdfast may be served under a path prefix, so use gatewayUrl from lib/base-path.ts",
     appliesTo: (file) => file.startsWith("packages/web/src/") && !isTest(file),
   },
   {
     pattern: /\b(crypto\.(randomUUID|subtle)|navigator\.(clipboard|locks|serviceWorker|storage)|show\w+Picker)\b/,
-    message: "browsers have this only over HTTPS and on localhost: wrap it in lib/, with another way for plain HTTP",
+    message: "browsers provide this only over HTTPS and on localhost; wrap it in lib/ with a fallback for plain HTTP",
     appliesTo: (file) => /^packages\/web\/src\/(?!lib\/)/.test(file) && !isTest(file),
   },
 ];
 
 const bannedNames = /(^|[-/])(utils?|helpers?|common|misc|manager)(\.|\/|-)/;
 const fileLinesMax = 400;
-/** Files over the limit, with their number; entries may only shrink or go. */
+/** The files that may exceed the line limit, with their lengths. Entries may only be reduced or removed. */
 const longFiles: Readonly<Record<string, number>> = {};
 
 /** Every file of the project that the rules look at, relative to `root`. */
@@ -175,10 +183,10 @@ function checkArrow(file: string, line: string): string | undefined {
   const to = /from "@holdfast\/([^/"]+)/.exec(line)?.[1];
   if (from === undefined || to === undefined || from === to || isTest(file)) return undefined;
   if (arrows[from]?.includes(to) === true) return undefined;
-  return `${from} may not import ${to}; they meet in proto/ (arrows in tools/import-rules.ts)`;
+  return `${from} may not import ${to}; communicate through proto/ instead (see arrows in tools/import-rules.ts)`;
 }
 
-/** An import between folders of one package that does not go down. */
+/** Reports an import between the folders of a package that does not point to a lower layer. */
 function checkLayer(file: string, line: string): string | undefined {
   const [, packageName = "", inside = ""] = /^packages\/([^/]+)\/src\/(.+)$/.exec(file) ?? [];
   const target = /\b(?:from |import[ (])"(\.[^"]+)"/.exec(line)?.[1];
@@ -193,7 +201,7 @@ function checkLayerIn(place: string, fromPath: readonly string[], toPath: readon
   if (!order.includes(".") && (from === "." || to === ".")) return undefined;
   if (from === to) return checkLayerIn(`${place}/${from}`, fromPath.slice(1), toPath.slice(1));
   const unknown = [from, to].find((folder) => !order.includes(folder));
-  if (unknown !== undefined) return `${unknown} has no place in the layers of ${place} (tools/import-rules.ts)`;
+  if (unknown !== undefined) return `${unknown} is missing from the layers of ${place} (tools/import-rules.ts)`;
   if (order.indexOf(to) < order.indexOf(from)) return undefined;
   return `${from} may not import ${to}, which is above it (layers in tools/import-rules.ts)`;
 }
@@ -203,7 +211,10 @@ function layerOf([first = ".", ...rest]: readonly string[], order: readonly stri
   return rest.length > 0 || order.includes(first) ? first : ".";
 }
 
-/** Exported functions, classes and constants say what they do. Types may: a name and its fields often say all. */
+/**
+ * Reports exported functions, classes and constants without a docstring. Types need none, as their fields often
+ * suffice.
+ */
 function checkDocstrings(file: string, lines: readonly string[]): readonly Finding[] {
   if (!file.startsWith("packages/") || isTest(file) || file.startsWith("packages/web/") || file.endsWith("index.ts"))
     return [];
@@ -220,7 +231,9 @@ function checkDocstrings(file: string, lines: readonly string[]): readonly Findi
   return findings;
 }
 
-/** A `catch` block that does not look at its error either throws another one, or says which error it expects. */
+/**
+ * Reports `catch` blocks that ignore their error without throwing another or naming the expected error in a comment.
+ */
 function checkCatchBlocks(file: string, lines: readonly string[]): readonly Finding[] {
   if (!isProduct(file)) return [];
   const message = "check which error this catches, or say in a comment which one is expected";
@@ -231,13 +244,13 @@ function checkCatchBlocks(file: string, lines: readonly string[]): readonly Find
   );
 }
 
-/** Links and paths in a document that lead nowhere. */
+/** Reports broken links and paths in a document. */
 export function checkDocument(root: string, file: string, text: string): readonly Finding[] {
   const findings: Finding[] = [];
   text.split("\n").forEach((line, index) => {
     for (const [, target = ""] of line.matchAll(/\]\((?!https?:|#|mailto:)([^)\s#]+)(?:#[^)]*)?\)/g)) {
       if (!existsSync(path.resolve(root, path.dirname(file), target)))
-        findings.push({ file, line: index + 1, message: `the link to ${target} leads nowhere` });
+        findings.push({ file, line: index + 1, message: `the link to ${target} is broken` });
     }
     for (const [, target = ""] of line.matchAll(/`((?:packages|tests|tools|docs|bench|proto|compose)\/[\w./-]+)`/g)) {
       if (!existsSync(path.join(root, target)))
@@ -259,7 +272,7 @@ export function checkDecisionRecord(file: string, text: string, index: string): 
   return [{ file, line: 1, message: `list it as ${status} in ${recordsFolder}/README.md` }];
 }
 
-/** Packages that do not say what they are. */
+/** Reports packages that are not described, or that are missing from the import rules. */
 export function checkPackages(root: string): readonly Finding[] {
   const findings: Finding[] = [];
   for (const name of readdirSync(path.join(root, "packages"))) {
@@ -274,7 +287,7 @@ export function checkPackages(root: string): readonly Finding[] {
   return findings;
 }
 
-/** Everything, over the whole project. */
+/** Runs all checks on the whole project. */
 export function checkProject(root: string): readonly Finding[] {
   const findings: Finding[] = [...checkPackages(root)];
   const indexFile = `${recordsFolder}/README.md`;

@@ -121,13 +121,13 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Whole-system figures, each on a cluster of its own. Without a name all but "noisy-neighbour", "scale", "s3", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
-Benches: ${Object.keys(benches).join(", ")}
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "s3", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
+Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH, --minio PATH
                       the programs of SeaweedFS and MinIO, for "versus" (MinIO then needs curl) and "s3"
   --workloads REGEX   only these rows of "versus" or "s3", such as "16 KiB down|lookups|at rest"
-  --runs N            "versus" and "s3" give the medians of so many runs, each with new stores (1)
+  --runs N            "versus" and "s3" report the median of N runs, each with new stores (1)
   --processes         "versus", "s3" and "noisy-neighbour" start Holdfast with a process for each role
   --hosts             "versus" starts Holdfast on hosts in network namespaces, with the gateway away from masters and replicas; needs root
   --chart FILE        "versus" writes its comparison with the peers as an SVG
@@ -146,13 +146,13 @@ Benches: ${Object.keys(benches).join(", ")}
   --synced N          files of "second-sync" (100000), which needs nextcloudcmd
   --tree N            files of the tree of "real-input" (10000)
   --no-large          "real-input" without its large files
-  --advertise-host A  everything inside by mutual TLS, as for nodes on other machines (an address of this machine)
+  --advertise-host A  uses mutual TLS inside the cluster, as between machines; A is an address of this machine
   --photos N          photos of "thumbnails" (1000; 5 GB), which needs vipsthumbnail (libvips-tools)
   --nodes N, --chunks N, --chunks-per-file N, --seconds N, --only A,B, --folder PATH, --profiles PATH
-                      what "scale" simulates (1000, 10000000, 4), for how long a state (20), which states,
-                      where its filled cluster is kept, where CPU profiles go`;
+                      the cluster size for "scale" (1000, 10000000, 4), the duration of each phase (20), the phases to run,
+                      the folder that keeps the filled cluster, and the folder for CPU profiles`;
 
-/** Refuses a mistyped size, which would otherwise be measured as something else. */
+/** Parses a number, and throws if it is invalid, so that a typing mistake cannot change the measurement. */
 function numberOf(text: string, flag: string): number {
   const number = Number(text);
   if (Number.isFinite(number) && number > 0) return number;
@@ -174,7 +174,7 @@ function attackOf(word: string): AttackName {
 }
 
 function refuse(problem: string): never {
-  console.error(`${problem}. "npm run bench -- --help" tells the options.`);
+  console.error(`${problem}. Run "npm run bench -- --help" to see the options.`);
   process.exit(2);
 }
 

@@ -2,13 +2,13 @@ import { readdirSync, readFileSync } from "node:fs";
 
 /** Resident memory of several processes, in MiB. */
 export interface Memory {
-  /** What each has for itself, and once each file that any of them has mapped, such as their program. */
+  /** The private memory of every process, plus each mapped file (such as the executable) counted once. */
   readonly mebibytes: number;
   /** The sum of what `ps` shows, which counts a program once for each process that runs it. */
   readonly rssMebibytes: number;
 }
 
-/** The parent of every process at the last look. Reading all of them each time would take many milliseconds. */
+/** The parent of every process, cached because reading all processes each time would take many milliseconds. */
 let parentPids = new Map<number, number>();
 
 /** These processes and all their descendants. */
@@ -25,13 +25,15 @@ export function cpuMsOf(rootPids: readonly number[]): number {
   return cpuMsOfEach(processTree(rootPids));
 }
 
-/** The same without the children that still run. */
+/** Returns the processor time like `cpuMsOf`, but excludes children that are still running. */
 export function cpuMsOfEach(pids: readonly number[]): number {
   const ticks = pids.flatMap((pid) => readStat(pid).slice(11, 15));
   return 10 * ticks.reduce((sum, field) => sum + Number(field), 0);
 }
 
-/** Unlike PSS, it does not shrink when an outsider, such as this bench, runs the same program. */
+/**
+ * Returns the memory of a process tree. Unlike PSS, it does not shrink when another process runs the same executable.
+ */
 export function memoryOf(rootPids: readonly number[]): Memory {
   let [ownKibibytes, rssKibibytes] = [0, 0];
   const filesKibibytes = new Map<string, number>();

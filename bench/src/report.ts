@@ -9,7 +9,7 @@ function readTicks(): readonly number[] {
 
 const ticksAtStart = readTicks();
 
-/** How much of the processor time since the start the host of a virtual machine has given to others. */
+/** Describes the steal time: the share of processor time that the hypervisor gave to other virtual machines. */
 export function describeSteal(): string {
   const ticks = readTicks().map((count, kind) => count - (ticksAtStart[kind] ?? 0));
   const share = (ticks.at(-1) ?? 0) / ticks.reduce((sum, count) => sum + count, 0);

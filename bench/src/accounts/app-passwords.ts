@@ -5,7 +5,7 @@ import type { Measurement } from "../measurement.ts";
 const requests = 200_000;
 const programs = 100;
 
-/** How long a gateway takes to say who sends a request, for programs that send their app password with each. */
+/** Measures how long a gateway takes to authenticate a client that sends its app password with every request. */
 export async function measureAppPasswords(): Promise<readonly Measurement[]> {
   const { gateway, scope, settle, signIn } = await startSimulatedGateway();
   const { caller } = await signIn();

@@ -8,7 +8,7 @@ const accountCount = 100;
 const phaseSeconds = 15;
 const roundCount = 3;
 const fileBytes = 32 * 1024 * 1024;
-/** Files under way at the same time. */
+/** The number of concurrent uploads. */
 const clientCount = 4;
 
 /**
@@ -25,7 +25,7 @@ export async function measureSignIns(cluster: LocalCluster): Promise<readonly Me
   const alone: number[] = [];
   const disturbed: number[] = [];
   const durationsMs: number[] = [];
-  // In turns, so that a slower moment of the machine does not fall on one side only.
+  // The two cases alternate, so that a temporary slowdown of the machine affects both.
   for (let round = 0; round < roundCount; round++) {
     alone.push(await megabytesPerSecond(client, bytes, phaseSeconds));
     const stop = new AbortController();
@@ -53,7 +53,7 @@ export async function measureSignIns(cluster: LocalCluster): Promise<readonly Me
   ];
 }
 
-/** Begins 50 sign-ins a second, however long they take. Adds the duration of each that succeeds. */
+/** Starts 50 sign-ins per second, regardless of how long they take, and records the duration of each success. */
 async function keepSigningIn(
   origin: string,
   password: string,

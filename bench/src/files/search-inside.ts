@@ -31,7 +31,9 @@ function newText(): Uint8Array {
   return Buffer.from(words.join(" "));
 }
 
-/** Search inside files: the first indexing of documents that ten people have, what it costs uploads, and then searches. */
+/**
+ * Measures full-text search: the initial indexing of ten users' documents, its effect on uploads, and search latency.
+ */
 export async function measureSearchInside(documentCount: number): Promise<readonly Measurement[]> {
   const first = await startLocalCluster({ flags: withoutIndex });
   const restarted = async <T>(flags: readonly string[], work: (origin: string) => Promise<T>): Promise<T> => {

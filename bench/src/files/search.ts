@@ -19,7 +19,7 @@ function nameOf(position: number): string {
   return `${hex.slice(0, 16)}.json`;
 }
 
-/** Time to the first page of results at the gateway, for every key of names that are typed. */
+/** Measures the time to the first page of results at the gateway, for each keystroke of a typed name. */
 export async function measureSearch(empty: LocalCluster, entryCount: number): Promise<readonly Measurement[]> {
   await stopAndFill(empty, entryCount);
   const startedAtMs = performance.now();

@@ -6,7 +6,7 @@ import { concurrently } from "./small-files.ts";
 
 const filesPerFolder = 500;
 
-/** nextcloudcmd downloads so many small files, and runs again: with no change, and after one file has changed. */
+/** Downloads small files with nextcloudcmd, and then times a sync without changes and a sync with one changed file. */
 export async function measureSecondSync(cluster: LocalCluster, fileCount: number): Promise<readonly Measurement[]> {
   if (!existsSync("/usr/bin/nextcloudcmd")) {
     console.log("skipped: second-sync needs nextcloudcmd");

@@ -10,12 +10,12 @@ const granteesPerRequest = 100;
 /** Requests in flight while the cluster is filled. */
 const fillerCount = 8;
 
-/** Does something once. Only what it passes to `timed` counts. */
+/** Runs one trial. Only the request that it passes to `timed` is measured. */
 type Trial = (timed: (request: () => Promise<unknown>) => Promise<void>, round: number) => Promise<void>;
 
 /**
- * What sharing costs at the gateway: a person with `shareCount` shares, a share with as many people, and a shared folder
- * with a hundred times as many entries. Each figure is measured by turns with the one that it is compared to.
+ * Measures the cost of sharing at the gateway: a user with `shareCount` shares, a share with that many users, and a
+ * shared folder with a hundred times as many items. Each measurement alternates with its baseline.
  */
 export async function measureSharing(cluster: LocalCluster, shareCount: number): Promise<readonly Measurement[]> {
   const entryCount = shareCount * entriesPerShare;
@@ -86,7 +86,7 @@ export async function measureSharing(cluster: LocalCluster, shareCount: number):
   return measurements;
 }
 
-/** They begin with the same word, as the names of one person's folders often do. */
+/** All names start with the same word, as the names of one user's folders often do. */
 function projectName(number: number): string {
   return `Project ${number}`;
 }
@@ -108,7 +108,7 @@ async function fill({ drive, admin, share }: EdgeClient, shareCount: number) {
   await addFiles(crowded, 200);
   const projects = await inParallel(numbers(shareCount), (number) => folder(projectName(number)));
   console.log(`sharing: inviting ${shareCount} people ...`);
-  // Invited people need no password, whose hash would take longer than all the rest.
+  // Invited users need no password. Hashing passwords would take longer than the rest of the setup.
   const userIds = await inParallel(numbers(shareCount), async (number) => {
     const invitation = { email: `person-${number}@example.org`, pageUrl: "http://127.0.0.1/" };
     return (await admin.inviteUser(invitation)).userId;

@@ -47,7 +47,7 @@ async function putOne(
   if (!response.ok) throw new Error(`HTTP ${response.status}: ${body}`);
 }
 
-/** Does `work` so many times, with several clients. */
+/** Runs `work` a given number of times, spread over several concurrent clients. */
 export async function concurrently(
   count: number,
   work: (number: number) => Promise<void>,

@@ -1,5 +1,5 @@
 /**
- * What hostile clients do. They use raw sockets and wait most of the time, because they share the cores with the cluster.
+ * The attacks of hostile clients. They use raw sockets and mostly wait, because they share the cores with the cluster.
  * Every attack has a fixed number of connections, and ends with its process (`attacker.ts`).
  */
 import { randomBytes, randomUUID } from "node:crypto";
@@ -10,7 +10,9 @@ import { SigningClient } from "../s3/signing-client.ts";
 import { Connection } from "../versus/connection.ts";
 import { DriveRequests } from "./drive-requests.ts";
 
-/** In the order in which they start. Those with few connections come first, so that the others do not crowd them out. */
+/**
+ * The attacks in starting order. Attacks with few connections start first, so that the others do not crowd them out.
+ */
 export const attackNames = [
   "deep-trees",
   "heavy-documents",
@@ -28,7 +30,7 @@ export const defaultAttacks = attackNames.filter((name) => name !== "request-flo
 export const attackerNames = ["account", "visitor", "stranger"] as const;
 export type AttackerName = (typeof attackerNames)[number];
 
-/** What an attacker's process is told. */
+/** The instructions for an attacker's process. */
 export interface AttackPlan {
   readonly attacker: AttackerName;
   readonly attacks: readonly AttackName[];

@@ -24,7 +24,7 @@ export interface NoisyNeighbourOptions {
   readonly hasProcesses: boolean;
 }
 
-/** What the attackers have before their first phase. */
+/** The targets and credentials that the attackers receive before their first phase. */
 type Targets = Omit<AttackPlan, "attacker" | "attacks" | "durationMs" | "downloadCount" | "folderId">;
 
 interface Scene {

@@ -1,4 +1,4 @@
-// Kills the leader of three real Raft members again and again: time from the kill to the next applied proposal.
+// Repeatedly kills the leader of three real Raft members, and measures the time until the next proposal is applied.
 // node bench/src/raft/failover.ts [--kills 50]
 import { parseArgs } from "node:util";
 import { ProcessCluster } from "../../../packages/raft/test/process-cluster.ts";

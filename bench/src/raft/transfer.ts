@@ -1,5 +1,5 @@
-// Planned hand-overs of three real Raft members under load: whether a proposal that was taken ever fails, and how long the
-// longest pause is. A proposal that a member refuses because it does not lead (any more) goes to the next one.
+// Transfers leadership between three real Raft members under load. Measures whether an accepted proposal ever fails,
+// and the longest pause. If a member refuses a proposal because it is not the leader, the next member is tried.
 // node bench/src/raft/transfer.ts [--transfers 50] [--callers 64]
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";

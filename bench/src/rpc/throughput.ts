@@ -1,5 +1,5 @@
 /**
- * What the network costs alone, with mutual TLS: no disk, no hashes. Every node is a process of its own on loopback.
+ * Measures only the network, with mutual TLS but without disks or hashing. Each node is a process on loopback.
  *
  *   node bench/src/rpc/throughput.ts [--mib 256] [--calls 3000] [--rounds 3] [--rows PATTERN]
  *
@@ -165,7 +165,7 @@ interface Row {
   readonly name: string;
   readonly count: number;
   readonly width: number;
-  /** How many of the row's units one call is. */
+  /** The number of the row's units in one call. */
   readonly units?: number;
   readonly work: (chain: Chain) => Promise<unknown>;
 }
@@ -200,7 +200,7 @@ async function runClient(rows: readonly Row[], rounds: number): Promise<void> {
   );
   for (const row of rows) {
     const results = chains.map((): number[] => []);
-    // The first round is for the compiler.
+    // The first round warms up the JIT compiler.
     for (let round = 0; round <= rounds; round++)
       for (const [index, chain] of chains.entries()) results[index]?.push(await measure(row, chain));
     const medians = results.map((all) => all.slice(1).sort((left, right) => left - right)[Math.floor(rounds / 2)] ?? 0);
@@ -212,7 +212,7 @@ async function runClient(rows: readonly Row[], rounds: number): Promise<void> {
   process.exit(0);
 }
 
-/** The first message is the authority; the others ask for the processor time. */
+/** Runs a node. The first message contains the certificate authority, and later messages request the processor time. */
 function runNode(way: string): void {
   process.on("disconnect", () => process.exit(0));
   process.on("message", async (authority: string) =>

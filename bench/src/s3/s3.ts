@@ -1,4 +1,4 @@
-/** Holdfast's S3 by turns with that of SeaweedFS and MinIO, and with its own HTTP route. */
+/** Compares Holdfast's S3 API with SeaweedFS, MinIO and Holdfast's own HTTP API, in alternating turns. */
 import path from "node:path";
 import { Connection } from "../versus/connection.ts";
 import { startHoldfastS3 } from "../versus/holdfast.ts";
@@ -11,7 +11,7 @@ import { captionOf, type VersusOptions } from "../versus/versus.ts";
 import { expectSame, newContent, newName, type Workload } from "../versus/workloads.ts";
 import { createBucket, inParts, type LargeUploader, largeWorkload, smallWorkloads } from "./workloads.ts";
 
-/** What all stores have written at the end of a run, with a margin. */
+/** The total number of bytes that all stores write during a run, plus a margin. */
 const writtenBytesMax = 17e9;
 
 /** Prints the results as Markdown. Each run has new stores. */

@@ -3,16 +3,16 @@ import type { Connection, Request, Response } from "../versus/connection.ts";
 import type { S3Service } from "../versus/store.ts";
 
 export interface S3Call extends Omit<Request, "target"> {
-  /** Of characters that need no encoding. Empty = the bucket. */
+  /** The object key, which must not need URL encoding. An empty key addresses the bucket. */
   readonly key: string;
-  /** In the order of the names. */
+  /** The query parameters, which must be sorted by name. */
   readonly query?: Readonly<Record<string, string>>;
 }
 
 type Credentials = Pick<S3Service, "origin" | "accessKeyId" | "secretAccessKey">;
 
 const signedHeaders = "host;x-amz-content-sha256;x-amz-date";
-/** Holdfast takes the SHA-256 of every body anyway. A signed body would give that work to the peers too. */
+/** Holdfast hashes every body anyway. Signing the body would force the other stores to do so too. */
 const payload = "UNSIGNED-PAYLOAD";
 
 /** Sends requests to one bucket, each with a Signature V4 of its own. It costs one hash and one HMAC a request. */

@@ -1,4 +1,4 @@
-/** What the bench asks of S3. Every answer is checked: bytes, sizes, ETags, and the keys of a listing with their order. */
+/** The S3 workloads. Every response is checked: bytes, sizes, ETags, and the keys of a listing and their order. */
 import { createHash, hash } from "node:crypto";
 import { waitFor } from "@holdfast/tests-conformance";
 import { Connection } from "../versus/connection.ts";
@@ -23,7 +23,7 @@ export interface LargeUploader extends Running {
 
 const smallBytes = 16_384;
 const partBytes = 16 * 2 ** 20;
-/** As rclone and mc do. */
+/** The number of parts that are uploaded concurrently, as in rclone and mc. */
 const partsAtOnce = 4;
 const listedPrefix = "photos/2026/summer/";
 
@@ -73,7 +73,7 @@ export function smallWorkloads(scale: number): readonly Workload<S3Service>[] {
   ];
 }
 
-/** The row that is compared with the own HTTP route. Its goal is for the first uploader. */
+/** Returns the workload that is compared with Holdfast's own HTTP API. Its goal applies to the first uploader. */
 export function largeWorkload(sizeBytes: number): Workload<LargeUploader> {
   const once = { clientCount: 1, roundMs: 0, roundCount: 2, warmUpCount: 0 };
   return {
@@ -179,7 +179,7 @@ async function listAll(client: SigningClient, connection: Connection, keys: read
   expectSame(count, keys.length);
 }
 
-/** Shares the items among so many connections. */
+/** Distributes the items over several connections. */
 async function forEach<Item>(
   { origin }: Running,
   items: readonly Item[],

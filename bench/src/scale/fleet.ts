@@ -38,7 +38,7 @@ export class ScaleFleet {
   }
 }
 
-/** first, first + 1, ... last. */
+/** Returns the ids from `first` to `last`, inclusive. */
 export function idsBetween(first: number, last: number): readonly number[] {
   return Array.from({ length: last - first + 1 }, (_, index) => first + index);
 }

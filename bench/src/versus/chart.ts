@@ -7,7 +7,7 @@ const barWidthMax = 400;
 const barHeight = 14;
 const groupGap = 14;
 
-/** It has its own ground, because the page around it may be dark while the browser prefers light, or the other way round. */
+/** The chart has its own background, because the surrounding page's theme may differ from the browser's preference. */
 const style = `
 svg { font: 13px system-ui, sans-serif; fill: #1c1d1f }
 .ground { fill: #ffffff; stroke: #deded8 } .heading { font-weight: 600 } .value { font-size: 11px }

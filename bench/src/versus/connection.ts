@@ -8,7 +8,7 @@ export interface Request {
   /** Lines that each end with CR LF. */
   readonly headers?: string;
   readonly body?: readonly Uint8Array[];
-  /** Otherwise the body of a successful response is only counted. */
+  /** Keeps the body of a successful response. Otherwise its bytes are only counted. */
   readonly isBodyKept?: boolean;
 }
 
@@ -17,7 +17,7 @@ export interface Response {
   readonly sizeBytes: number;
   /** Empty without `isBodyKept`. */
   readonly body: Buffer;
-  /** With its quotes; empty if there is none. */
+  /** The ETag including its quotes, or an empty string if the response has none. */
   readonly etag: string;
 }
 
@@ -29,18 +29,19 @@ interface Exchange extends PromiseWithResolvers<Response> {
   etag: string;
   /** Undefined = the body is chunked. */
   contentLength: number | undefined;
-  /** Of the body or of its current chunk. */
+  /** The bytes that remain of the body, or of its current chunk. */
   remainingBytes: number;
   sizeBytes: number;
 }
 
-/** All connections read into it; each read is dealt with before the next. */
+/** All connections share this read buffer. Each read is processed before the next one starts. */
 const readBuffer = Buffer.allocUnsafeSlow(1 << 20);
 const silenceMsMax = 120_000;
 
 /**
- * A kept HTTP/1.1 connection for one request at a time: the one client of all stores. It shares the cores with them,
- * and `node:http` would be the limit, because it allocates a buffer for every read and streams for every request.
+ * A keep-alive HTTP/1.1 connection that sends one request at a time. It is the client for all stores, and shares the
+ * cores with them. `node:http` would be the bottleneck, because it allocates a buffer for every read and streams for
+ * every request.
  */
 export class Connection {
   readonly #socket: Socket;

@@ -22,7 +22,7 @@ export interface Build {
 }
 
 export interface Layout {
-  /** With `--processes`. Builds that don't know it have no other way to run. */
+  /** Starts Holdfast with `--processes`. Builds without that flag always use separate processes. */
   readonly hasProcesses: boolean;
   /** On hosts in network namespaces instead of on one machine. */
   readonly hasHosts: boolean;
@@ -47,7 +47,7 @@ export async function startHoldfast(build: Build, layout: Layout, place: Place):
   return storeOf(build, await (layout.hasHosts ? startHosts : startMachine)(build, layout, place), place);
 }
 
-/** Starts this build on one machine, and gives its S3 and its own HTTP route. */
+/** Starts this build on one machine, and returns clients for its S3 API and its own HTTP API. */
 export async function startHoldfastS3(layout: Layout, place: Place): Promise<{ s3: S3Service; own: Store }> {
   const s3Port = await freePort();
   const cluster = await startMachine(thisBuild, layout, place, { HOLDFAST_S3_PORT: String(s3Port) });

@@ -43,8 +43,8 @@ export async function startSeaweed(program: string, place: Place): Promise<Store
 }
 
 /**
- * Starts SeaweedFS with its S3 server, and a storage rule that asks for `fsync`. The S3 of 4.18 does not obey
- * that rule (its pull request 10906 of August 2026 mends that), so its uploads end in the page cache.
+ * Starts SeaweedFS with its S3 server, and a storage rule that requests `fsync`. The S3 server of 4.18 ignores that
+ * rule (fixed by its pull request 10906 in August 2026), so its uploads only reach the page cache.
  */
 export async function startSeaweedS3(program: string, place: Place): Promise<S3Service> {
   const [port, grpcPort] = await freePorts(2);
@@ -132,7 +132,7 @@ export async function startMinio(program: string, place: Place): Promise<Store> 
   return store;
 }
 
-/** Both peers take PUT, GET and HEAD at a file's path. */
+/** Both SeaweedFS and MinIO accept PUT, GET and HEAD at a file's path. */
 function byPath(
   origin: string,
   prefix: string,
@@ -150,7 +150,7 @@ function byPath(
   };
 }
 
-/** A filer that has just started was seen to take one upload and then fail several at once. */
+/** A newly started SeaweedFS filer can accept one upload and then fail several concurrent uploads. */
 async function takesUploads(store: Store): Promise<boolean> {
   const upload = async (name: string): Promise<void> => {
     using connection = await Connection.open(store.origin);

@@ -4,10 +4,10 @@ import type { Workload } from "./workloads.ts";
 /** Runs of the same stores, each in the same order: this build first. */
 export type Runs = readonly (readonly StoreRun[])[];
 
-/** What is compared, and how. */
+/** Describes a measure and how to compare it between stores. */
 export interface Measure extends Pick<Workload, "what" | "goal" | "peer"> {
   readonly unit: string;
-  /** Less is better, and `goal` is the most that this build may take instead of a ratio. */
+  /** Lower values are better, and `goal` is an upper limit for this build instead of a ratio. */
   readonly isCost?: boolean;
   /** Undefined if it was not measured. */
   readonly read: (run: StoreRun) => number | undefined;
@@ -17,11 +17,13 @@ export interface Measure extends Pick<Workload, "what" | "goal" | "peer"> {
 export interface Row extends Omit<Measure, "read"> {
   /** The medians of the runs, in the order of the stores. */
   readonly values: readonly number[];
-  /** This build's value to that of the best other store, or of `peer`. Undefined if there is no such store. */
+  /**
+   * The ratio of this build's value to that of the best other store, or of `peer`. Undefined if there is no such store.
+   */
   readonly ratio: number | undefined;
-  /** The same for each run alone. */
+  /** The ratio for each individual run. */
   readonly runRatios: readonly number[];
-  /** Undefined without a goal, or without the store that it is about. */
+  /** Undefined if there is no goal, or if the store that the goal refers to was not measured. */
   readonly isGoalMet: boolean | undefined;
 }
 
@@ -43,7 +45,7 @@ export const costs: readonly Measure[] = [
   { what: "processor at rest", unit: "% of a core", goal: 2, isCost: true, read: ({ rest }) => rest?.cpuPercent },
 ];
 
-/** One row for each of these that was measured. */
+/** Returns a row for each measure that has results. */
 export function rowsOf(runs: Runs, measures: readonly Measure[]): readonly Row[] {
   const names = namesOf(runs);
   return measures.flatMap(({ read, ...measure }) => {

@@ -13,7 +13,7 @@ export interface StoredFile {
   readonly target: string;
 }
 
-/** What it takes to time a store, by whatever protocol. */
+/** The parts of a store that timing needs, regardless of its protocol. */
 export interface Running {
   readonly name: string;
   /** How it runs: version, replicas, syncs. */
@@ -31,7 +31,7 @@ export interface S3Service extends Running {
   readonly secretAccessKey: string;
 }
 
-/** A running store. What it can't do is left out. */
+/** A running store. Operations that it does not support are omitted. */
 export interface Store extends Running {
   /** `folder` is "" or `deepFolder`. */
   upload(connection: Connection, folder: string, name: string, body: readonly Uint8Array[]): Promise<StoredFile>;
@@ -65,7 +65,7 @@ export async function requireRoom(neededBytes: number): Promise<void> {
     throw new Error(`this needs ${neededBytes / 1e9} GB in ${tmpdir()}; TMPDIR chooses another folder`);
 }
 
-/** Where a store keeps its files, and what stops it. */
+/** The folder for a store's files, and the cleanup stack that stops the store. */
 export interface Place {
   readonly folder: string;
   readonly cleanup: AsyncDisposableStack;
@@ -78,7 +78,10 @@ export const binaryContent = "Content-Type: application/octet-stream\r\n";
 
 export interface Server {
   readonly pid: number;
-  /** Waits for a condition. Rejects with the end of the server's output if that ends or takes minutes. */
+  /**
+   * Waits for a condition. If the server exits or the wait takes minutes, it rejects with the end of the server's
+   * output.
+   */
   until(what: string, condition: (output: string) => boolean | Promise<boolean>): Promise<void>;
 }
 
@@ -92,7 +95,7 @@ export async function startServer(
   mkdirSync(folder, { recursive: true });
   const logFile = path.join(folder, "output.log");
   const log = openSync(logFile, "w");
-  // What the launcher has set for this process belongs to this checkout.
+  // Drop the launcher's environment variables, because they refer to this checkout.
   const inherited = Object.entries(process.env).filter(([name]) => !/^(NODE_(OPTIONS|COMPILE)|HOLDFAST_)/.test(name));
   const env = { ...Object.fromEntries(inherited), ...settings };
   const child = spawn(program, parameters, { cwd: folder, env, stdio: ["ignore", log, log] });

@@ -6,14 +6,14 @@ import { Connection } from "./connection.ts";
 import type { Running } from "./store.ts";
 import type { Operation, Workload } from "./workloads.ts";
 
-/** What a store made of a workload. */
+/** A store's results for one workload. */
 export interface Figures {
   /** Units a second: the median of the rounds. */
   readonly rate: number;
   /** Of all operations of all rounds. */
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Processor time of the store for a unit, with what it had put off until after the round. */
+  /** The store's processor time per unit, including work that it deferred until after the round. */
   readonly cpuMs: number;
   /** Percent of a core that the client took during the rounds. */
   readonly clientPercent: number;
@@ -51,7 +51,7 @@ interface Contestant<Store extends Running = Running> {
 
 const failuresMax = 5;
 
-/** Watches new stores at rest for `restMs` (0 = not), then gives them each workload by turns. */
+/** Measures new stores while they are idle for `restMs` (0 skips this), and then runs each workload on them in turn. */
 export async function runByTurns<Store extends Running>(
   stores: readonly Store[],
   workloads: readonly Workload<Store>[],
@@ -72,7 +72,7 @@ export async function runByTurns<Store extends Running>(
 }
 
 async function watchRest(stores: readonly Running[], restMs: number): Promise<readonly StoreRun["rest"][]> {
-  // What a start leaves to do is no part of rest.
+  // Work that is left over from the start must not count as idle load.
   await delay(restMs);
   const beforeMs = stores.map(({ pids }) => cpuMsOf(pids));
   await delay(restMs);
@@ -137,8 +137,8 @@ async function runRound(workload: Workload<never>, contestant: Contestant, opera
 }
 
 /**
- * What a store has put off or left unsynced must not slow the next one. So this waits, for some seconds at most, until
- * it has been nearly idle for a moment. Returns its processor time before that moment.
+ * Waits up to a few seconds until a store is nearly idle, so that its deferred work and unsynced data do not slow the
+ * next store. Returns the store's processor time before it became idle.
  */
 async function settle({ pids }: Running): Promise<number> {
   const [momentMs, idleCpuMsMax] = [60, 10];

@@ -34,15 +34,14 @@ interface Comparison {
   readonly runs: (readonly StoreRun[])[];
 }
 
-/** What one store has written at the end of a run, with a margin. */
+/** The number of bytes that one store writes during a run, plus a margin. */
 const storeBytesMax = 8e9;
 
 /**
- * Gives this build and other stores the same work by turns, and prints the results as Markdown.
- *
- * The peers take turns with this build, and then each other build does, on new clusters. They don't all run at once,
- * because what a store takes of the processor while it waits must not favour us: 4a71fd04 takes a sixth of a core, which
- * would hurt a peer that uses all cores more than a build that uses one.
+ * Runs the same workloads on this build and on other stores in turn, and prints the results as Markdown.
+ * This build alternates first with the peers and then with each other build, on new clusters. They do not all run at
+ * once, because a store's idle load must not favour us. For example, 4a71fd04 uses a sixth of a core when idle, which
+ * would slow a peer that uses all cores more than a build that uses one.
  */
 export async function measureVersus(options: VersusOptions): Promise<void> {
   await using cleanup = new AsyncDisposableStack();

@@ -3,7 +3,7 @@ import { makeTree } from "../files/real-input.ts";
 import { Connection } from "./connection.ts";
 import { deepFolder, type Store, type StoredFile } from "./store.ts";
 
-/** What a client does once. Rejects if the answer is not right. */
+/** One operation of a client. It rejects if the response is wrong. */
 export type Operation = (connection: Connection) => Promise<unknown>;
 
 /** A row of the tables. */
@@ -12,10 +12,10 @@ export interface Workload<Subject = Store> {
   readonly unit: "files" | "folders" | "pages" | "keys" | "MB";
   readonly unitsPerOperation: number;
   readonly clientCount: number;
-  /** Each client repeats its operation for so long in a round; 0 = once. */
+  /** How long each client repeats its operation in a round. With 0, it runs the operation once. */
   readonly roundMs: number;
   readonly roundCount: number;
-  /** Rounds before these, which don't count. */
+  /** The number of warm-up rounds, which are not measured. */
   readonly warmUpCount: number;
   /** The ratio to reach against the faster peer. */
   readonly goal?: number;
@@ -23,7 +23,7 @@ export interface Workload<Subject = Store> {
   readonly peer?: string;
   /** The ratio to reach against 4a71fd04 where roles don't share a process; default 1. */
   readonly goalApart?: number;
-  /** The peers have nothing like it. */
+  /** The other stores do not support this operation. */
   readonly isHoldfastOnly?: boolean;
   /** Stores what the operation needs. */
   prepare(store: Subject): Operation | Promise<Operation>;
@@ -99,7 +99,7 @@ export function workloads(scale: number, treePath: string): readonly Workload[] 
       ...large,
       what: "512 MiB down",
       goal: 0.9,
-      // A store that reads its three replicas by turns needs so many downloads to have them all in the page cache.
+      // A store that rotates between its three replicas needs this many downloads to load them all into the page cache.
       warmUpCount: 3,
       async prepare(store) {
         using connection = await Connection.open(store.origin);
@@ -191,7 +191,7 @@ export function newName(): string {
   return `${randomInt(2 ** 47).toString(36)}.bin`;
 }
 
-/** Gives every file once before any comes again. Neighbours on the disk don't follow each other. */
+/** Returns every file once before repeating any, in an order that does not follow their position on disk. */
 function inRandomOrder(files: readonly StoredFile[]): () => StoredFile {
   // Their names are random.
   const shuffled = files.toSorted((left, right) => (left.path < right.path ? -1 : 1));
@@ -199,7 +199,7 @@ function inRandomOrder(files: readonly StoredFile[]): () => StoredFile {
   return () => shuffled[position++ % shuffled.length] as StoredFile;
 }
 
-/** Makes something once for each store. */
+/** Creates a value once for each store, and caches it. */
 export function perStore<Subject, Value>(make: (store: Subject) => Value): (store: Subject) => Value {
   const made = new Map<Subject, Value>();
   return (store) => made.get(store) ?? (made.set(store, make(store)).get(store) as Value);

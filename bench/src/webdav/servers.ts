@@ -8,15 +8,15 @@ import { startServer, type Place } from "../versus/store.ts";
 export interface DavServer {
   readonly name: string;
   readonly origin: string;
-  /** With slashes at both ends. */
+  /** The base path, which starts and ends with a slash. */
   readonly rootPath: string;
   /** All its processes are this one or its descendants. */
   readonly pid: number;
-  /** The peers ask for none. */
+  /** The credentials. The other servers do not require any. */
   readonly credentials?: { readonly user: string; readonly password: string };
 }
 
-/** The lines of a request's head that sign in. */
+/** Returns the request header lines that authenticate the client. */
 export function authorizationFor({ credentials }: DavServer): string {
   return credentials ? `Authorization: Basic ${btoa(`${credentials.user}:${credentials.password}`)}\r\n` : "";
 }

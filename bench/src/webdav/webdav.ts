@@ -1,4 +1,4 @@
-/** Holdfast's WebDAV by turns with Apache's and rclone's, and with its own HTTP route. */
+/** Compares Holdfast's WebDAV with Apache, rclone and Holdfast's own HTTP API, in alternating turns. */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
@@ -12,11 +12,11 @@ import { Connection, type Request, type Response } from "../versus/connection.ts
 import { authorizationFor, startApache, startHoldfast, startRclone, versionOf, type DavServer } from "./servers.ts";
 
 export interface WebDavOptions {
-  /** Of the listed folder, and of each copy. */
+  /** The number of files in the listed folder, and in each copy. */
   readonly fileCount: number;
-  /** Of the copies; the median counts. 0 = only listings. */
+  /** The number of times that the files are copied. The median is reported. With 0, only listings are measured. */
   readonly runCount: number;
-  /** The program. */
+  /** The path of the rclone executable. */
   readonly rclone: string;
 }
 
@@ -98,7 +98,7 @@ async function measureListings(servers: readonly DavServer[], fileCount: number)
 
 interface Times {
   readonly tookMs: number;
-  /** The server's. */
+  /** The server's processor time. */
   readonly cpuMs: number;
   readonly clientCpuMs: number;
 }
@@ -188,7 +188,9 @@ function ownRouteCopier(server: DavServer & { readonly api: EdgeClient }, conten
   };
 }
 
-/** The client of the own route, with one request for each file. It shows what the protocol costs without rclone. */
+/**
+ * Copies through Holdfast's own HTTP API with one request per file, to show the cost of the protocol without rclone.
+ */
 function davCopier(server: DavServer, contents: readonly Buffer[]): Copier {
   const { origin, rootPath } = server;
   const headers = authorizationFor(server);
@@ -205,7 +207,7 @@ function davCopier(server: DavServer, contents: readonly Buffer[]): Copier {
   };
 }
 
-/** As the guide says, without rclone's own pause of 10 ms between requests. Before 1.63 that can't be turned off. */
+/** Runs rclone as the guide recommends, without its 10 ms pause between requests. Versions before 1.63 always pause. */
 async function rcloneCopier(server: DavServer, local: string, { rclone, fileCount }: WebDavOptions): Promise<Copier> {
   const { user = "", password } = server.credentials ?? {};
   const env = {
