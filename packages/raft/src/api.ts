@@ -17,17 +17,17 @@ export interface RaftConfig {
   /** Id of this node; must be in `peers`. */
   readonly id: PeerId;
   /**
-   * The first members of the group including this node; the same list on all of them. Once the log contains a
-   * membership, it replaces this list, which is then used only for addresses that the log does not contain. A node that
-   * will be added to an existing group lists the members that it knows, and itself.
+   * The founding members of the group, including this node. All founders must have the same list. Once the log contains
+   * a membership, that membership takes precedence, and this list only provides addresses. A node that will be added to
+   * an existing group lists itself and the members that it knows.
    */
   readonly peers: readonly RaftPeer[];
   /** True if the group is known to exist. A node with a new folder then waits to join, even if all folders are new. */
   readonly isFounded?: boolean;
   /**
-   * True if the folder may have been restored from a snapshot. The node then forgets what the others have promised it.
-   * Otherwise, in a group restored from snapshots of different ages, the newest member would make all others set their
-   * logs aside.
+   * True if the log folder may have been restored from a disk snapshot. The node then forgets the votes and
+   * acknowledgements that it received from other members. Otherwise, if the members were restored from snapshots of
+   * different ages, the newest member would force all the others to set their logs aside.
    */
   readonly mayBeRolledBack?: boolean;
   /**
@@ -73,16 +73,16 @@ export interface StateMachine {
   apply(entries: readonly CommittedEntry[], throughIndex: LogIndex): Promise<void>;
   /** Makes all applied entries durable. Afterwards the log up to `appliedIndex()` may be deleted. */
   flush(): Promise<void>;
-  /** If it returns an index, the entries after it stay in the log although they are applied. */
+  /** Optionally returns an index after which entries must stay in the log, even though they have been applied. */
   neededAfterIndex?(): LogIndex | undefined;
   /**
-   * If it returns an index, the applied entries up to it are deleted at the next opportunity. Members that lack them get
-   * a snapshot, so this requires `snapshots`.
+   * Optionally returns an index up to which applied entries should be deleted as soon as possible. Members that lack
+   * those entries get a snapshot, so this requires `snapshots`.
    */
   obsoleteThroughIndex?(): LogIndex | undefined;
   /**
-   * Copies the state to a member whose missing entries were already deleted from the log. Without it, the log is kept
-   * until every member has it, and a member that lost its folder can't come back after entries were deleted.
+   * Copies the state to a member that needs entries that have been deleted from the log. Without snapshot support,
+   * entries are kept until every member has them, and a member that loses its folder after a compaction cannot rejoin.
    */
   readonly snapshots?: SnapshotSupport;
 }
@@ -113,8 +113,8 @@ export interface StateSnapshot {
   /** Estimated total size of the pieces, for showing progress; 0 = unknown. */
   readonly sizeBytesEstimate: number;
   /**
-   * The pieces in key order after a key; empty = from the beginning. The content is deterministic, but not how it is
-   * divided.
+   * Yields the pieces after `afterKey` in key order. An empty key starts from the beginning. The content is
+   * deterministic, but the boundaries between pieces may vary.
    */
   pieces(afterKey: Uint8Array): AsyncIterable<SnapshotPiece>;
   /** Releases the view. Idempotent. */
@@ -138,16 +138,16 @@ export interface StateInstallation {
 export type ProposeOutcome =
   /** Committed, and applied on this node. */
   | { readonly kind: "applied"; readonly index: LogIndex; readonly term: Term }
-  /** Not appended; it did not happen. */
+  /** The entry was not appended, so the proposal has no effect. */
   | { readonly kind: "notLeader"; readonly leader: PeerId | undefined }
-  /** Appended here, but another leader's entry replaced it. It did not happen and never will. */
+  /** The entry was appended here, but another leader's entry replaced it. The proposal will never take effect. */
   | { readonly kind: "superseded" }
   /**
-   * Leadership was lost or the node stopped before the outcome was known. It may still happen. Retry with the same
-   * request id.
+   * Leadership was lost or the node stopped before the outcome was known. The proposal may still take effect, so retry
+   * with the same request id.
    */
   | { readonly kind: "unknown" }
-  /** There are too many uncommitted entries. It did not happen. */
+  /** There are too many uncommitted entries, so the proposal was rejected and has no effect. */
   | { readonly kind: "overloaded" };
 
 /** A snapshot that is being sent to another member. */
@@ -179,11 +179,14 @@ export interface RaftStatus {
   /** The approximate size of the log on disk. */
   readonly logBytes: number;
   /**
-   * Entries that are damaged on disk and were not received from the leader again yet. Until then this node applies
-   * nothing.
+   * The number of entries that are damaged on disk and that the leader has not yet resent. The node applies nothing
+   * while any entries are missing.
    */
   readonly missingEntries: number;
-  /** Entries up to here were deleted from the log, and are contained in the state machine; 0 = none were deleted. */
+  /**
+   * Entries up to this index have been deleted from the log and exist only in the state machine. It is 0 if none have
+   * been deleted.
+   */
   readonly snapshotIndex: LogIndex;
   /** Whether the node leads and has applied the first entry of its term, so that it may accept commands. */
   readonly isReadyLeader: boolean;
@@ -244,6 +247,7 @@ export type RaftEvent =
   | { readonly kind: "snapshotInstalled"; readonly index: LogIndex; readonly from: PeerId }
   /** Damaged entries (bit rot, misdirected writes) were received from the leader again and are on disk. */
   | { readonly kind: "logRepaired"; readonly entries: number }
+  /** The oldest pending write has been waiting for `sinceMs` milliseconds. */
   | { readonly kind: "diskStalled"; readonly sinceMs: number }
   /** The log or the state machine failed because of `cause`. This node has left the group; the process should exit. */
   | { readonly kind: "diskFailed"; readonly message: string; readonly cause: unknown }
@@ -277,9 +281,9 @@ export interface RaftNode {
    */
   propose(data: Uint8Array): Promise<ProposeOutcome>;
   /**
-   * Returns an index for a linearizable read (dissertation §6.4): by the lease if it holds, otherwise after a round of
-   * heartbeats. When it resolves, this index is already applied here. Errors: `notLeader` (with the leader's address if
-   * known), `unavailable`, `deadline`, `cancelled`.
+   * Returns an index for a linearizable read (dissertation §6.4). It uses the lease if that is valid, and otherwise
+   * waits for a round of heartbeats. When the promise resolves, this node has already applied the index. Errors:
+   * `notLeader` (with the leader's address if known), `unavailable`, `deadline`, `cancelled`.
    */
   readIndex(signal?: AbortSignal): Promise<LogIndex>;
   /**
@@ -310,12 +314,13 @@ export interface RaftNode {
    */
   setAside(reason: string): Promise<void>;
   /**
-   * Steps down and moves to a later term, for a group whose members have all lost terms that others remember. An earlier
-   * term is ignored. The term must be less than 10,000 ahead, or the members take it for a recovery and stop campaigning.
+   * Steps down and moves to a later term. Use this when all members have lost terms that other processes still
+   * remember. An earlier term is ignored. The term must be less than 10,000 ahead, because members treat a larger jump
+   * as a disaster recovery and stop campaigning.
    */
   skipToTerm(term: Term): void;
   status(): RaftStatus;
-  /** Calls back for every event, in order. Returns a function that ends this. */
+  /** Calls the listener for every event, in order. Returns a function that unsubscribes. */
   subscribe(listener: (event: RaftEvent) => void): () => void;
   /** Replaces the addresses of `RaftConfig.peers`, after a member has moved. The membership stays as it is. */
   setAddresses(peers: readonly RaftPeer[]): void;

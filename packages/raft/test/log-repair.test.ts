@@ -38,7 +38,7 @@ const repairsOf = (node: TestNode): number[] =>
   node.events.flatMap((event) => (event.kind === "logRepaired" ? [event.entries] : []));
 
 describe("a leader that learns of lost entries", () => {
-  it("sends nothing beyond its own log, even if the other one is or was longer", () => {
+  it("sends nothing beyond its own log, even if the follower's log is or was longer", () => {
     const cluster = new TestCluster({ peers: 3, configure: withoutPreVote });
     cluster.elect(1);
     const { term, lastIndex } = cluster.node(1).view();
@@ -55,7 +55,7 @@ describe("a leader that learns of lost entries", () => {
 });
 
 describe("a follower that lost entries of its log", () => {
-  it("gets them again from the leader to which it had acknowledged them", () => {
+  it("gets the entries again from the leader to which it had acknowledged them", () => {
     const cluster = withLostEntries(2, [5, 14]);
     expect(cluster.node(2).view()).toMatchObject({ lastIndex: 21, missingEntries: 10 });
     cluster.tick(30);
@@ -89,7 +89,7 @@ describe("a follower that lost entries of its log", () => {
     expect(firstAck?.kind === "appendResponse" && firstAck.index).toBeGreaterThanOrEqual(15);
   });
 
-  it("votes by its real last entry, so candidates without acknowledged entries don't get its vote", () => {
+  it("votes according to its true last entry, and so rejects candidates that lack acknowledged entries", () => {
     const cluster = new TestCluster({ peers: 3, configure: withoutPreVote });
     giveLog(cluster.node(1), [1, 1, 2, 2, 2], 2);
     giveRottenLog(cluster.node(2), [1, 1, 2, 2, 2], [4, 5]);

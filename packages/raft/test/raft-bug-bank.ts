@@ -6,7 +6,7 @@ import type { FinderName } from "./bug-bank/finders.ts";
 import type { PlantedBug } from "./bug-bank/planted-bug.ts";
 import { readOptions } from "./usage.ts";
 
-// The finders load Raft, which takes in its patches as it loads.
+// The finders import Raft, and the patches are applied during that import.
 const { find, unitOf } = await import("./bug-bank/finders.ts");
 const values = readOptions("npm run raft:bug-bank -- [--starts 5] [--bug NAME] [--finder NAME]", {
   starts: { type: "string", default: "5" },

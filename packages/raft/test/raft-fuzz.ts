@@ -1,4 +1,5 @@
-// Structured garbage for the decoder and for `step` (test/fuzz). npm run raft:fuzz -- [--messages 1000000] [--seed 1]
+// Sends malformed messages to the decoder and to `step` (test/fuzz).
+// npm run raft:fuzz -- [--messages 1000000] [--seed 1]
 import { fuzz } from "./fuzz/fuzz.ts";
 import { readOptions } from "./usage.ts";
 

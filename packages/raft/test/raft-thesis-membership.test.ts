@@ -19,7 +19,7 @@ describe("§3.10 leadership transfer", () => {
     expect(texts(cluster.node(3))).toEqual(["before"]);
   });
 
-  it("accepts no proposals meanwhile, and stays leader when the target does not answer", () => {
+  it("accepts no proposals during a transfer, and remains the leader if the target does not respond", () => {
     const cluster = new TestCluster({ peers: 3 });
     cluster.elect(1);
     isolate(cluster, 1, 2);
@@ -165,7 +165,7 @@ describe("§4 membership", () => {
     expect(cluster.node(4).view().membership).toMatchObject({ voters: [1, 4, 5], votersOutgoing: [] });
   });
 
-  it("§4.3: leaves the joint configuration by itself when asked to", () => {
+  it("§4.3: leaves the joint configuration automatically if the change requests that", () => {
     const cluster = new TestCluster({ peers: 3, spares: 2 });
     cluster.elect(1);
     cluster.step(1, { kind: "changeConfiguration", ref: 901, change: change("auto", "v4 v5") });

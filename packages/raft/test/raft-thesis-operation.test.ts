@@ -8,7 +8,7 @@ import { giveLog, heal, isolate, termsOf, texts } from "./thesis-support.ts";
 /** Ongaro, "Consensus: Bridging Theory and Practice", by section. */
 
 describe("§5 compaction and snapshots", () => {
-  it("sends a snapshot to a follower whose entries are compacted, and streams on", () => {
+  it("sends a snapshot to a follower that needs compacted entries, and then continues with appends", () => {
     const cluster = new TestCluster({ peers: 3 });
     cluster.elect(1);
     isolate(cluster, 1, 2);
@@ -64,7 +64,7 @@ describe("§5 compaction and snapshots", () => {
 });
 
 describe("§6.4 read-only requests", () => {
-  it("answers with the commit index after a round of heartbeats, and never without", () => {
+  it("answers with the commit index, but only after a round of heartbeats", () => {
     const cluster = new TestCluster({ peers: 3 });
     cluster.elect(1);
     cluster.propose(1, "x");
@@ -79,7 +79,7 @@ describe("§6.4 read-only requests", () => {
     expect(one.replies).toContainEqual({ ref: 901, kind: "readable", index: one.view().commitIndex });
   });
 
-  it("a leader that is a majority alone, also in a joint configuration, answers at once", () => {
+  it("a leader that forms a majority alone answers immediately, even in a joint configuration", () => {
     const cluster = new TestCluster({ peers: 1, spares: 1 });
     cluster.elect(1);
     const steps = [{ action: "addLearner", peer: 2 as PeerId }] as const;
@@ -194,7 +194,7 @@ describe("§9.6 pre-vote", () => {
     expect(cluster.node(1).view().term).toBe(term);
   });
 
-  it("a leader that reaches no majority steps down by itself", () => {
+  it("a leader that cannot reach a majority steps down", () => {
     const cluster = new TestCluster({ peers: 5 });
     cluster.elect(1);
     isolate(cluster, 1, 2);

@@ -8,7 +8,7 @@ import { entry, giveLog, heal, isolate, termsOf, texts, withoutPreVote } from ".
 /** Ongaro, "Consensus: Bridging Theory and Practice", by section. */
 
 describe("§3.6 safety", () => {
-  it("§3.6.1: nobody wins with a log that lacks a committed entry", () => {
+  it("§3.6.1: a candidate that lacks a committed entry cannot win", () => {
     const cluster = new TestCluster({ peers: 3, configure: withoutPreVote });
     cluster.elect(1);
     isolate(cluster, 1, 2);

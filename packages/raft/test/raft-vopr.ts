@@ -1,4 +1,4 @@
-// Seeded runs of real nodes on simulated machines, networks and disks (test/vopr). A red seed is shrunk and replays.
+// Seeded runs of real nodes on simulated machines, networks and disks (test/vopr). Failing seeds are shrunk for replay.
 // npm run raft:vopr -- [--seeds 200] [--first 1] [--seed N [--faults 3,17]] [--kinds crash,block]
 import { execFileSync } from "node:child_process";
 import { faultKinds, type FaultKind } from "./vopr/fault-plan.ts";

@@ -38,7 +38,7 @@ describe("a leader", () => {
   it.each([
     { isOk: false, next: 2, name: "SnapshotFailure" },
     { isOk: true, next: 3, name: "SnapshotSucceed" },
-  ])("whose stream ended, ok=$isOk, probes at $next after the next sign of life ($name)", ({ isOk, next }) => {
+  ])("probes at $next after the next response when the stream ended with ok=$isOk ($name)", ({ isOk, next }) => {
     const one = snapshotting().step({ kind: "snapshotSent", peer: 2 as PeerId, isOk });
     expect(one.peer(2)).toMatchObject({ state: "probe", pendingSnapshotIndex: 0, nextIndex: next, isPaused: true });
     one.receive("heartbeatResponse", 2, one.view.term);
@@ -54,7 +54,7 @@ describe("a leader", () => {
     expect(one.sentOf("appendRequest").some(({ to, entries }) => to === 2 && entries.length === 1)).toBe(true);
   });
 
-  it("sends one to a member that needs deleted entries (ProvideSnap)", () => {
+  it("sends a snapshot to a member that needs deleted entries (ProvideSnap)", () => {
     const one = new SingleCore().leadAll();
     one.propose();
     one.acknowledge(3);
@@ -66,7 +66,7 @@ describe("a leader", () => {
     expect(one.sentOf("snapshotRequest")).toMatchObject([{ to: 2, snapshot: { index: 2, term: 1 } }]);
   });
 
-  it("sends none to an inactive member (IgnoreProvidingSnap)", () => {
+  it("sends no snapshot to an inactive member (IgnoreProvidingSnap)", () => {
     const one = new SingleCore().leadAll();
     one.propose();
     one.acknowledge(3);
@@ -100,7 +100,7 @@ describe("a member that is offered a snapshot", () => {
     { name: "RestoreWithVotersOutgoing", members: { voters: [1, 2, 3], votersOutgoing: [1, 2, 4] } },
     { name: "RestoreVoterToLearner", members: { voters: [2, 3], learners: [1] } },
     { name: "LearnerReceiveSnapshot", members: { voters: [2], learners: [1] } },
-  ])("has its members then: $members ($name)", ({ members }) => {
+  ])("adopts the snapshot's membership: $members ($name)", ({ members }) => {
     const meta = metaOf(11, 11, members);
     const one = offered(meta);
     expect(one.view.membership).toEqual(meta.membership);
@@ -123,7 +123,7 @@ describe("a member that is offered a snapshot", () => {
     expect(one.terms).toEqual([1, 1, 1]);
   });
 
-  it("refuses a snapshot without itself (from before it was added)", () => {
+  it("refuses a snapshot from before it was added to the group", () => {
     expect(offered(metaOf(11, 11, { voters: [2, 3, 4] })).view).toMatchObject({ lastIndex: 0, commitIndex: 0 });
   });
 

@@ -50,7 +50,7 @@ function cluster(seed: string) {
   return { world, hub, state, asked, startMaster, caller, ask };
 }
 
-test("goes to the leader that is named, with the same request id, and stays there", async () => {
+test("follows a redirect with the same request id, and keeps using that leader", async () => {
   const { state, asked, startMaster, ask } = cluster("hint");
   for (const name of ["m1", "m2", "m3"]) await startMaster(name);
   state.leader = "m3";
@@ -63,7 +63,7 @@ test("goes to the leader that is named, with the same request id, and stays ther
   ]);
 });
 
-test("finds the leader without hints, past a dead master", async () => {
+test("finds the leader without hints, skipping a dead master", async () => {
   const { state, asked, startMaster, ask } = cluster("no hint");
   for (const name of ["m2", "m3"]) await startMaster(name);
   state.leader = "m3";
@@ -72,7 +72,7 @@ test("finds the leader without hints, past a dead master", async () => {
   expect(asked.map(({ master }) => master)).toEqual(["m2", "m3"]);
 });
 
-test("a hint to a dead leader does not trap it: the next leader is found", async () => {
+test("finds the new leader although a hint names a dead leader", async () => {
   const { world, state, startMaster, ask, caller } = cluster("dead");
   for (const name of ["m1", "m2", "m3"]) await startMaster(name);
   state.leader = "m2";
@@ -95,7 +95,7 @@ test("a refusal of the leader is not retried", async () => {
   expect(asked.length).toBe(1);
 });
 
-test("gives up at the deadline with the last error, and at once when cancelled", async () => {
+test("gives up with the last error at the deadline, and immediately when cancelled", async () => {
   const { world, ask } = cluster("nobody");
   await expect(ask({ timeoutMs: 2000 })).rejects.toMatchObject({ kind: "unavailable" });
   expect(world.nowMs()).toBeGreaterThan(1000);
@@ -107,7 +107,7 @@ test("gives up at the deadline with the last error, and at once when cancelled",
   expect(world.nowMs() - startMs).toBeLessThan(400);
 });
 
-test("a leader's reason is not hidden by followers asked after it", async () => {
+test("reports the leader's error rather than later redirects from followers", async () => {
   for (let timeoutMs = 1000; timeoutMs < 1400; timeoutMs += 50) {
     const { state, startMaster, ask } = cluster(`reason ${timeoutMs}`);
     for (const name of ["m1", "m2", "m3"]) await startMaster(name);
@@ -116,7 +116,7 @@ test("a leader's reason is not hidden by followers asked after it", async () => 
   }
 });
 
-test("a leader that is cut off does not hold a request longer than one try", async () => {
+test("an unreachable leader delays a request by no more than one attempt", async () => {
   const { world, hub, state, startMaster, ask } = cluster("cut off");
   for (const name of ["m1", "m2", "m3"]) await startMaster(name);
   await ask();

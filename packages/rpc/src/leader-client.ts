@@ -13,7 +13,7 @@ export interface LeaderCallerOptions {
   readonly timers: Timers;
   readonly random: Random;
   readonly clock: Clock;
-  /** Time limit of a single attempt before another master is asked. Default 5 s. */
+  /** How long to wait for one master before trying another. The default is 5 s. */
   readonly tryTimeoutMs?: number;
   /**
    * Asks a master whether it is the leader. If this is given, an attempt at an unresponsive master is abandoned as soon
@@ -35,10 +35,10 @@ export interface LeaderCallOptions {
 /** Sends requests to the leader among the masters, and finds the new leader after an election. */
 export interface LeaderCaller {
   /**
-   * Calls the leader. Repeats the call, with backoff and the same request id, after `notLeader`, `unavailable`,
-   * `tooBusy` or a timeout, until the deadline. So `call` must be safe to repeat; masters answer a repeated request id
-   * with the first outcome. Errors: `cancelled`, a refusal of the leader, or after the deadline the last retryable
-   * error. A `notLeader` does not replace an earlier, more informative error.
+   * Calls the leader. After `notLeader`, `unavailable`, `tooBusy` or a timeout, the call is retried with backoff until
+   * the deadline, so `call` must be safe to repeat. All attempts have the same request id, and masters answer a
+   * repeated id with its first outcome. Errors: `cancelled`, a refusal by the leader, or, after the deadline, the last
+   * retryable error. A `notLeader` error does not replace an earlier, more informative error.
    */
   call<S extends DescService, T>(service: S, call: LeaderCall<S, T>, options?: LeaderCallOptions): Promise<T>;
   /**
@@ -71,7 +71,7 @@ export function createLeaderCaller(options: LeaderCallerOptions): LeaderCaller {
   };
 }
 
-/** Chooses the master to ask: the one last named as leader, otherwise the next in the list. */
+/** Chooses which master to call: the master that was last named as the leader, or else the next master in the list. */
 class LeaderGuess {
   readonly #addresses: () => readonly string[];
   readonly #listeners = new Set<() => void>();
@@ -91,7 +91,7 @@ class LeaderGuess {
   learn(leaderAddress: string | undefined): void {
     const failed = this.address;
     const isOtherLeader = leaderAddress !== undefined && leaderAddress !== failed;
-    // Two masters may name each other as leader. Then ask the next one.
+    // If a master names no leader, or names itself, move on to the next master in the list.
     if (!isOtherLeader) this.#position++;
     this.#hint = isOtherLeader ? leaderAddress : undefined;
     // Skip the master that just failed. If its machine is offline, asking it again would cost another timeout.
@@ -157,6 +157,6 @@ async function callLeader<S extends DescService, T>({
 
 function isRetryable(error: unknown): error is HoldfastError {
   if (!isHoldfastError(error)) return false;
-  // A `deadline` error is only that of one attempt; the loop checks the total deadline.
+  // A `deadline` error means that a single attempt timed out. The retry loop checks the overall deadline.
   return error.kind === "deadline" || retryClassOf(error.kind) !== "never";
 }

@@ -2,11 +2,11 @@ import type { DescService } from "@bufbuild/protobuf";
 import type { ServedService, ServiceClient } from "./service.ts";
 
 /**
- * Port for calls between processes of a cluster: gRPC in production (`@holdfast/rpc/node`), a simulated network in
- * tests (`@holdfast/rpc/sim`).
+ * The port for calls between the processes of a cluster. It uses gRPC in production (`@holdfast/rpc/node`) and a
+ * simulated network in tests (`@holdfast/rpc/sim`).
  *
- * Each side has its own messages, with one exception: a byte array of more than 4 KiB may be the same memory for sender
- * and receiver. Neither may change it while the other can still read it.
+ * The sender and the receiver each have their own copy of a message, with one exception: they may share the memory of a
+ * byte array that is larger than 4 KiB. Neither side may change such an array while the other can still read it.
  */
 export interface Network {
   /**
@@ -14,7 +14,7 @@ export interface Network {
    * reopened after a failure.
    */
   client<S extends DescService>(service: S, address: string): ServiceClient<S>;
-  /** Serves on host:port; port 0 = any free one. Errors: `precondition` if the port is taken. */
+  /** Listens on host:port. Port 0 selects any free port. Errors: `precondition` if the port is in use. */
   listen(address: string, services: readonly ServedService[]): Promise<Listener>;
   /** Closes all outgoing connections. Calls in progress fail with `unavailable`. */
   close(): Promise<void>;

@@ -21,9 +21,9 @@ interface Attempt {
 }
 
 /**
- * Detects a leader change while attempts wait for an unresponsive master, such as one that has lost power. It asks the
- * other masters whether they are the leader, and if one is, fails the attempts long before their timeout. Attempts at a
- * leader that is merely slow continue.
+ * Detects a change of leader while attempts are waiting for an unresponsive master, such as a master that has lost
+ * power. It asks the other masters whether they are the leader. If one of them is, the waiting attempts fail long
+ * before their timeout. Attempts continue if the leader is merely slow.
  */
 export class OpenAttempts {
   readonly #options: OpenAttemptsOptions;
@@ -72,15 +72,16 @@ export class OpenAttempts {
     try {
       if (!(await this.#options.isLeading(leaderAddress))) return;
     } catch (error) {
+      // A master that cannot be reached is asked again in the next round.
       if (isHoldfastError(error)) return;
       throw error;
     } finally {
       this.#asked.delete(leaderAddress);
     }
-    const error = new HoldfastError("unavailable", "the previous leader does not respond", { leaderAddress });
+    const error = new HoldfastError("unavailable", "The previous leader is not responding.", { leaderAddress });
     for (const attempt of this.#attempts.values()) {
-      // Keep attempts at the new leader, and those that began after we asked, because the answer may be out of date for
-      // them.
+      // Keep attempts that are addressed to the new leader. Also keep attempts that began after the question was sent,
+      // because the answer may be out of date for them.
       if (attempt.address === leaderAddress || attempt.firstRound > askedRound) continue;
       this.#forget(attempt);
       attempt.reject(error);

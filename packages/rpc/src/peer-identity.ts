@@ -16,7 +16,10 @@ export function uriOfIdentity({ clusterId, role, id }: PeerIdentity): string {
   return `holdfast://${clusterId}/${role}/${id}`;
 }
 
-/** Parses such a name; undefined if malformed. It is only trustworthy from a verified certificate. */
+/**
+ * Parses the URI in a certificate, or returns undefined if it is malformed. Trust the result only if the certificate
+ * has been verified.
+ */
 export function identityOfUri(uri: string): PeerIdentity | undefined {
   const [, clusterId, role, id] = pattern.exec(uri) ?? [];
   if (clusterId === undefined || role === undefined || id === undefined) return undefined;

@@ -17,7 +17,7 @@ const roles: readonly PeerRole[] = ["master", "node", "gateway", "supervisor"];
 const mayCall = (path: string): readonly PeerRole[] =>
   roles.filter((role) => refusalOfCall(path, { clusterId, role, id: "1" }) === undefined);
 
-describe("who may call what", () => {
+describe("call permissions", () => {
   test.each([
     [RaftService, ["master"], "master"],
     [CommandService, ["node", "gateway"], "master"],
@@ -40,7 +40,7 @@ describe("who may call what", () => {
     }
   });
 
-  test("an unknown service is open to nobody", () => {
+  test("no role may call an unknown service", () => {
     expect(mayCall("/holdfast.new.v1.NewService/Do")).toEqual([]);
     expect(isOpenToAnybody("/holdfast.new.v1.NewService/Do")).toBe(false);
     expect(mayCall("")).toEqual([]);
@@ -62,7 +62,7 @@ describe("identities", () => {
     `holdfast://${clusterId.toUpperCase()}/master/1`,
     `https://${clusterId}/master/1`,
     `holdfast://${clusterId}/master/1\n`,
-  ])("%j is none", (uri) => {
+  ])("%j is not a valid identity", (uri) => {
     expect(identityOfUri(uri)).toBeUndefined();
   });
 });

@@ -53,7 +53,9 @@ export function explainsRefusals(path: string): boolean {
   return serviceOf(path) === "holdfast.master.v1.FleetService";
 }
 
-/** Why a peer may not make a call ("/package.Service/Method"); undefined if it may. */
+/**
+ * Returns the reason why a peer may not call `path` ("/package.Service/Method"), or undefined if the call is allowed.
+ */
 export function refusalOfCall(path: string, peer: PeerIdentity): string | undefined {
   const roles = callersOf[serviceOf(path)] ?? [];
   if (roles === "anybody" || roles.includes(peer.role)) return undefined;

@@ -20,7 +20,7 @@ export interface CallContext {
 export interface CallOptions {
   /** Aborting it cancels the call. */
   readonly signal?: AbortSignal;
-  /** The timeout of the whole call. Only streams should go without one. */
+  /** The timeout for the whole call. Only streaming calls should omit it. */
   readonly timeoutMs?: number;
   /** The request id, which retries must reuse. Default: a random id. */
   readonly requestId?: string;

@@ -5,7 +5,7 @@ export interface FairSemaphoreLimits {
   readonly waiting: FairQueueLimits;
 }
 
-/** Limits how many short pieces of work run at the same time. The others wait, and their clients take turns. */
+/** Limits how many short tasks run at the same time. The other tasks wait, and are started in turn for each client. */
 export class FairSemaphore {
   readonly #runningMax: number;
   readonly #refusal: () => Error;
@@ -31,7 +31,7 @@ export class FairSemaphore {
     try {
       return await work();
     } finally {
-      // The slot goes directly to the next one, so that a new call cannot overtake it.
+      // Hand the slot directly to the next waiting task, so that a new call cannot overtake that task.
       const next = this.#waiting.shift();
       if (next === undefined) this.#running--;
       else next.resolve();

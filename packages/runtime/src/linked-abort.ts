@@ -11,7 +11,7 @@ export interface LinkedAbort {
 }
 
 /** One shared abort reason, because creating an error with its stack trace costs as much as a small request. */
-const notWanted = new Error("The work is not wanted any more.");
+const notWanted = new Error("The work is no longer needed.");
 
 /**
  * Creates an abort signal linked to `parent`. `AbortSignal.any` does the same, but Node never frees its signals while

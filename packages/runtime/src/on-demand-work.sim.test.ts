@@ -31,7 +31,7 @@ test("wake-ups share a run at the next multiple of the interval; one during or r
   expect(startsMs).toEqual([0, 1100, 1230, 1360]);
 });
 
-test("a wake-up does not put a deadline off", async () => {
+test("a wake-up does not postpone a deadline", async () => {
   const { world, startsMs, wakeAt } = jobWith(990);
   wakeAt(1010);
   await world.runFor(60_000);

@@ -57,7 +57,7 @@ export class OnDemandWork {
     this.#runBy(Math.max(this.#endedAtMs + intervalMs, Math.ceil(clock.monotonicMs() / intervalMs) * intervalMs));
   }
 
-  /** Stops for good, and waits for a run in progress. Idempotent. */
+  /** Stops permanently, and waits for a run in progress. Idempotent. */
   async stop(): Promise<void> {
     this.#isStarted = false;
     this.#next?.timer.cancel();
@@ -71,7 +71,7 @@ export class OnDemandWork {
     const timer = timers.after(Math.max(0, Math.ceil(atMs - clock.monotonicMs())), () => {
       this.#next = undefined;
       this.#isWoken = false;
-      // The job begins after `#running` is set, because it may wake itself at once.
+      // Start the job only after `#running` is set, because the job may immediately call `wake`.
       this.#running = Promise.resolve().then(() => this.#run());
     });
     this.#next = { atMs, timer };

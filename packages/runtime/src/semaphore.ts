@@ -24,7 +24,7 @@ export class Semaphore {
     else this.#running++;
     return () => {
       const next = this.#waiting.shift();
-      // Hand the slot directly to the next one, so that a new call cannot overtake it.
+      // Hand the slot directly to the next waiting task, so that a new call cannot overtake that task.
       if (next === undefined) this.#running--;
       else next();
     };

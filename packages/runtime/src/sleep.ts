@@ -11,8 +11,7 @@ export function sleepWith(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const cancelled = (): HoldfastError =>
-      new HoldfastError("cancelled", "the wait was given up before its time was over");
+    const cancelled = (): HoldfastError => new HoldfastError("cancelled", "The wait was cancelled.");
     if (signal?.aborted === true) return reject(cancelled());
     const onAbort = (): void => {
       timer.cancel();

@@ -41,7 +41,7 @@ test.each(["key", "key.spare"])("after any damage to %s, both files come back as
   }
 });
 
-test.each([1, 2, 3])("a crash before step %i of a write is not taken for damage", async (crashAt) => {
+test.each([1, 2, 3])("a crash before step %i of a write is not mistaken for damage", async (crashAt) => {
   const contents = new Map<string, string>();
   await inMemory(contents).write("key", "old");
   await inMemory(contents, crashAt)

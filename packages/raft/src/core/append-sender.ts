@@ -65,7 +65,8 @@ function trySend(state: RaftState, to: PeerId, evenIfEmpty: boolean): boolean {
 
 /**
  * Returns the next entries for a follower, or requests them from the log store if they are not in memory. While the
- * window is full it returns none, because the answers to empty appends show whether earlier ones were lost.
+ * follower's window is full, it returns no entries. The resulting empty append is still useful, because its response
+ * shows whether earlier appends were lost.
  */
 function readOrFetch(state: RaftState, to: PeerId, progress: Progress): readonly Entry[] | "fetching" {
   if (progress.state === "replicate" && progress.inflights.isFull) return [];
@@ -95,8 +96,8 @@ function sendEntries(state: RaftState, append: { to: PeerId; progress: Progress;
 }
 
 /**
- * Sends a snapshot, because the follower needs entries that are compacted, or has no configuration yet. Inactive
- * members get it when they answer again.
+ * Sends a snapshot to a follower that needs compacted entries or has no configuration yet. An inactive member gets the
+ * snapshot only after it responds again.
  */
 export function sendSnapshot(state: RaftState, to: PeerId, progress: Progress): boolean {
   const index = state.snapshotIndex;
@@ -110,8 +111,8 @@ export function sendSnapshot(state: RaftState, to: PeerId, progress: Progress): 
 }
 
 /**
- * Returns the configuration that was active when `index` was applied; undefined if this node does not know it (any
- * more).
+ * Returns the configuration that was active when `index` was applied. Returns undefined if that index has been
+ * compacted or has not been applied yet.
  */
 export function membershipAt(state: RaftState, index: LogIndex): Membership | undefined {
   if (index < state.log.start.index || index > Math.max(state.log.applied, state.snapshotIndex)) return undefined;

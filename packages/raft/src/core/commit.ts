@@ -4,8 +4,8 @@ import type { RaftState } from "./state.ts";
 import type { LogIndex } from "./types.ts";
 
 /**
- * Advances the leader's commit index to what a quorum has. Entries of earlier terms are only committed together with
- * one of the current term (§3.6.2, figure 3.7). Returns whether the index changed.
+ * Advances the leader's commit index to the last entry that a quorum has stored. Entries from earlier terms are
+ * committed only together with an entry from the current term (§3.6.2, figure 3.7). Returns whether the index changed.
  */
 export function advanceCommit(state: RaftState): boolean {
   const { log } = state;

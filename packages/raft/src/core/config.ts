@@ -39,12 +39,12 @@ export interface Switches {
 export interface Config {
   readonly id: PeerId;
   /**
-   * A follower starts an election after one to two times this without a leader. At least 2, and more than
-   * `heartbeatTicks`.
+   * A follower starts an election when it has not heard from a leader for between one and two times this many ticks. It
+   * must be at least 2, and greater than `heartbeatTicks`.
    */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** Maximum size of the entries in an append, which always contains at least one. */
+  /** The maximum total size of the entries in one append. A single larger entry is sent alone. */
   readonly appendBytesMax: number;
   /** Maximum number of unacknowledged appends per follower. */
   readonly inflightAppendsMax: number;
@@ -83,7 +83,7 @@ export interface DurableState {
   readonly configurationEntries: readonly Entry[];
   /** Some of the newest entries, contiguous up to `lastIndex`; can be empty. */
   readonly window: readonly Entry[];
-  /** Entries that cannot be read any more. Their term runs have term 0. */
+  /** Entries that can no longer be read. Their term runs have term 0. */
   readonly missing?: MissingEntries;
   /** Last index that the state machine has stored; from `logStart.index` to `lastIndex`. */
   readonly appliedIndex: LogIndex;

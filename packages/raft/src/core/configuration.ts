@@ -13,8 +13,8 @@ import { nobody, type LogIndex } from "./types.ts";
 const leaveJointChange: ConfigurationChange = { version: 2, transition: "auto", steps: [], context: new Uint8Array() };
 
 /**
- * Returns why a configuration change may not be appended now; undefined if it may. The previous change must be applied
- * first, because changes take effect when applied (§4.1).
+ * Returns the reason why a configuration change cannot be appended now, or undefined if it can. The previous change
+ * must be applied first, because changes take effect when they are applied (§4.1).
  */
 export function refuseChange(state: RaftState, change: ConfigurationChange): string | undefined {
   if (!state.config.switches.validateChanges) return undefined;

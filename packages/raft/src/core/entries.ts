@@ -1,9 +1,9 @@
 import type { LogIndex, PeerId, Term } from "./types.ts";
 
 /**
- * Kinds of steps in a configuration change. `update` only carries the change's `context`. `readmit` is for a member
- * that has lost its data: it becomes a learner under the same id, and its earlier votes and acknowledgements do not
- * count any more.
+ * The kinds of step in a configuration change. `update` only carries the change's `context`. `readmit` is for a member
+ * that has lost its data: it becomes a learner with the same id, and its earlier votes and acknowledgements no longer
+ * count.
  */
 export type MemberAction = "addVoter" | "addLearner" | "remove" | "update" | "readmit";
 
@@ -13,9 +13,9 @@ export interface MemberStep {
 }
 
 /**
- * Use of a joint configuration (dissertation §4.3). `auto`: only if more than one voter changes; the leader leaves it
- * automatically. `implicit`: always; the leader leaves it automatically. `explicit`: always, until a change without
- * steps leaves it.
+ * Determines when a change uses a joint configuration (dissertation §4.3). With `auto`, only a change of several steps
+ * does. With `implicit` and `explicit`, every change does. The leader leaves the joint configuration automatically,
+ * except with `explicit`, which requires another change without steps.
  */
 export type Transition = "auto" | "implicit" | "explicit";
 
@@ -83,7 +83,10 @@ export interface SnapshotMeta extends EntryId {
   readonly context?: Uint8Array;
 }
 
-/** Must survive a crash, like the log (§3.8). `vote` 0 = none in this term. `commit` may be too low. */
+/**
+ * The state that must survive a crash along with the log (§3.8). `vote` is `nobody` if the node has not voted in this
+ * term. `commit` may lag behind the true commit index.
+ */
 export interface HardState {
   readonly term: Term;
   readonly vote: PeerId;

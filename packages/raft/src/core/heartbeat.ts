@@ -9,7 +9,8 @@ import type { LogIndex } from "./types.ts";
 import { sendAppend } from "./append-sender.ts";
 
 /**
- * Starts a heartbeat round. Answers contain its number, so they prove that the member was reached after this moment.
+ * Starts a heartbeat round. Each response repeats the round's number, which proves that the member was reached after
+ * the round began.
  */
 export function broadcastHeartbeat(state: RaftState): void {
   const { reads } = state;
@@ -33,13 +34,13 @@ function commitFor(state: RaftState, progress: Progress): EntryId {
 }
 
 /**
- * Handles a heartbeat: learns the commit index and answers at once. The answer does not promise that anything is
- * durable.
+ * Handles a heartbeat: updates the commit index and responds immediately. The response does not promise that anything
+ * is durable.
  */
 export function onHeartbeat(state: RaftState, request: HeartbeatRequest): void {
   const { log } = state;
   const { commit } = request;
-  const isKnown = commit.term === 0 ? commit.index <= log.lastIndex : log.holds(commit);
+  const isKnown = commit.term === unknownTerm ? commit.index <= log.lastIndex : log.holds(commit);
   if (isKnown && commit.index > log.committed) log.committed = commit.index;
   send(state, { ...header(state, request.from), kind: "heartbeatResponse", round: request.round });
   reportLoss(state, request.from);

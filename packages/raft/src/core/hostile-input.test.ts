@@ -78,7 +78,7 @@ const message = fc.record({
 });
 
 describe("invalid messages", () => {
-  it("of any shape, in any order and any role, throw nothing and break no invariant", () => {
+  it("never throw or break an invariant, whatever their shape, their order and the receiver's role", () => {
     const order = fc.oneof(
       {
         weight: 8,
@@ -115,7 +115,7 @@ describe("invalid messages", () => {
     expect(dropped).toHaveLength(5);
   });
 
-  it("an append that contradicts a committed entry is not taken", () => {
+  it("an append that contradicts a committed entry is rejected", () => {
     const cluster = new TestCluster({ peers: 3 });
     cluster.elect(1);
     cluster.propose(1, "kept");
@@ -141,7 +141,7 @@ describe("invalid messages", () => {
 });
 
 describe("appends", () => {
-  it("commit nothing beyond what they prove to agree", () => {
+  it("commit only the entries that they prove to match", () => {
     const cluster = new TestCluster({ peers: 3 });
     const append = (term: number, index: number, commit: number, count: number): void => {
       const entries = Array.from({ length: count }, (_, place) => ({

@@ -3,8 +3,8 @@ import type { Message } from "./messages.ts";
 import type { LogIndex, PeerId, Term } from "./types.ts";
 
 /**
- * A command for the state machine. `ref` is a unique number of the caller; `Output.replies` contains exactly one answer
- * for it.
+ * A command for the state machine. The caller chooses a unique number as `ref`, and `Output.replies` will contain
+ * exactly one reply with that number.
  */
 export interface Proposal {
   readonly ref: number;
@@ -40,14 +40,14 @@ export type Input =
   | { readonly kind: "campaign" }
   /** Becomes a follower in this term if it is later than the current one, so that the next leader has a higher term. */
   | { readonly kind: "skipToTerm"; readonly term: Term }
-  /** Makes a follower forget its leader, so that it can grant pre-votes at once. */
+  /** Makes a follower forget its leader, so that it can grant pre-votes immediately. */
   | { readonly kind: "forgetLeader" }
   /**
    * The write with this token and all earlier ones are durable. Tokens are reported in order; repeated ones are
    * ignored.
    */
   | { readonly kind: "persisted"; readonly token: number }
-  /** A write has failed. The core stops permanently, because nobody knows what is on the disk. */
+  /** A write has failed. The core stops permanently, because the content of the disk is now unknown. */
   | { readonly kind: "persistFailed"; readonly token: number }
   /**
    * The state machine has applied all entries up to this index. Configuration entries up to it take effect now at the
@@ -59,8 +59,8 @@ export type Input =
   /** Optional: a snapshot at this applied index is available earlier than `applied` says. */
   | { readonly kind: "snapshotAvailable"; readonly index: LogIndex }
   /**
-   * The answer to `Output.fetch`: at least one entry from `fromIndex` on, or "compacted" if the log does not have them
-   * any more.
+   * The response to `Output.fetch`: at least one entry starting at `fromIndex`, or "compacted" if the log no longer has
+   * the entries.
    */
   | { readonly kind: "fetched"; readonly ref: number; readonly entries: readonly Entry[] | "compacted" }
   /** The log up to this applied index may be deleted. The core answers with `Output.compact`. */

@@ -47,8 +47,8 @@ function canBuildOn(state: RaftState, previous: EntryId, lost: IndexRange): bool
 }
 
 /**
- * Entries of the first gap that the current leader has sent so far. Those of another leader are ignored, because its
- * log may differ.
+ * Returns the entries that the current leader has sent so far for the first gap. Entries from a previous leader are
+ * ignored, because its log may differ.
  */
 function regainedOf(state: RaftState): readonly Entry[] {
   return state.regained.term === state.term ? state.regained.entries : [];
@@ -74,7 +74,7 @@ function repairGap(state: RaftState, gap: IndexRange, entry: Entry): "agrees" | 
 }
 
 function fill(state: RaftState, entries: readonly Entry[]): void {
-  state.lostCount += entries.length;
+  state.restoredCount += entries.length;
   state.log.fill(entries);
   state.regained = { term: state.term, entries: [] };
 }
@@ -104,8 +104,8 @@ function replaceFrom(
 }
 
 /**
- * Refuses an append and tells the leader where to continue. Earlier acknowledgements beyond that point do not count any
- * more.
+ * Rejects an append and tells the leader where to continue. This node's earlier acknowledgements beyond that point no
+ * longer count.
  */
 function refuse(state: RaftState, request: AppendRequest): undefined {
   const { log } = state;
@@ -120,8 +120,8 @@ function refuse(state: RaftState, request: AppendRequest): undefined {
 }
 
 /**
- * The entry from which the leader should continue: the last one before the gap, or the last one it has sent for the
- * gap.
+ * Returns the entry after which the leader should continue. This is the last entry that the leader has sent for the
+ * gap, or else the last entry before the gap.
  */
 function endOfKnown(state: RaftState): EntryId {
   const { log } = state;
@@ -154,12 +154,12 @@ export function rebuildMembership(state: RaftState): void {
   state.membershipHistory = membershipHistoryOf(start, configurations);
   state.membership = (state.membershipHistory.at(-1) ?? start).membership;
   trackMembers(state, []);
-  emitEvent(state, { kind: "logRepaired", entries: state.lostCount, configurations });
+  emitEvent(state, { kind: "logRepaired", entries: state.restoredCount, configurations });
   emitEvent(state, { kind: "configurationChanged", index: state.activatedIndex });
-  state.lostCount = 0;
+  state.restoredCount = 0;
 }
 
-/** Number of entries that are missing or not durable again. */
+/** Returns the number of entries that are missing, or that have been restored but are not durable yet. */
 export function missingCount(state: RaftState): number {
   return countOf(state.log.missing) + sumOf(state.log.repairs, ({ entries }) => entries.length);
 }

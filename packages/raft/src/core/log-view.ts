@@ -14,7 +14,7 @@ export interface LogRepair {
   readonly token: number | undefined;
 }
 
-/** Removes entries from `from` on from a repair that was not written yet. */
+/** Removes the entries at or after `from` from a repair, unless its write has already been issued. */
 function cutRepair(repair: LogRepair, from: LogIndex): readonly LogRepair[] {
   if (repair.token !== undefined) return [repair];
   const entries = repair.entries.filter((entry) => entry.index < from);
@@ -26,7 +26,7 @@ function cutRepair(repair: LogRepair, from: LogIndex): readonly LogRepair[] {
  * indexes `start <= applied <= committed <= last` and `durable <= persisting <= last`.
  */
 export class LogView {
-  /** The last compacted entry, or that of the last snapshot. */
+  /** The last entry that was compacted or that the last snapshot covered. */
   start: EntryId;
   lastIndex: LogIndex;
   /** Highest index known to be committed. */
@@ -109,8 +109,9 @@ export class LogView {
   }
 
   /**
-   * Returns the highest entry up to `index` whose term is at most `term`. Another log with that term at `index` may
-   * agree with this one there. An entry whose term is unknown (compacted, or beyond the end) may agree as well.
+   * Returns the last entry at or before `index` whose term is at most `term`. This is the latest point at which this
+   * log could match another log that has `term` at `index`. The search also stops at an entry whose term is unknown,
+   * because that entry could match too.
    */
   findAgreement(index: LogIndex, term: Term): EntryId {
     let at = index;
@@ -130,8 +131,8 @@ export class LogView {
   }
 
   /**
-   * Writes contiguous entries and removes all old ones from the first index on. Committed entries must not be
-   * overwritten.
+   * Writes contiguous entries, replacing all existing entries at or after the first new index. Committed entries must
+   * not be overwritten.
    */
   write(entries: readonly Entry[]): void {
     const first = entries[0];
@@ -215,7 +216,7 @@ export class LogView {
     this.pendingSnapshot = { meta, isPersisting: false };
   }
 
-  /** Removes all entries up to an applied one. */
+  /** Removes all entries up to `through`, which must have been applied. */
   compact(through: EntryId): void {
     assert(through.index <= this.applied, "only what is applied is compacted");
     this.start = { term: through.term, index: through.index };

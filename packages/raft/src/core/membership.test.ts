@@ -35,7 +35,7 @@ describe("membership changes", () => {
     );
   });
 
-  it("never leave a group without voters, nor a learner with a vote, nor an unsorted list", () => {
+  it("never produce a group without voters, a learner with a vote, or an unsorted list", () => {
     const transition = fc.constantFrom<"auto" | "implicit" | "explicit">("auto", "implicit", "explicit");
     const changes = fc.array(fc.record({ transition, steps }), { maxLength: 6 });
     fc.assert(
@@ -59,7 +59,7 @@ describe("membership changes", () => {
     );
   });
 
-  it("keep the progress of a remaining member, and reset that of a returning one", () => {
+  it("keep the progress of a remaining member, and reset the progress of a returning member", () => {
     const promoted = changeSimply({ ...founding, learners: [4 as PeerId] }, [
       { action: "addVoter", peer: 4 as PeerId },
     ]);

@@ -1,7 +1,9 @@
 import type { Entry, EntryId, SnapshotMeta } from "./entries.ts";
 import type { LogIndex, PeerId, Term } from "./types.ts";
 
-/** Common fields. The caller must check that the message came from the peer `from`. */
+/**
+ * The fields that all messages have. The caller must check that the message really came from the peer named in `from`.
+ */
 export interface Header {
   readonly from: PeerId;
   readonly to: PeerId;
@@ -89,7 +91,7 @@ export interface SnapshotRequest extends Header {
   readonly snapshot: SnapshotMeta;
 }
 
-/** Tells the target of a leadership transfer to start an election at once (§3.10). */
+/** Tells the target of a leadership transfer to start an election immediately (§3.10). */
 export interface TimeoutNow extends Header {
   readonly kind: "timeoutNow";
 }

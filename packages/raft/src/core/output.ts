@@ -52,7 +52,10 @@ export interface ReadRange {
   readonly bytesMax: number;
 }
 
-/** Requests entries from the log store that are not in memory any more. Answered by `fetched` with the same ref. */
+/**
+ * Requests entries that are no longer in memory from the log store. The caller responds with a `fetched` input that has
+ * the same `ref`.
+ */
 export interface FetchRequest extends ReadRange {
   readonly ref: number;
 }
@@ -65,7 +68,7 @@ export type CoreEvent =
   | { readonly kind: "readyToLead"; readonly term: Term }
   | { readonly kind: "committed"; readonly index: LogIndex }
   | { readonly kind: "configurationChanged"; readonly index: LogIndex }
-  /** The oldest write takes this long. A leader steps down; other nodes do not start elections. */
+  /** The oldest write has been pending for `ticks`. A leader steps down, and a follower does not start elections. */
   | { readonly kind: "diskStalled"; readonly ticks: number }
   | { readonly kind: "diskFailed" }
   /**
@@ -79,7 +82,7 @@ export type CoreEvent =
 /** Everything that the caller must do. */
 export interface Output {
   readonly persist?: PersistRequest;
-  /** Can be sent at once, in order per peer. Messages may get lost. */
+  /** Messages that can be sent immediately. They must stay in order for each peer, but may be lost. */
   readonly send: readonly Message[];
   /** Must be sent, in order, after the write with `token` is durable. */
   readonly sendAfter: readonly { readonly token: number; readonly message: Message }[];

@@ -4,8 +4,8 @@ import { header, sendAfterPersist, type RaftState } from "./state.ts";
 import type { LogIndex } from "./types.ts";
 
 /**
- * Whether `addedBytes` of payloads may follow `uncommittedBytes` in the log. Payloads without data always fit, and so
- * does anything if nothing is uncommitted.
+ * Whether another `addedBytes` fit within the limit on uncommitted data. Empty payloads always fit, and a payload of
+ * any size fits if nothing is uncommitted.
  */
 export function fitsUncommitted(state: RaftState, uncommittedBytes: number, addedBytes: number): boolean {
   return (

@@ -15,8 +15,8 @@ export interface TakenPersist {
 }
 
 /**
- * Combines everything that is not written yet in one write. Undefined if there is nothing to write and no message
- * waits.
+ * Combines all unwritten changes into one write request. Returns undefined if there is nothing to write and no message
+ * is waiting for a write.
  */
 export function takePersist(state: RaftState): TakenPersist | undefined {
   const { log, outbox } = state;
@@ -85,7 +85,7 @@ function acknowledge(state: RaftState, request: OpenPersist): void {
   advanceApplied(state, request.snapshotIndex);
 }
 
-/** Stops the core, because nobody knows which data is on the disk. */
+/** Stops the core after a failed write, because the content of the disk is unknown. */
 export function onPersistFailed(state: RaftState): void {
   abandonProposals(state);
   const { replies } = state.outbox;

@@ -2,9 +2,9 @@ import { Inflights } from "./inflights.ts";
 import type { LogIndex } from "./types.ts";
 
 /**
- * How entries are sent to a follower. `probe`: one append at a time until it is known where the logs agree.
- * `replicate`: several appends without waiting for acknowledgements. `snapshot`: none, because a snapshot is being
- * sent.
+ * Determines how entries are sent to a follower. In `probe`, the leader sends one append at a time until it finds where
+ * the logs match. In `replicate`, it sends appends without waiting for acknowledgements. In `snapshot`, it sends no
+ * appends, because a snapshot is being transferred.
  */
 export type ProgressState = "probe" | "replicate" | "snapshot";
 
@@ -63,7 +63,10 @@ export class Progress {
     this.#inflights.reset();
   }
 
-  /** Starts to find out where the logs agree: after a snapshot in progress, otherwise after `match`. */
+  /**
+   * Starts probing for the point where the logs match. Probing starts after the pending snapshot if there is one, and
+   * otherwise after `match`.
+   */
   becomeProbe(): void {
     const pendingSnapshot = this.pendingSnapshot;
     this.#enter("probe");
@@ -111,8 +114,8 @@ export class Progress {
   }
 
   /**
-   * The member has refused an append after `rejected` and suggests to continue after `hint`. Returns false for a late
-   * response.
+   * Moves `next` back after the member rejected the append that follows `rejected`. `hint` is the member's suggestion
+   * for where to continue. Returns false if the response is outdated.
    */
   stepBack(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.state === "replicate") {

@@ -33,7 +33,7 @@ describe("quorum", () => {
     );
   });
 
-  it("of a joint configuration is the lower one of both", () => {
+  it("reaches the lower value of the two halves in a joint configuration", () => {
     fc.assert(
       fc.property(ids, ids, reached, (voters, votersOutgoing, values) => {
         const by = (id: PeerId): number => values[id] ?? 0;

@@ -7,8 +7,8 @@ export type VoteOutcome = "pending" | "lost" | "won";
 export type Voters = Pick<Membership, "voters" | "votersOutgoing">;
 
 /**
- * The highest number that a majority has reached. Infinity without voters, so that an empty half of a joint
- * configuration has no influence.
+ * Returns the highest value that a majority of the voters has reached. It returns Infinity if there are no voters, so
+ * that an empty half of a joint configuration has no influence.
  */
 export function majorityReached(voters: readonly PeerId[], reachedBy: (id: PeerId) => number): number {
   if (voters.length === 0) return Number.POSITIVE_INFINITY;
@@ -30,8 +30,8 @@ export function quorumReached(members: Voters, reachedBy: (id: PeerId) => number
 }
 
 /**
- * The result of a vote. `voteOf` returns undefined for a missing vote. Without voters it is won, so that an empty half
- * has no influence.
+ * Returns the result of a vote. `voteOf` returns undefined for a member that has not voted yet. A vote without voters
+ * counts as won, so that an empty half of a joint configuration has no influence.
  */
 export function majorityVote(voters: readonly PeerId[], voteOf: (id: PeerId) => boolean | undefined): VoteOutcome {
   if (voters.length === 0) return "won";

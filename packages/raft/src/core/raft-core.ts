@@ -21,7 +21,7 @@ export interface PeerView {
   readonly isInflightFull: boolean;
 }
 
-/** A copy of the core's state for the outside. */
+/** A read-only copy of the core's state, for callers. */
 export interface RaftView {
   readonly id: PeerId;
   readonly role: Role;
@@ -57,7 +57,7 @@ export interface RaftView {
 export interface RaftCore {
   /** Handles one input. */
   step(input: Input): void;
-  /** Returns what to do since the last call. */
+  /** Returns the work that the caller must do as a result of the inputs since the last call. */
   drain(): Output;
   view(): RaftView;
   /** Ticks until the next heartbeat, check of the quorum or election, if nothing arrives. At least 1. */

@@ -40,14 +40,14 @@ export function onReadRound(state: RaftState, response: HeartbeatResponse): void
   if (onHeartbeatResponse(state, response)) releaseReads(state);
 }
 
-/** Starts a heartbeat round. In a group of one it is confirmed at once. */
+/** Starts a heartbeat round. If the leader is the only voter, the round is confirmed immediately. */
 export function beginRound(state: RaftState): void {
   const before = state.reads.confirmedRound;
   broadcastHeartbeat(state);
   if (state.reads.confirmedRound > before) releaseReads(state);
 }
 
-/** Answers reads of confirmed rounds, and starts a new round if others wait. */
+/** Answers the reads whose round is confirmed, and starts a new round if other reads are still waiting. */
 function releaseReads(state: RaftState): void {
   const { reads } = state;
   const isReady = (round: number): boolean => round <= reads.confirmedRound;
@@ -68,7 +68,7 @@ export function servePostponedReads(state: RaftState): void {
   for (const origin of postponed) serve(state, origin);
 }
 
-/** Ends all reads because this node does not lead any more. They can be repeated elsewhere. */
+/** Fails all pending reads because this node is no longer the leader. Callers can retry them on another node. */
 export function dropReads(state: RaftState, leader: PeerId | undefined): void {
   const { reads } = state;
   for (const origin of [...reads.waiting.map((read) => read.origin), ...reads.postponed]) {
@@ -90,8 +90,8 @@ export function expireForwardedReads(state: RaftState): void {
 }
 
 /**
- * Answers a read on the leader as soon as that is safe. A round that has already started proves nothing about a later
- * read, so the read waits for the next one.
+ * Answers a read on the leader as soon as that is safe. A heartbeat round that began before the read cannot prove that
+ * this node was still the leader when the read arrived, so the read waits for the next round.
  */
 function serve(state: RaftState, origin: ReadOrigin): void {
   const { reads, membership } = state;

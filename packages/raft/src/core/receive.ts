@@ -39,8 +39,8 @@ function onHigherTerm(state: RaftState, message: Message): boolean {
 function onLowerTerm(state: RaftState, message: Message): void {
   const { preVote, checkQuorum } = state.config.switches;
   if (message.kind === "appendRequest" || message.kind === "heartbeatRequest") {
-    // Tell a leader with an old term about the current one. Otherwise a node with a higher term could only return by an
-    // election.
+    // Tell a leader with an outdated term about the current term. Otherwise this node, whose term is higher, could
+    // rejoin the group only by starting an election.
     if (!checkQuorum && !preVote) return;
     sendAfterPersist(state, { ...header(state, message.from), kind: "appendResponse", index: 0 as LogIndex });
   } else if (message.kind === "voteRequest" && message.isPreVote) {

@@ -117,7 +117,7 @@ function onProgress(state: RaftState, response: AppendResponse, progress: Progre
   if (progress.state === "probe") {
     progress.becomeReplicate();
   } else if (progress.state === "snapshot") {
-    // Any snapshot is sufficient if the log contains the entries after it.
+    // It does not matter which snapshot the member installed, as long as the leader's log has the entries after it.
     if (progress.match + 1 >= state.log.firstIndex) progress.becomeReplicate();
   } else {
     progress.inflights.freeThrough(response.index);

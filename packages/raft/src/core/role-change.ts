@@ -31,8 +31,8 @@ export function becomeCandidate(state: RaftState): void {
 }
 
 /**
- * Becomes leader and appends an empty entry, because older entries can only be committed together with one of the
- * current term (§3.6.2, §6.4).
+ * Becomes the leader and appends an empty entry, because older entries can be committed only together with an entry
+ * from the current term (§3.6.2, §6.4).
  */
 export function becomeLeader(state: RaftState): void {
   assert(state.role === "candidate", "only a candidate wins");
@@ -43,7 +43,7 @@ export function becomeLeader(state: RaftState): void {
   const own = state.progress.get(state.config.id);
   own?.becomeReplicate();
   if (own !== undefined) own.isActive = true;
-  // The end of the log may contain an unapplied membership change. No other one may begin before it is applied.
+  // The end of the log may contain an unapplied membership change, which must be applied before another change begins.
   state.pendingConfigurationIndex = state.log.lastIndex;
   const isAppended = appendOwn(state, [{ kind: "empty" }]);
   assert(isAppended, "an empty entry always fits");
@@ -71,6 +71,6 @@ function reset(state: RaftState, term: Term): void {
   }
   state.pendingConfigurationIndex = 0 as LogIndex;
   state.uncommittedBytes = 0;
-  // Fetches for followers belong to the previous role, but the state machine still needs its own.
+  // Drop the fetches for followers, which belong to the previous role. Keep the fetches for the state machine.
   state.openFetches = state.openFetches.filter((fetch) => fetch.peer === undefined);
 }

@@ -49,7 +49,7 @@ export function onSnapshotSent(state: RaftState, sent: { readonly peer: PeerId; 
   progress.isPausedForAnswer = true;
 }
 
-/** A message was lost, and probably later ones too. */
+/** Handles the loss of a message to a peer. Later messages were probably lost too, so the leader returns to probing. */
 export function onUnreachable(state: RaftState, peer: PeerId): void {
   const progress = state.progress.get(peer);
   if (state.role === "leader" && progress?.state === "replicate") progress.becomeProbe();

@@ -35,7 +35,7 @@ export interface OpenApply {
   readonly payloadBytes: number;
 }
 
-/** A read of this node's caller (`ref`) or of a peer (`from` and `request`). */
+/** The source of a read: this node's own caller (`ref`), or a peer that forwarded it (`from` and `request`). */
 export type ReadOrigin = { readonly ref: number } | { readonly from: PeerId; readonly request: number };
 
 /** A read that waits for a heartbeat round. */
@@ -100,7 +100,7 @@ export interface RaftState {
   randomizedElectionTicks: number;
   /** The number of ticks by which timeouts are currently extended; see `Tick`. */
   extensionTicks: number;
-  /** For how long this leader's checks of its quorum have failed. */
+  /** For how many ticks this leader's quorum checks have been failing. */
   quorumOverdueTicks: number;
   /** Target of a leadership transfer in progress; `nobody` = none. */
   transferee: PeerId;
@@ -127,10 +127,10 @@ export interface RaftState {
   isDiskStallReported: boolean;
   /** The last term in which this node, as the leader, has applied its first entry. */
   readyTerm: Term;
-  /** Entries for the first gap that the leader of `term` has sent, not verified yet. */
+  /** The entries that the leader of `term` has sent for the first gap in the log. They have not been verified yet. */
   regained: { readonly term: Term; readonly entries: readonly Entry[] };
   /** Number of entries restored since the log was damaged. */
-  lostCount: number;
+  restoredCount: number;
   /** Values in the last events, to detect changes. */
   reported: { role: Role; leader: PeerId; term: Term; commit: LogIndex };
   outbox: Outbox;
@@ -197,7 +197,7 @@ export function createState(config: Config, boot: DurableState, random: Random):
     isDiskStallReported: false,
     readyTerm: 0 as Term,
     regained: { term: 0 as Term, entries: [] },
-    lostCount: 0,
+    restoredCount: 0,
     reported: { role: "follower", leader: nobody, term, commit: log.committed },
     outbox: emptyOutbox(),
   };

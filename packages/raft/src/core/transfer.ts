@@ -35,7 +35,7 @@ function refusalOf(state: RaftState, to: PeerId): string | undefined {
   const progress = state.progress.get(to);
   if (progress === undefined) return "the target is not a member";
   if (progress.isLearner) return "the target is a learner";
-  if (to === state.config.id) return "the target leads already";
+  if (to === state.config.id) return "the target is already the leader";
   return undefined;
 }
 
@@ -62,7 +62,7 @@ export function abortTransfer(state: RaftState): void {
   state.transferee = nobody;
 }
 
-/** Answers transfer requests when there is another leader or the time is over. */
+/** Replies to transfer requests once there is a new leader, or the transfer was aborted or has timed out. */
 export function resolveTransfers(state: RaftState): void {
   if (state.transferRefs.length === 0) return;
   const limit = state.config.electionTicks + state.config.resolveTicks;

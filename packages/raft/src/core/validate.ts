@@ -3,8 +3,9 @@ import type { ConfigurationChange, Entry, EntryId, Membership, SnapshotMeta } fr
 import type { Message } from "./messages.ts";
 
 /**
- * Checks a decoded message from a peer. Returns what is wrong; undefined if it is valid. After this check all numbers
- * are safe integers, all kinds are known, and entries have no gaps. The fields are read as `unknown` on purpose.
+ * Checks a decoded message from a peer. Returns a description of the problem, or undefined if the message is valid. In
+ * a valid message, all numbers are safe integers, all kinds are known, and the entries have no gaps. The fields are
+ * deliberately read as `unknown`, because the peer is not trusted.
  */
 export function checkMessage(message: Message, config: Config): string | undefined {
   const raw: unknown = message;
@@ -15,7 +16,7 @@ export function checkMessage(message: Message, config: Config): string | undefin
   const hasTerm = raw["kind"] === "forwardedProposal" ? raw["term"] === 0 : isNatural(raw["term"]) && raw["term"] > 0;
   if (!hasTerm) return "wrong term";
   const isValid = Object.hasOwn(bodyChecks, String(raw["kind"])) && bodyChecks[raw["kind"] as Message["kind"]](raw);
-  return isValid ? undefined : `unsound ${String(raw["kind"])}`;
+  return isValid ? undefined : `malformed ${String(raw["kind"])}`;
 }
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -8,18 +8,21 @@ import { recordAlignmentBytes, recordHeaderBytes } from "./record.ts";
 /** The content of one record, in the order in which it takes effect. */
 export interface RecordedChange {
   /**
-   * The log begins after this position. `keep`: later entries stay (compaction); `drop`: all entries are deleted
-   * (snapshot).
+   * Moves the start of the log to this position. With `keep`, later entries remain, as in a compaction. With `drop`,
+   * all entries are deleted, as when a snapshot is installed.
    */
   readonly start?: { readonly meta: SnapshotMeta; readonly entries: "keep" | "drop" };
-  /** These replace all earlier entries from the first one's index on. */
+  /** The new entries. They replace all existing entries at or after the index of the first new entry. */
   readonly entries: readonly Entry[];
   readonly hardState?: HardState;
-  /** These entries were damaged and are written again. Entries after them stay. */
+  /** Marks the entries as replacements for damaged entries. Later entries in the log are kept. */
   readonly isRepair?: true;
   /** Votes and acknowledgements of the other members; see `Members`. */
   readonly promises?: Uint8Array;
-  /** This snapshot is about to replace the state machine's state. If that succeeded, the log must follow. */
+  /**
+   * A snapshot that is about to replace the state machine's state. If the replacement succeeds, the log must restart at
+   * this snapshot.
+   */
   readonly intent?: SnapshotMeta;
 }
 

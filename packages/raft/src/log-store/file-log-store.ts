@@ -27,8 +27,9 @@ export interface FileLogStoreDeps {
 }
 
 /**
- * A busy log is extended with zeros ahead of its end. A write that does not change the file's size needs no sync of its
- * metadata, and takes half as long. Large writes are excluded, because too few of them would fit into the zeros.
+ * A busy log preallocates space by writing zeros after its last record. A write into that space does not change the
+ * file's size, so it needs no metadata sync and takes half as long. Large writes do not preallocate, because they would
+ * use up the space too quickly.
  */
 const preallocation = { afterWriteCount: 8, writeBytesMax: 64 * 1024, zeros: new Uint8Array(256 * 1024) };
 
@@ -54,13 +55,16 @@ export class FileLogStore implements LogStore {
   #promises: Uint8Array | undefined;
   /** Position of the last entry. */
   #tip: LogTip;
-  /** The last record states that everything before it is durable, and nothing important was written since. */
+  /**
+   * True if the last record confirms that all earlier records are durable, and nothing essential has been written
+   * since.
+   */
   #isMarked = false;
   #writeCount = 0;
   #writeCountAtMark = -1;
   /** Writes since the log was last idle. */
   #busyWriteCount = 0;
-  /** Where the zeros after the last record end; not beyond that record if there are none. */
+  /** The offset at which the preallocated zeros end. Without zeros, it is at or before the end of the last record. */
   #zerosEndOffset = 0;
   #queue: QueuedChange[] = [];
   #running: Promise<void> | undefined;
@@ -295,7 +299,7 @@ export class FileLogStore implements LogStore {
       return change.entries;
     throw new HoldfastError(
       "dataLoss",
-      `the log is damaged: segment ${run.segment} at byte ${run.offset} no longer holds entry ${run.firstIndex}. Nothing was changed; the other masters hold the same log`,
+      `The log is damaged: entry ${run.firstIndex} cannot be read from segment ${run.segment} at byte ${run.offset}. Nothing was changed, and the other masters have the same log.`,
     );
   }
 
@@ -341,7 +345,7 @@ function promisesField(promises: Uint8Array | undefined): { readonly promises?: 
   return promises === undefined ? {} : { promises };
 }
 
-/** Whether the log would be incomplete without this change. That is not true of the other members' promises. */
+/** Whether the log would be incomplete without this change. The other members' promises are not essential. */
 function isEssential(change: RecordedChange): boolean {
   return changesEntries(change) || change.hardState !== undefined || change.intent !== undefined;
 }
@@ -356,7 +360,7 @@ function toFailure(error: unknown, directory: string): HoldfastError {
   const kind = error.kind === "noSpace" ? "noSpace" : "diskFailed";
   return new HoldfastError(
     kind,
-    `the log ${directory} could not be written; what was acknowledged before is safe on the other masters. ${error.message}`,
+    `The log in ${directory} could not be written. Changes that were already acknowledged are safe on the other masters. ${error.message}`,
     { cause: error },
   );
 }

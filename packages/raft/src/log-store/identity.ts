@@ -11,7 +11,8 @@ import {
   type LogIdentity,
 } from "./segment-header.ts";
 
-const identityName = "identity";
+/** The name of the file that records which cluster and peer a log belongs to. */
+export const identityName = "identity";
 
 /** The folder of a log, and the cluster and peer that it must belong to. */
 export interface LogPlace {
@@ -21,22 +22,23 @@ export interface LogPlace {
 }
 
 /**
- * Reads whose log a folder holds. Undefined when the folder was never completed. The file has the format of a segment
- * header with sequence 0. Errors: `invalidArgument` when a newer version wrote it, `dataLoss` when it is damaged.
+ * Reads the identity of the log in a folder, or returns undefined if the log was never completely created. The file has
+ * the format of a segment header with sequence 0. Errors: `invalidArgument` if a newer version wrote the file,
+ * `dataLoss` if it is damaged.
  */
 export async function findIdentity(disk: Disk, directory: string): Promise<LogIdentity | undefined> {
   const path = `${directory}/${identityName}`;
   if ((await disk.stat(path)) === undefined) return undefined;
   const bytes = await disk.readFile(path);
-  if (isNewerSegmentHeader(bytes)) throw writtenByNewerVersion(path, "an identity of a later format");
+  if (isNewerSegmentHeader(bytes)) throw writtenByNewerVersion(path, "an identity in a newer format");
   const header = decodeSegmentHeader(bytes);
   if (header?.sequence !== 0) {
-    throw new HoldfastError("dataLoss", `${path} is damaged, so nobody knows whose log this is`);
+    throw new HoldfastError("dataLoss", `${path} is damaged, so the master and cluster that own this log are unknown.`);
   }
   return header.identity;
 }
 
-/** Reads the identity like `findIdentity`, and throws `wrongCluster` if it is that of another cluster or peer. */
+/** Reads the identity like `findIdentity`, and throws `wrongCluster` if the log belongs to another cluster or peer. */
 export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIdentity | undefined> {
   const identity = await findIdentity(disk, place.directory);
   if (identity === undefined) return undefined;
@@ -45,7 +47,7 @@ export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIden
     const found = `master ${peer} of cluster "${clusterId}"`;
     throw new HoldfastError(
       "wrongCluster",
-      `${place.directory} holds the log of ${found}, not of master ${place.peer} of cluster "${place.clusterId}"; nothing was changed. Check the data directory and the ids`,
+      `${place.directory} holds the log of ${found}, not of master ${place.peer} of cluster "${place.clusterId}". Nothing was changed. Check the data directory and the ids.`,
     );
   }
   return identity;

@@ -55,7 +55,7 @@ async function judgeDamaged(
 }
 
 describe("a damaged log", () => {
-  it("knows what a flipped bit took from it, wherever that is, and is whole once that is given back", async () => {
+  it("reports the entries lost to a flipped bit at any position, and is complete once they are restored", async () => {
     const parts = await prepare();
     const segments = parts.files.filter(([path]) => path.includes("log-"));
     expect(segments.length).toBeGreaterThan(1);
@@ -84,7 +84,7 @@ describe("a damaged log", () => {
     expect(unusable).toBeLessThan(350);
   });
 
-  it("knows what a sector took from it that was overwritten by another one of the same log", async () => {
+  it("reports the entries lost when one of its sectors overwrites another", async () => {
     const parts = await prepare();
     const segments = parts.files.filter(([path]) => path.includes("log-"));
     let repaired = 0;

@@ -31,7 +31,7 @@ export class LogMap {
     return this.#runs.length === 0 ? undefined : this.#runs.reduce((min, run) => Math.min(min, run.segment), Infinity);
   }
 
-  /** Adds a record's entries and removes all earlier ones from the first index on. */
+  /** Adds a record's entries, replacing all existing entries at or after its first index. */
   append(run: LogRun): void {
     this.cutFrom(run.firstIndex);
     this.#runs.push(run);

@@ -9,9 +9,9 @@ import type { PersistRequest, ReadRange } from "../core/output.ts";
 export type LogBoot = Omit<DurableState, "appliedIndex">;
 
 /**
- * A change of the log. It is written atomically: after a crash it is there completely or (if it was not synced) not at
- * all. `snapshot` deletes all entries; `repair` writes missing entries again; `append` replaces all entries from its
- * first index on.
+ * An atomic change to the log. After a crash, the change is either complete or, if it was not synced, absent.
+ * `snapshot` deletes all entries, `repair` restores missing entries, and `append` replaces all entries at or after its
+ * first index.
  */
 export type LogChange = Pick<PersistRequest, "snapshot" | "repair" | "append" | "hardState" | "mustSync"> & {
   /** Replaces the stored promises of the other members. */
@@ -55,8 +55,9 @@ export interface LogStore {
    */
   compact(start: SnapshotMeta): Promise<void>;
   /**
-   * Call it from time to time. If nothing was written since the last call, it records that everything before is
-   * durable, so that later damage to the last entries is not mistaken for a torn write. Errors: see `append`.
+   * Call this periodically. If nothing has been written since the last call, it adds a record that confirms that all
+   * earlier records are durable. Later damage to the last entries is then not mistaken for a torn write. Errors: see
+   * `append`.
    */
   mark(): Promise<void>;
   /** Whether `mark` has nothing to do until the next write. */

@@ -7,6 +7,6 @@ import { HoldfastError } from "@holdfast/base";
 export function writtenByNewerVersion(where: string, what: string): HoldfastError {
   return new HoldfastError(
     "invalidArgument",
-    `${where} holds ${what}. A newer version of Holdfast than this one wrote it. Nothing was changed; start the newer version again`,
+    `${where} contains ${what}. A newer version of Holdfast wrote it. Nothing was changed. Start the newer version again.`,
   );
 }

@@ -17,11 +17,11 @@ export interface FileLogStoreOptions extends LogPlace {
   /** The start of a new log: index 0, term 0 and the first membership. */
   readonly founding: SnapshotMeta;
   readonly segmentBytesMax: number;
-  /** `boot.window` contains at least so many bytes of the newest entries, if there are enough. */
+  /** The size limit for `boot.window`, which holds the newest entries. */
   readonly windowBytesMax: number;
   /**
-   * Other members have the same log. Damaged entries are then reported in `boot.missing` instead of `dataLoss`, if this
-   * is safe.
+   * True if other members have the same log. Damaged entries are then reported in `boot.missing`, where that is safe,
+   * instead of causing a `dataLoss` error.
    */
   readonly isRepairable?: boolean;
   readonly onSynced?: NonNullable<FileLogStoreDeps["onSynced"]>;
@@ -29,12 +29,13 @@ export interface FileLogStoreOptions extends LogPlace {
 
 export interface OpenedLog {
   readonly store: FileLogStore;
-  /** Id of the log folder, drawn when it was created. A folder that was deleted and created again has another one. */
+  /** The random id of the log folder. A folder that is deleted and created again gets a new id. */
   readonly incarnation: Uint8Array;
   /** The folder was created by this call. */
   readonly isNew: boolean;
   /**
-   * Whether the node already knows if it founds a group or joins one. With a new folder it has to ask the others first.
+   * Whether the node already knows whether it founds a group or joins one. A node with a new folder must first ask the
+   * other members.
    */
   readonly isDecided: boolean;
 }
@@ -88,7 +89,7 @@ async function removeUnfinishedLog(options: FileLogStoreOptions): Promise<void> 
     const path = segmentPath(directory, sequence);
     const size = (await disk.stat(path))?.sizeBytes ?? 0;
     if (sequence > 1 || size > segmentHeaderBytes) {
-      throw new HoldfastError("dataLoss", `${directory} holds a log whose identity file is gone`);
+      throw new HoldfastError("dataLoss", `${directory} contains a log, but its identity file is missing.`);
     }
     await disk.remove(path);
   }

@@ -47,7 +47,8 @@ export interface RecordHeader {
   /** Term of the log's last entry after this record. 0 when the log is empty, and in records of earlier versions. */
   readonly lastTerm: number;
   /**
-   * Depends on segment and offset, so that a record that was copied elsewhere is not accepted. 0 in earlier versions.
+   * A number derived from the segment and the offset, so that a record is rejected if it was copied to another
+   * position. It is 0 in records written by earlier versions.
    */
   readonly place: number;
   /** How much of the segment had been synced when this record was written. Damage in that part is not a torn write. */
@@ -56,8 +57,8 @@ export interface RecordHeader {
 }
 
 /**
- * Initial value of all CRCs in a log folder. It depends on the folder's random id, so neither an entry's data nor a
- * record of another folder can look like a record here.
+ * Returns the initial value of all CRCs in a log folder. It depends on the folder's random id, so neither the data in
+ * an entry nor a record from another folder can be mistaken for a record of this log.
  */
 export function recordSalt(incarnation: Uint8Array): number {
   return crc32(incarnation);

@@ -105,7 +105,7 @@ async function recoverSegment(recovery: SegmentRecovery): Promise<SegmentTail> {
   const { options, sequence, isLast, before } = recovery;
   const path = segmentPath(options.directory, sequence);
   const bytes = await options.disk.readFile(path);
-  if (isNewerSegmentHeader(bytes)) throw writtenByNewerVersion(path, "a segment of a later format");
+  if (isNewerSegmentHeader(bytes)) throw writtenByNewerVersion(path, "a segment in a newer format");
   const { previousChain, damage } = beginSegment(recovery, path, decodeSegmentHeader(bytes));
   const salt = recordSalt(options.identity.incarnation);
   const scan = scanSegment(bytes, { sequence, previousChain, salt, isLast });
@@ -159,10 +159,10 @@ function beginSegment(
   const followsLoss = isMissing || before?.lost !== undefined;
   const chain = followsLoss ? undefined : (before?.chain ?? (sequence === 1 ? new Uint8Array(chainBytes) : undefined));
   if (header === undefined) {
-    if (!options.isRepairable) throw damaged(path, "its header is not sound");
+    if (!options.isRepairable) throw damaged(path, "its header is invalid");
     // The header is not needed: every record identifies its log and its position.
     options.logger.error("raft.log_segment_header_damaged", { path });
-  } else if (header.sequence !== sequence) throw damaged(path, "its header is not sound");
+  } else if (header.sequence !== sequence) throw damaged(path, "its header is invalid");
   else if (!isSameIdentity(header.identity, options.identity)) throw damaged(path, "it belongs to another log");
   if (isMissing) return { previousChain: header?.previousChain, damage: `segment ${before.sequence + 1} is missing` };
   if (header === undefined || chain === undefined) return { previousChain: chain ?? header?.previousChain };
@@ -171,9 +171,10 @@ function beginSegment(
 }
 
 /**
- * Removes a torn write at the end and makes the rest durable. After a crash of the process only, unsynced writes can
- * still be read, and from now on they count. The last group is written again before the sync: if its own sync had
- * failed, the kernel would consider these pages clean and lose them in a power cut.
+ * Removes a torn write from the end of the log and makes the rest durable. If only the process crashed, its unsynced
+ * writes are still readable, and they now become part of the log. The last group of records is rewritten before the
+ * sync. If its original sync had failed, the kernel would otherwise treat those pages as clean and lose them in a power
+ * cut.
  */
 async function settleTail(options: RecoveryOptions, tail: SegmentTail): Promise<LogEnd> {
   const { sequence, path, sizeBytes, recordCount, endOffset, chain, problem, unsynced } = tail;

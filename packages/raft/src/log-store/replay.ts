@@ -77,13 +77,13 @@ export class Replay {
    * Returns the reason if this can't be determined.
    */
   resume(change: RecordedChange, outline: RecordOutline): string | undefined {
-    if (change.hardState === undefined) return "nobody knows the vote behind the damage";
+    if (change.hardState === undefined) return "the vote after the damage is unknown";
     if (change.start?.entries === "drop") return undefined;
     const base = (outline.firstIndex - 1) as LogIndex;
     const known = change.entries[0] ?? { index: base, term: outline.lastTerm };
-    if (change.isRepair === true || known.term === 0) return "nobody knows the log's end behind the damage";
-    if (this.#lastIndex === 0) return "nobody knows what the log began with";
-    if (base < this.#start.index) return "the log's end lies before its start";
+    if (change.isRepair === true || known.term === 0) return "the end of the log after the damage is unknown";
+    if (this.#lastIndex === 0) return "the beginning of the log is unknown";
+    if (base < this.#start.index) return "the log ends before its start";
     const kept = this.#isSameLog(known) ? Math.min(this.#lastIndex, base) : this.#certainThrough(base);
     this.#cutFrom(kept + 1);
     this.#markMissingThrough(base, outline.lastTerm);
@@ -91,8 +91,8 @@ export class Replay {
   }
 
   /**
-   * Whether the entries before and after the damage belong to the same log (Log Matching, §3.5): they share an entry,
-   * or the first known entry after the damage has the term of the last one before it.
+   * Whether the entries before and after the damage belong to the same log (Log Matching, §3.5). They do if both sides
+   * share an entry, or if the first known entry after the damage has the same term as the last entry before it.
    */
   #isSameLog(known: { readonly index: number; readonly term: number }): boolean {
     const shared = Math.min(known.index, this.#lastIndex) as LogIndex;
@@ -136,7 +136,7 @@ export class Replay {
     return undefined;
   }
 
-  /** Only adds missing entries. The others are already known. */
+  /** Adds the entries that are missing from the log, and ignores entries that it already has. */
   #fill(entries: readonly Entry[], place: RecordPlace): undefined {
     const first = entries[0];
     const last = entries.at(-1);
@@ -151,7 +151,7 @@ export class Replay {
     this.#missing = without(this.#missing, { from: first.index, to: last.index });
   }
 
-  /** The result, or a description of what is wrong with the log. */
+  /** Returns the state with which the core starts, or a description of what is wrong with the log. */
   finish(): LogBoot | string {
     const firstIndex = Math.min(this.map.firstIndex ?? Infinity, this.#missing[0]?.from ?? Infinity);
     if (Number.isFinite(firstIndex) && firstIndex > this.#start.index + 1) {

@@ -83,7 +83,11 @@ describe("scanSegment", () => {
   it("treats zeros after the last record as unused space", () => {
     const grown = new Uint8Array(bytes.length + 4096);
     grown.set(bytes);
-    expect(scan(grown).problem).toEqual({ offset: bytes.length, kind: "unused", reason: "no sound record header" });
+    expect(scan(grown).problem).toEqual({
+      offset: bytes.length,
+      kind: "unused",
+      reason: "the record header is invalid",
+    });
   });
 
   it("loses only one record to a wrong byte if a later record shows that it had been synced", () => {

@@ -54,10 +54,10 @@ export interface ScanOptions {
 }
 
 /**
- * Reads a segment's records in order. Each record contains how much of its segment was synced when it was written.
- * Unreadable data counts as torn only in the last segment, and only if no later valid record shows that it had been
- * synced. After other damage, the scan continues with the next valid record that states its position itself, because
- * the hash chain is broken there.
+ * Reads a segment's records in order. Each record states how much of its segment had been synced when it was written.
+ * Unreadable data counts as a torn write only in the last segment, and only if no later record shows that the data had
+ * been synced. Any other damage breaks the hash chain, so the scan resumes at the next valid record whose place number
+ * matches its position.
  */
 export function scanSegment(bytes: Uint8Array, options: ScanOptions): SegmentScan {
   const { salt, sequence, isLast } = options;
@@ -99,12 +99,12 @@ interface RecordLink {
 function readRecord(bytes: Uint8Array, offset: number, link: RecordLink): ScannedRecord | string {
   const { salt, sequence, previousChain } = link;
   const header = readRecordHeader(bytes, offset, salt);
-  if (header === undefined) return "no sound record header";
+  if (header === undefined) return "the record header is invalid";
   const body = readRecordBody(bytes, offset, header);
-  if (body === undefined) return "the body does not have its CRC-32";
+  if (body === undefined) return "the record body fails its CRC-32 check";
   if (offset + recordBytes(header.bodyBytes) > bytes.length) return "the padding is missing";
   if (previousChain === undefined) {
-    if (header.place !== placeOf(sequence, offset)) return "nothing says that it belongs here";
+    if (header.place !== placeOf(sequence, offset)) return "the record was written for another position";
   } else if (!isChained(bytes, offset, { header, body, previousChain })) return "the hash chain is broken";
   return { offset, header, body };
 }

@@ -1,7 +1,8 @@
 import type { Logger } from "@holdfast/observability";
 import type { Disk } from "@holdfast/runtime";
+import { identityName } from "./identity.ts";
 
-/** Name of a marker file: the log in this folder must not be used any more. */
+/** The name of a marker file, which means that the log in this folder must no longer be used. */
 const renewalName = "renewal";
 const setAsideSuffix = ".set-aside";
 const logNames = /^(identity|identity\.new|log-[0-9a-f]{16})$/;
@@ -25,10 +26,13 @@ export async function isRenewalRequested(disk: Disk, directory: string): Promise
 export async function setLogAside(disk: Disk, directory: string, logger: Logger): Promise<void> {
   const names = await disk.list(directory);
   const current = names.filter((name) => logNames.test(name));
-  if (current.includes("identity"))
+  if (current.includes(identityName))
     for (const name of names) if (name.endsWith(setAsideSuffix)) await disk.remove(`${directory}/${name}`);
   // The identity is renamed last. As long as it exists, renamed files belong to an earlier renewal.
-  const ordered = [...current.filter((name) => name !== "identity"), ...current.filter((name) => name === "identity")];
+  const ordered = [
+    ...current.filter((name) => name !== identityName),
+    ...current.filter((name) => name === identityName),
+  ];
   for (const name of ordered) await disk.rename(`${directory}/${name}`, `${directory}/${name}${setAsideSuffix}`);
   await disk.syncDirectory(directory);
   logger.error("raft.log_set_aside", { directory, files: ordered.length });

@@ -26,7 +26,7 @@ export class AppliedIndex {
     if (index <= this.#value) return Promise.resolve();
     if (this.#ending !== undefined) return Promise.reject(this.#ending);
     const cancelled = (): HoldfastError =>
-      new HoldfastError("cancelled", "the caller no longer waits for the entry to be applied");
+      new HoldfastError("cancelled", "The caller stopped waiting for the entry to be applied.");
     if (signal?.aborted === true) return Promise.reject(cancelled());
     return new Promise((resolve, reject) => {
       const onAbort = (): void => settle(cancelled());

@@ -4,7 +4,9 @@ import type { CommittedEntry, StateMachine } from "../api.ts";
 import { entryBytes, type Entry } from "../core/entries.ts";
 import type { Post } from "./node-input.ts";
 
-/** The most that `pushLater` holds back. Applying more at once would keep a follower from answering for too long. */
+/**
+ * The most data that `pushLater` holds back. Applying a larger batch would leave a follower unresponsive for too long.
+ */
 const delayedBytesMax = 256 * 1024;
 
 export interface ApplierOptions {
@@ -108,7 +110,7 @@ export class Applier {
   }
 }
 
-/** The entry as the state machine gets it; nothing if it has no data of the application. */
+/** Converts an entry for the state machine. Returns an empty list if the entry has no application data. */
 export function toCommitted(entry: Entry): CommittedEntry[] {
   return entry.payload.kind === "application"
     ? [{ index: entry.index, term: entry.term, data: entry.payload.data }]

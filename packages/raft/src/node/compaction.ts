@@ -41,7 +41,7 @@ export function compactableIndex(situation: CompactionSituation): LogIndex | und
   return throughIndex as LogIndex;
 }
 
-/** The last entry that no member needs any more. */
+/** Returns the index of the last entry that no member still needs. */
 function lastUnneeded(situation: CompactionSituation): number {
   const { view, settings, everyoneHasIndex, hasSnapshots, sendingIndex } = situation;
   if (!hasSnapshots) return everyoneHasIndex;

@@ -153,7 +153,7 @@ describe("disk trouble", () => {
     expect(await cluster.settleApplied()).toBe(true);
   });
 
-  it("damage that is found while the node runs ends it, and it recovers after the next start", async () => {
+  it("a node stops when it finds damage while running, and recovers after a restart", async () => {
     const { cluster, leader, follower } = await begin(72);
     cluster.crash(follower);
     await proposeAll(cluster, leader, texts(300));
@@ -216,7 +216,7 @@ describe("disk trouble", () => {
     expect(cluster.world.nowMs() - startedMs).toBeLessThan(3000);
   });
 
-  it("a member without others keeps its damaged log and reports it", async () => {
+  it("the only member of a group keeps its damaged log and reports the damage", async () => {
     const cluster = new SimCluster({ seed: 75, size: 1, settings, pieceEntries: 10 });
     await cluster.startAll();
     await proposeAll(cluster, await cluster.elect(), texts(100));

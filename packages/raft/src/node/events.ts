@@ -3,7 +3,7 @@ import type { RaftEvent } from "../api.ts";
 import type { CoreEvent } from "../core/output.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 
-/** Converts a core's event for subscribers; undefined if they don't get it. */
+/** Converts an event of the core into an event for subscribers. Returns undefined for internal events. */
 export function toRaftEvent(event: CoreEvent, core: Pick<RaftCore, "view">, tickMs: number): RaftEvent | undefined {
   switch (event.kind) {
     case "configurationChanged": {

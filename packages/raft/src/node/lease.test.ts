@@ -40,14 +40,14 @@ describe("a leader's lease", () => {
     expect(lease.index()).toBeUndefined();
   });
 
-  it.each(["monotonicMs", "wallMs"] as const)("is over when %s alone says so", (clock) => {
+  it.each(["monotonicMs", "wallMs"] as const)("expires when its time has passed by %s alone", (clock) => {
     const { lease, answer, now } = begin();
     answer(2);
     now[clock] += 80;
     expect(lease.index()).toBeUndefined();
   });
 
-  it("is over when the wall clock was set back", () => {
+  it("expires when the wall clock is set back", () => {
     const { lease, answer, now } = begin();
     answer(2);
     expect(lease.index()).toBe(9);
@@ -55,7 +55,7 @@ describe("a leader's lease", () => {
     expect(lease.index()).toBeUndefined();
   });
 
-  it("does not rest on earlier versions, learners, or answers of another term", () => {
+  it("ignores answers from older versions, from learners and from other terms", () => {
     const { lease, answer } = begin();
     answer(2, { promiseMs: 0 });
     answer(4);
@@ -69,7 +69,7 @@ describe("a leader's lease", () => {
     expect(lease.index()).toBeUndefined();
   });
 
-  it("needs a majority of the present voters, in both halves of a joint configuration", () => {
+  it("needs a majority of the current voters, in both halves of a joint configuration", () => {
     const { lease, answer } = begin();
     answer(2);
     lease.follow(viewOf([1, 2, 3, 4]), []);
@@ -80,7 +80,7 @@ describe("a leader's lease", () => {
     expect(lease.index()).toBe(9);
   });
 
-  it("does not come back in the term of a transfer, and begins with nothing in the next one", () => {
+  it("stays invalid for the rest of the term after a transfer, and needs new promises in the next term", () => {
     const { lease, view, answer } = begin();
     lease.follow(view, [message("timeoutNow"), message("heartbeatRequest", { round: 2 })]);
     answer(2, { round: 2 });
@@ -93,7 +93,7 @@ describe("a leader's lease", () => {
     expect(lease.index()).toBe(9);
   });
 
-  it("can be turned off, but the only voter needs no clock", () => {
+  it("can be turned off, except that a sole voter keeps its lease because it needs no clock", () => {
     const { lease, answer, pass } = begin({ isOn: false });
     answer(2);
     expect(lease.index()).toBeUndefined();

@@ -5,8 +5,8 @@ import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 
 /**
- * The share of a promise on which a leader relies. If every clock is within 10 % of real time, the slowest one measures
- * 0.9 / 1.1 = 0.82 of what the fastest one does.
+ * The fraction of a promise's duration on which a leader relies. If every clock runs within 10 % of real time, the
+ * slowest clock measures at least 0.9 / 1.1 = 0.82 of the time that the fastest clock measures.
  */
 const reliedShare = 0.8;
 /** Answers to older rounds are ignored. */
@@ -15,7 +15,7 @@ const roundsMax = 64;
 export interface LeaseOptions {
   readonly clock: Clock;
   readonly self: PeerId;
-  /** How long this node elects nobody after it has answered a heartbeat. */
+  /** How long this node refuses to vote or campaign after it has answered a heartbeat. */
   readonly promiseMs: number;
   /** If false, this node does not rely on the others' promises, but it still keeps its own. */
   readonly isOn: boolean;
@@ -80,7 +80,7 @@ export class Lease {
     return isInTime ? view.commitIndex : undefined;
   }
 
-  /** If more time is left than was promised, the clock was set back, and may hide a suspension. */
+  /** If more time remains than was ever promised, the wall clock has been set back, which could hide a suspension. */
   #isInTimeByWallClock(): boolean {
     const leftMs = this.#end.wallMs - this.#options.clock.wallMs();
     return leftMs === Infinity || (leftMs > 0 && leftMs <= Math.ceil(this.#reliedMsMax));

@@ -51,7 +51,7 @@ describe("a log with a record of a newer version", () => {
       const before = filesOf(cluster, id);
       await expect(cluster.start(id)).rejects.toMatchObject({
         kind: "invalidArgument",
-        message: expect.stringContaining("start the newer version again"),
+        message: expect.stringContaining("Start the newer version again"),
       });
       expect(filesOf(cluster, id)).toEqual(before);
     }

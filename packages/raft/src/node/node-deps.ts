@@ -92,7 +92,10 @@ export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftC
   return { applied, applier, ...membership, ...snapshots, writer, listener, transport, elections, lease, extension };
 }
 
-/** The core ignores candidates for at least this long after a heartbeat, so the promise delays no election. */
+/**
+ * Returns how long a member promises not to vote after a heartbeat. The core ignores candidates for at least this long
+ * anyway, so the promise never delays an election.
+ */
 function promiseMsOf({ electionTicksMin, tickMs }: RaftSettings): number {
   return Math.floor((electionTicksMin - 1) * tickMs);
 }
@@ -191,7 +194,7 @@ function snapshotPositionOf(view: RaftView): Pick<RaftView, "term" | "commitInde
   return { term, commitIndex: missingEntries === 0 ? commitIndex : ((lastIndex - 1) as LogIndex) };
 }
 
-/** Term and membership at an applied index; undefined when the log does not contain it any more. */
+/** Returns the term and membership at an applied index, or undefined if the log no longer contains that index. */
 function describe(core: RaftCore, members: Members, index: LogIndex): SnapshotMeta | undefined {
   const term = core.termAt(index);
   const membership = core.membershipAt(index);

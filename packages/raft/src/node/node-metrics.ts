@@ -17,7 +17,7 @@ export class NodeMetrics {
     this.#metrics = metrics;
     this.#gauges = createGauges(metrics);
     this.#syncSeconds = metrics.histogram(
-      { name: "holdfast_raft_sync_seconds", help: "One write and sync of the log." },
+      { name: "holdfast_raft_sync_seconds", help: "Duration of one write and sync of the log." },
       secondsBounds,
     );
     this.#syncBytes = metrics.histogram(
@@ -26,9 +26,12 @@ export class NodeMetrics {
     );
     this.#repaired = metrics.counter({
       name: "holdfast_raft_repaired_entries_total",
-      help: "Entries that the disk had lost and the leader gave back.",
+      help: "Damaged log entries that were restored from the leader.",
     });
-    this.#stalls = metrics.counter({ name: "holdfast_raft_loop_stalls_total", help: "Ticks that came too late." });
+    this.#stalls = metrics.counter({
+      name: "holdfast_raft_loop_stalls_total",
+      help: "Number of times that the process stalled.",
+    });
   }
 
   /** Updates the gauges. Called whenever ticks have passed. */
@@ -59,7 +62,7 @@ export class NodeMetrics {
     if (kind === "logRepaired") this.#repaired.add(event.entries);
     let counter = this.#events.get(kind);
     if (counter === undefined) {
-      const help = "What happened in this node, by kind of event.";
+      const help = "Raft events on this node, by kind.";
       counter = this.#metrics.counter({ name: "holdfast_raft_events_total", help, labels: { kind } });
       this.#events.set(kind, counter);
     }
@@ -71,14 +74,14 @@ function createGauges(metrics: Metrics) {
   const gauge = (name: string, help: string): Gauge => metrics.gauge({ name: `holdfast_raft_${name}`, help });
   return {
     term: gauge("term", "Current term."),
-    isLeader: gauge("is_leader", "1 while this node leads."),
+    isLeader: gauge("is_leader", "1 if this node is the leader."),
     commitIndex: gauge("commit_index", "Last entry known to be committed."),
-    appliedIndex: gauge("applied_index", "Last entry applied here."),
-    logEntries: gauge("log_entries", "Entries in the log, compacted ones not counted."),
-    snapshotIndex: gauge("snapshot_index", "The log up to here lives in the state machine only."),
-    snapshotPercent: gauge("snapshot_percent", "How much of a snapshot on its way to this node is here; 100: none is."),
-    isVoter: gauge("is_voter", "1 while this node has a vote, as it knows."),
-    missingEntries: gauge("missing_entries", "Entries that the disk lost and the leader has not given back yet."),
-    openProposals: gauge("open_proposals", "Proposals that wait for their outcome."),
+    appliedIndex: gauge("applied_index", "Last entry applied on this node."),
+    logEntries: gauge("log_entries", "Entries in the log, excluding compacted entries."),
+    snapshotIndex: gauge("snapshot_index", "Last entry that was removed from the log by compaction."),
+    snapshotPercent: gauge("snapshot_percent", "Progress of the incoming snapshot, or 100 if there is none."),
+    isVoter: gauge("is_voter", "1 if this node is a voter according to its own log."),
+    missingEntries: gauge("missing_entries", "Damaged log entries that have not been restored from the leader yet."),
+    openProposals: gauge("open_proposals", "Proposals that are waiting for their outcome."),
   };
 }

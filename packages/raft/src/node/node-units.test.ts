@@ -57,7 +57,7 @@ function delayOf(world: SimWorld) {
 }
 
 describe("Applier", () => {
-  it("gathers entries that may wait, until time is up or somebody needs them", async () => {
+  it("collects delayed entries until the delay ends or they are needed", async () => {
     const world = createSimWorld(1);
     const stateMachine = new SlowStateMachine();
     const limits = { batchEntriesMax: 100, batchBytesMax: 1e6 };
@@ -149,7 +149,7 @@ describe("AppliedIndex", () => {
 });
 
 describe("Proposals", () => {
-  it("returns exactly one outcome each; `applied` only after the entry was applied here", async () => {
+  it("returns exactly one outcome for each proposal, and `applied` only after this node has applied it", async () => {
     const proposals = new Proposals();
     const outcomes = [1, 2, 3, 4, 5].map((ref) => proposals.add(ref, new Uint8Array(1)));
     expect(proposals.takeFresh().map(({ ref }) => ref)).toEqual([1, 2, 3, 4, 5]);

@@ -1,6 +1,8 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { JoinState } from "../api.ts";
+import { runOf } from "../core/term-runs.ts";
 import type { LogIndex } from "../core/types.ts";
+import { identityName } from "../log-store/identity.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import { openFileLogStore, type FileLogStoreOptions, type OpenedLog } from "../log-store/open-file-log-store.ts";
 import { endRenewal, isRenewalRequested, requestRenewal, setLogAside } from "../log-store/set-aside.ts";
@@ -26,10 +28,10 @@ export interface OpenOrRenewOptions {
 }
 
 /**
- * Opens the log. A damaged log is never truncated, because the missing part may contain acknowledged entries or votes.
- * If single entries are unreadable, the leader sends them again (core/log-repair.ts). If the vote or the end of the log
- * is unknown, the whole log is set aside, and the node joins the group with a new one. This waits until the other
- * members have a leader, because their logs may have the same fault and then every copy is needed.
+ * Opens the log. A damaged log is never truncated, because the damaged part may contain acknowledged entries or votes.
+ * If individual entries are unreadable, the leader sends them again (core/log-repair.ts). If the vote or the end of the
+ * log is unknown, the whole log is set aside and the node rejoins the group with a new log. The node first waits until
+ * the other members have a leader, because their logs may be damaged too, and recovery would then need every log.
  */
 export async function openOrRenewLog(options: OpenOrRenewOptions): Promise<ReadyLog> {
   const { disk, directory, logger } = options.log;
@@ -65,7 +67,8 @@ function joinStateOf({ store, isDecided }: OpenedLog): JoinState {
 }
 
 /**
- * A crash interrupted the installation of a snapshot: the state machine contains it, but the log does not know it yet.
+ * Whether a crash interrupted the installation of a snapshot, so that the state machine has the snapshot but the log
+ * does not record it yet.
  */
 function isSnapshotUnfinished({ intent, boot }: LogStore, appliedIndex: LogIndex): boolean {
   if (intent === undefined || appliedIndex < intent.index || boot.logStart.index >= intent.index) return false;
@@ -74,7 +77,7 @@ function isSnapshotUnfinished({ intent, boot }: LogStore, appliedIndex: LogIndex
 
 function termAt(boot: LogBoot, index: LogIndex): number | undefined {
   if (index > boot.lastIndex || index <= boot.logStart.index) return undefined;
-  return boot.termRuns.findLast((run) => run.firstIndex <= index)?.term;
+  return runOf(boot.termRuns, index)?.term;
 }
 
 async function finishSnapshot(options: OpenOrRenewOptions, { store }: OpenedLog): Promise<OpenedLog> {
@@ -90,8 +93,9 @@ async function finishSnapshot(options: OpenOrRenewOptions, { store }: OpenedLog)
 /** Sets the current log aside and creates a new one, with which the node joins the group again. */
 async function renew(options: OpenOrRenewOptions): Promise<ReadyLog> {
   const { disk, directory, logger } = options.log;
-  // Without an identity file, an earlier start had already waited and was interrupted afterwards.
-  const group = (await disk.stat(`${directory}/identity`)) === undefined ? "led" : await options.untilOthersLead();
+  // If the identity file is missing, an earlier start already waited for a leader and was then interrupted.
+  const group =
+    (await disk.stat(`${directory}/${identityName}`)) === undefined ? "led" : await options.untilOthersLead();
   await requestRenewal(disk, directory);
   const lock = await disk.lockDirectory(directory);
   try {

@@ -4,6 +4,7 @@ import { createRaft } from "../core/create-raft.ts";
 import { productSwitches, type Config } from "../core/config.ts";
 import { emptyMembership, type SnapshotMeta } from "../core/entries.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
+import { identityName } from "../log-store/identity.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import { writtenByNewerVersion } from "../log-store/newer-version.ts";
 import { requestRenewal } from "../log-store/set-aside.ts";
@@ -81,16 +82,18 @@ export async function openRaftNode(
     incarnation: toHex(opened.incarnation),
     joinState: opened.joinState,
     founding,
-    isDirectoryThere: async () => (await ports.disk.stat(`${directory}/identity`)) !== undefined,
+    isDirectoryThere: async () => (await ports.disk.stat(`${directory}/${identityName}`)) !== undefined,
     requestRenewal: () => requestRenewal(ports.disk, directory),
   });
 }
 
 /**
- * How many of the shortest election timeouts a leader must last to prove that it has a majority. Without one, it stops
- * reporting itself as the leader within two.
+ * How long a leader must stay in office to prove that it has a majority, in multiples of the shortest election timeout.
+ * A leader without a majority stops reporting itself as the leader within two timeouts.
  */
 const provenElections = 3;
+/** The most reads that may wait for a heartbeat round. Additional reads are refused. */
+const waitingReadsMax = 65_536;
 
 function foundingOf(config: RaftConfig): SnapshotMeta {
   const voters = config.peers.map(({ id }) => id).sort((left, right) => left - right);
@@ -98,15 +101,15 @@ function foundingOf(config: RaftConfig): SnapshotMeta {
   if (!isValid || !voters.includes(config.id)) {
     throw new HoldfastError(
       "precondition",
-      `the list of masters must hold every id once, this one (${config.id}) included; it holds ${voters.join(", ")}. Correct the configuration`,
+      `The list of masters must contain each id exactly once, including this master's id (${config.id}), but it contains ${voters.join(", ")}. Correct the configuration.`,
     );
   }
   return { index: 0 as LogIndex, term: 0 as Term, membership: { ...emptyMembership, voters } };
 }
 
 /**
- * Returns why the log does not match the state machine; undefined if it does. A wrong list of founders is an operator's
- * mistake and throws.
+ * Returns the reason why the log does not match the state machine, or undefined if it matches. Throws if the configured
+ * founders differ from the founders in the log, because that is a configuration mistake.
  */
 function findMismatch(config: RaftConfig, appliedIndex: LogIndex, { boot, promises }: LogStore): string | undefined {
   refuseNewer(config.directory, boot, promises);
@@ -117,22 +120,22 @@ function findMismatch(config: RaftConfig, appliedIndex: LogIndex, { boot, promis
   if (isFounded && voters.join() !== wanted.join()) {
     throw new HoldfastError(
       "precondition",
-      `this log was founded by masters ${voters.join(", ")}, but the configuration lists ${wanted.join(", ")}; nothing was changed. Start with the same masters as before`,
+      `This log was founded by masters ${voters.join(", ")}, but the configuration lists ${wanted.join(", ")}. Nothing was changed. Start with the same masters as before.`,
     );
   }
   if (appliedIndex <= boot.lastIndex && appliedIndex >= boot.logStart.index) return undefined;
-  return `the state (applied up to ${appliedIndex}) does not fit the log (entries ${boot.logStart.index + 1} to ${boot.lastIndex}): one of them was lost or restored alone`;
+  return `The state (applied up to ${appliedIndex}) does not match the log (entries ${boot.logStart.index + 1} to ${boot.lastIndex}). One of them was lost, or was restored without the other.`;
 }
 
 /** Promises and member info have their own format versions inside the log. */
 function refuseNewer(directory: string, boot: LogBoot, promises: Uint8Array | undefined): void {
   if (promises !== undefined && arePromisesNewer(promises))
-    throw writtenByNewerVersion(directory, "members' promises of a later format");
+    throw writtenByNewerVersion(directory, "members' promises in a newer format");
   const changes = boot.configurationEntries.flatMap(({ payload }) =>
     payload.kind === "configuration" ? [payload.change.context] : [],
   );
   if ([boot.logStart.context ?? new Uint8Array(), ...changes].some(isMemberInfoNewer))
-    throw writtenByNewerVersion(directory, "member info of a later format");
+    throw writtenByNewerVersion(directory, "member info in a newer format");
 }
 
 function coreConfig(id: PeerId, settings: RaftSettings): Config {
@@ -146,7 +149,7 @@ function coreConfig(id: PeerId, settings: RaftSettings): Config {
     uncommittedBytesMax: settings.uncommittedBytesMax,
     applyBytesMax: 2 * settings.applyBatchBytesMax,
     windowBytesMax: settings.recentBytesMax,
-    waitingReadsMax: 65_536,
+    waitingReadsMax,
     persistStallTicks: Math.ceil(settings.diskSlowMs / settings.tickMs),
     resolveTicks: 4 * settings.electionTicksMin,
     switches: productSwitches,

@@ -1,7 +1,7 @@
 import type { Message } from "../core/messages.ts";
 import type { Output } from "../core/output.ts";
 
-/** Sends the core's messages: some at once, others when the write that they depend on is durable. */
+/** Sends the core's messages. A message that depends on a write is held back until that write is durable. */
 export class Outbox {
   readonly #send: (message: Message) => void;
   /** The messages that wait for a write, in ascending order of their tokens. */

@@ -7,8 +7,8 @@ import type { LogIndex } from "../core/types.ts";
 type Settle = (outcome: ProposeOutcome) => void;
 
 /**
- * Proposals in progress: first they wait for the next turn, then for the core's reply, then until they are applied
- * here.
+ * Tracks proposals in progress. Each proposal waits for the next turn, then for the core's reply, and finally until
+ * this node has applied it.
  */
 export class Proposals {
   readonly #replies = new Map<number, Settle>();
@@ -60,8 +60,8 @@ export class Proposals {
   }
 
   /**
-   * Ends all proposals when the node stops. Those that the core has not seen did not happen; the outcome of the others
-   * is unknown.
+   * Settles all proposals when the node stops. A proposal that the core has not seen ends as `notLeader`, and all
+   * others end as `unknown`.
    */
   end(): void {
     for (const { ref } of this.#unsubmitted) {

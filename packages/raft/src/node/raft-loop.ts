@@ -83,8 +83,8 @@ export class RaftLoop {
     if (installer.isWaiting) this.#decideSnapshot(ready.persist?.snapshot);
     if (ready.persist !== undefined) this.#persist(ready.persist, ready.send);
 
-    // 4. Send. Messages that don't depend on a write are sent at once, so that followers write at the same time as this
-    // node.
+    // 4. Send. Messages that do not depend on a write are sent immediately, so that followers write in parallel with
+    // this node.
     this.#outbox.add(ready);
 
     // 5. Apply, in the background, in batches that never overlap. `members` follows the membership changes among them.
@@ -132,7 +132,7 @@ export class RaftLoop {
 
   /** Adds an input for the next turn. */
   post(input: NodeInput): void {
-    // Callers that wait for an applied entry continue at once.
+    // Callers that are waiting for an applied entry continue without waiting for the next turn.
     if (input.kind === "applied") this.#advance(input.index);
     this.#inputs.push(input);
     this.scheduleTurn();
@@ -181,7 +181,7 @@ export class RaftLoop {
     const compacted = this.#opened.store
       .compact(this.deps.members.infoHistory.compact(start))
       .then(() => this.emit({ kind: "compacted", index: start.index }));
-    this.watch(compacted, "the log could not be shortened");
+    this.watch(compacted, "the log could not be compacted");
   }
 
   #handleReply(reply: Reply): void {
@@ -266,7 +266,7 @@ export class RaftLoop {
     for (const [peer, incarnation] of begin.cofounders) members.promises.noteCofounder(peer, incarnation);
     this.#beginLog(begin.start).then(
       () => this.#setJoinState(begin.joinState),
-      (error: unknown) => this.fail("the log could not be founded", error),
+      (error: unknown) => this.fail("the new log could not be initialised", error),
     );
   }
 
@@ -340,7 +340,7 @@ export class RaftLoop {
     this.emit({ kind: "leaderChanged", leader: undefined, term });
     const message = `${what}: ${errorMessageOf(error)}`;
     this.emit({ kind: "diskFailed", message, cause: error });
-    this.watch(this.deps.transport.stop(), "the peers' streams could not be ended");
+    this.watch(this.deps.transport.stop(), "the peer streams could not be closed");
   }
 
   /** Stops the node if the promise rejects. */
@@ -356,7 +356,7 @@ export class RaftLoop {
     } catch (error) {
       return this.fail(reason, error);
     }
-    this.fail("the directory is set aside at the next start, and joins anew", new Error(reason));
+    this.fail("this master will set its log aside and rejoin the group when it restarts", new Error(reason));
   }
 
   /** Stops the node, waits for its background work, and closes the log. */
@@ -386,10 +386,12 @@ export class RaftLoop {
     this.#read?.resolve({ ref: 0, kind: "unknown" });
     for (const [ref, resolve] of this.#openRequests) resolve({ ref, kind: "unknown" });
     this.#openRequests.clear();
-    this.deps.applied.end(new HoldfastError("unavailable", "this master is stopping or has failed; ask another one"));
+    this.deps.applied.end(
+      new HoldfastError("unavailable", "This master is stopping or has failed. Try another master."),
+    );
   }
 }
 
 function rolledBack(peer: PeerId): string {
-  return `member ${peer} remembers votes or entries of this directory that it does not hold (an old copy?)`;
+  return `the log lacks votes or entries that member ${peer} received from this master, so it may have been restored from an old copy`;
 }

@@ -185,7 +185,7 @@ describe("raft node in a simulated world", () => {
     await expect(cluster.start(1 as PeerId)).rejects.toMatchObject({ kind: "dataLoss" });
   });
 
-  it("is the same run for the same seed", async () => {
+  it("gives the same run for the same seed", async () => {
     const run = async (): Promise<string> => {
       const cluster = new SimCluster({ seed: "same" });
       await cluster.startAll();

@@ -75,7 +75,7 @@ export class LocalRaftNode implements RaftNode {
     const leased = this.#loop.deps.lease.index();
     if (leased !== undefined && leased <= this.#loop.deps.applied.value) return leased;
     const { settings, ports } = this.#opened;
-    const timeoutMessage = "no majority of the masters confirmed the read in time; nothing was read. Try again";
+    const timeoutMessage = "The read timed out because a majority of the masters did not respond. Try again.";
     const limits = { timers: ports.timers, timeoutMs: settings.readTimeoutMs, signal, timeoutMessage };
     return waitWithin(limits, async (limitSignal) => {
       const index = leased ?? readIndexOf(await this.#loop.readIndex(), this.addressOf);
@@ -105,7 +105,7 @@ export class LocalRaftNode implements RaftNode {
     const view = this.#requireLeader();
     const target = to ?? transfereeOf(view);
     if (target === undefined)
-      throw new HoldfastError("precondition", "there is no other live member with a vote; this one goes on leading");
+      throw new HoldfastError("precondition", "No other voting master is online, so this master remains the leader.");
     mustBeTransferred(await this.#loop.transfer(target), target, this.addressOf);
   }
 
@@ -194,7 +194,8 @@ export class LocalRaftNode implements RaftNode {
     const { isDirectoryThere, ports } = this.#opened;
     isDirectoryThere().then(
       (isThere) => {
-        if (!isThere) this.#loop.fail("the log's directory was removed", new Error("start again to join anew"));
+        if (!isThere)
+          this.#loop.fail("the log's directory was removed", new Error("restart this master to rejoin the group"));
       },
       (error: unknown) => ports.logger.warn("raft.directory_unknown", { message: String(error) }),
     );
@@ -215,7 +216,10 @@ export class LocalRaftNode implements RaftNode {
 
   #requireRunning(): void {
     if (!this.#loop.isRunning)
-      throw new HoldfastError("notLeader", "this master does not lead: it is starting, stopping, or has failed");
+      throw new HoldfastError(
+        "notLeader",
+        "This master is not the leader. It is starting or stopping, or it has failed.",
+      );
   }
 
   #requireLeader(): RaftView {

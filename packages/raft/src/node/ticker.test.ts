@@ -24,7 +24,7 @@ function begin() {
   return { ticker, seen, takeAt };
 }
 
-it("gives the ticks that have passed, and keeps its timer while the plan stays", () => {
+it("returns the ticks that have passed, and keeps its timer while the plan is unchanged", () => {
   const { ticker, seen, takeAt } = begin();
   expect(takeAt(25)).toBe(2);
   ticker.plan(2);
@@ -39,7 +39,7 @@ it("does not count the time by which the process is late", () => {
   expect(seen).toMatchObject({ timersAtMs: [40, 1080], lateMs: [1000] });
 });
 
-it("lets a late process listen for one more tick, but only once", () => {
+it("gives a stalled process one more tick to receive messages, but not twice in a row", () => {
   const { ticker, seen, takeAt } = begin();
   expect(takeAt(1040)).toBe(3);
   ticker.plan(1);

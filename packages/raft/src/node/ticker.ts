@@ -10,7 +10,7 @@ export interface TickerOptions {
   readonly onLate: (lateMs: number) => void;
 }
 
-/** A timer that fires early by this share of a tick is on time. */
+/** A timer counts as on time if it fires early by no more than this fraction of a tick. */
 const earlyShare = 0.1;
 
 /**
@@ -42,15 +42,16 @@ export class Ticker {
   }
 
   /**
-   * Returns how many ticks have passed since the last call, but no more than were planned. With `mayWait`, a process
-   * that was stalled gets the last of them one tick later, so that it can first read the messages that have arrived.
+   * Returns how many ticks have passed since the last call, but no more than were planned. If `mayWait` is true and the
+   * process was stalled, the last tick is postponed by one tick, so that the process can first read the messages that
+   * arrived during the stall.
    */
   take(mayWait: boolean): number {
     const { clock, tickMs, onLate } = this.#options;
     const nowMs = clock.monotonicMs();
     const lateMs = nowMs - this.#dueMs;
     const isLate = lateMs >= tickMs;
-    // It never waits twice in a row, or a process that is always late would never reach its timeout.
+    // Never postpone twice in a row, because a process that is always late would then never reach its timeout.
     this.#hasWaited = isLate && mayWait && !this.#hasWaited;
     if (isLate) {
       this.#countedMs += lateMs + (this.#hasWaited ? tickMs : 0);

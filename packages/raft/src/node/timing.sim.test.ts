@@ -19,14 +19,16 @@ async function countTimers({ world }: SimCluster): Promise<number> {
   return count;
 }
 
-/** The ms until another member leads. */
+/** Returns the milliseconds until another member becomes the leader. */
 async function failoverMs(cluster: SimCluster, old: SimMember): Promise<number> {
   const startedMs = cluster.world.nowMs();
   await cluster.world.runUntil(() => (cluster.leader() ?? old) !== old, 20_000);
   return cluster.world.nowMs() - startedMs;
 }
 
-/** Every member runs for up to 2 s and then stands still for up to 900 ms, again and again. Returns the new terms. */
+/**
+ * Repeatedly lets each member run for up to 2 s and then pauses it for up to 900 ms. Returns the number of new terms.
+ */
 async function keepBusy(cluster: SimCluster, forMs: number): Promise<number> {
   const { world } = cluster;
   const termOf = (): number => Math.max(...[...cluster.members.values()].map(({ node }) => node.status().term));
@@ -45,7 +47,7 @@ async function keepBusy(cluster: SimCluster, forMs: number): Promise<number> {
 }
 
 describe("a group with nothing to do", () => {
-  it("wakes up only for the leader's heartbeats and to look for its folders, and keeps its lease", async () => {
+  it("wakes up only for heartbeats and folder checks, and keeps its lease", async () => {
     const { cluster, leader } = await begin({ seed: 1 });
     expect(await countTimers(cluster)).toBeLessThanOrEqual(100 + 3 * 11 + 1);
     expect(await cluster.world.runUntil(() => !leader.node.canReadLocally(), 2000)).toBe(false);
@@ -53,7 +55,7 @@ describe("a group with nothing to do", () => {
 });
 
 describe("a group on busy machines", () => {
-  it("keeps its leader when all stand still together, for however long", async () => {
+  it("keeps its leader when all members are paused together, however long the pause", async () => {
     const { cluster, leader } = await begin({ seed: 4, settings: { timeoutExtensionMsMax: 0 } });
     const events = [...cluster.members.values()].map((member) => member.events);
     const countChanges = (): number => events.flat().filter(({ kind }) => kind === "roleChanged").length;
@@ -61,7 +63,7 @@ describe("a group on busy machines", () => {
     for (const pauseMs of [350, 610, 1020, 5030]) {
       for (const id of cluster.ids) cluster.world.machine(nameOf(id)).pause();
       await cluster.world.runFor(pauseMs);
-      // The leader is the last one to go on.
+      // The leader resumes last.
       for (const id of cluster.ids) if (id !== leader.id) cluster.world.machine(nameOf(id)).resume();
       await cluster.world.runFor(100);
       cluster.world.machine(nameOf(leader.id)).resume();
@@ -84,7 +86,7 @@ describe("a group on busy machines", () => {
     }
   });
 
-  it("stops electing, and is quick again when the load is over", async () => {
+  it("stops holding elections, and returns to short timeouts when the load ends", async () => {
     const fixed = await begin({ seed: 5, settings: { timeoutExtensionMsMax: 0 } });
     expect(await keepBusy(fixed.cluster, 60_000)).toBeGreaterThan(8);
     const { cluster } = await begin({ seed: 5 });
@@ -103,7 +105,7 @@ describe("a group on busy machines", () => {
     expect(await failoverMs(cluster, leader)).toBeLessThan(10_000);
   });
 
-  it("replaces a leader that was killed as quickly as ever, and a silent one within 2.5 s", async () => {
+  it("replaces a killed leader without extra delay, and an unresponsive leader within 2.5 s", async () => {
     const { cluster } = await begin({ seed: 6 });
     await keepBusy(cluster, 20_000);
     const killed = await cluster.elect();

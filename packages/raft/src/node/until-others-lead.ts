@@ -20,7 +20,9 @@ export interface UntilOthersLeadOptions {
   readonly clusterId: string;
   readonly self: PeerId;
   readonly others: readonly RaftPeer[];
-  /** How long a leader must stay in office. It must be longer than a leader without followers can last. */
+  /**
+   * How long a leader must stay in office. This must be longer than a leader can remain in office without a majority.
+   */
   readonly provenMs: number;
   /** This member's state machine has applied nothing. */
   readonly isEmpty: boolean;
@@ -31,11 +33,12 @@ const answerTimeoutMs = 1000;
 const reportIntervalMs = 10_000;
 
 /**
- * Resolves with "led" when another member has led the same term for `provenMs`. This node does not take part meanwhile,
- * so a majority without it has the log. The wait has no limit, and is logged periodically.
+ * Resolves with "led" when another member has been the leader of the same term for `provenMs`. This node does not take
+ * part in the meantime, which proves that a majority has the log without it. The wait has no time limit, and is logged
+ * periodically.
  *
- * Resolves with "unfounded" if no member has any data. The others are then waiting for this one to found the group, so
- * none of them would ever lead.
+ * Resolves with "unfounded" if no member has any data. In that case the other members are waiting for this node to
+ * found the group, so none of them would ever become the leader.
  */
 export async function untilOthersLead(options: UntilOthersLeadOptions): Promise<"led" | "unfounded"> {
   const { clock, timers, logger, others, provenMs } = options;
@@ -53,7 +56,7 @@ export async function untilOthersLead(options: UntilOthersLeadOptions): Promise<
       reportedMs = nowMs;
       logger.error("raft.log_kept", {
         message:
-          "This master's log cannot be used, and the other masters have no leader who could give it back. Nothing was changed; waiting for them.",
+          "This master's log cannot be used, and the other masters have no leader that could replace it. Nothing was changed. This master is waiting for them to elect a leader.",
       });
     }
     await timers.sleep(askIntervalMs);

@@ -27,7 +27,7 @@ export function waitWithin<T>(limits: WaitLimits, wait: (signal: AbortSignal) =>
       waiting.abort(error);
       reject(error);
     };
-    const onAbort = (): void => giveUp(new HoldfastError("cancelled", "the caller gave up"));
+    const onAbort = (): void => giveUp(new HoldfastError("cancelled", "The caller cancelled the request."));
     const timer = timers.after(timeoutMs, () => giveUp(new HoldfastError("deadline", timeoutMessage)));
     if (signal?.aborted === true) return onAbort();
     signal?.addEventListener("abort", onAbort, { once: true });

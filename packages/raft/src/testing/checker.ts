@@ -137,7 +137,10 @@ export class ClusterChecker implements ClusterWatch {
     this.#checkedReplies.set(node.id, node.replies.length);
   }
 
-  /** Log matching: logs with one equal entry are equal before it. Slow, so it is not called after every step. */
+  /**
+   * Checks Log Matching: if two logs share an entry, they are identical up to it. This is slow, so it is not called
+   * after every step.
+   */
   checkLogs(cluster: TestCluster): void {
     const nodes = [...cluster.nodes.values()];
     for (const left of nodes) for (const right of nodes) if (left.id < right.id) checkPair(left, right);

@@ -13,7 +13,7 @@ import { TestNode } from "./test-node.ts";
 export interface TestClusterOptions {
   readonly peers: number;
   readonly seed?: number;
-  /** Nodes that are no members at the beginning. */
+  /** The number of additional nodes that are not members at the start. */
   readonly spares?: number;
   readonly configure?: (base: Config) => Config;
 }

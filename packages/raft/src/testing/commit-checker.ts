@@ -43,7 +43,7 @@ export class CommitChecker {
     const { commitIndex } = view;
     for (let index = Math.max(about.from, view.firstIndex); index <= commitIndex; index++) {
       const term = termAt(node, index);
-      // Its own copy is damaged, so the term is unknown until another member has sent the entry.
+      // This member's copy of the entry is damaged, so its term is unknown until another member resends it.
       if (term === 0) continue;
       const committed = this.#committed.get(index);
       if (committed === undefined) {

@@ -10,8 +10,8 @@ interface Reign {
   readonly life: number;
   readonly term: number;
   /**
-   * The leader gets a full timeout from this tick: since the beginning of its term, the last change of the membership,
-   * or the last requested transfer.
+   * The tick from which the leader gets a full timeout: the start of its term, the last membership change or the last
+   * requested transfer, whichever is latest.
    */
   sinceTick: number;
   membership: string;

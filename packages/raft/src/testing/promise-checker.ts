@@ -5,9 +5,9 @@ import type { PeerId } from "../core/types.ts";
 import type { TestNode } from "./test-node.ts";
 
 /**
- * Checks what members claim: votes, acknowledgements and a leader's term are on its disk when they are sent (§3.8);
- * there is one vote per term (§3.4); term, commit index and applied index never decrease while a process runs; and
- * members with equal applied indexes have equal memberships. Throws `AssertionError`.
+ * Checks that members keep their promises. Votes, acknowledgements and a leader's term are on disk before they are sent
+ * (§3.8). A member votes once per term (§3.4). The term, commit index and applied index never decrease while a process
+ * runs. Members with the same applied index have the same membership. Throws `AssertionError`.
  */
 export class PromiseChecker {
   readonly #nodes: ReadonlyMap<PeerId, TestNode>;

@@ -118,7 +118,7 @@ class RandomRun {
     this.#options.onStep?.({ round: this.#round, what, ...about }, this.#cluster);
   }
 
-  /** Injects faults, and gives requests like an administrator. */
+  /** Injects faults and makes administrative requests. */
   #trouble(): void {
     const commands = this.#commands;
     const faults = this.#faults;
@@ -215,7 +215,10 @@ class RandomRun {
     if (late !== undefined) this.#do("delivered late", () => this.#arriveLate(late), { message: late });
   }
 
-  /** Ignores interrupted connections, because it was sent before. */
+  /**
+   * Delivers a late message. Interrupted connections do not affect it, because it was sent before they were
+   * interrupted.
+   */
   #arriveLate(message: Message): void {
     if (this.#faults.isPaused(this.#cluster.node(message.to))) return;
     this.#cluster.step(message.to, { kind: "receive", message });

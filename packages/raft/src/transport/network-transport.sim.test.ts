@@ -135,7 +135,7 @@ describe("NetworkTransport", () => {
     expect(two.everyoneHas.at(-1)).toBe(77);
   });
 
-  it("sends a commit index together with entries of the same turn, otherwise soon alone", async () => {
+  it("sends a commit index with the entries of the same turn, or on its own shortly afterwards", async () => {
     const pair = new Pair();
     const one = await pair.start(1 as PeerId);
     const two = await pair.start(2 as PeerId);
@@ -153,7 +153,7 @@ describe("NetworkTransport", () => {
     expect(await pair.world.runUntil(() => two.received.length === 2, 20)).toBe(true);
   });
 
-  it("reports an unreachable peer, reconnects by itself, and delivers no outdated messages", async () => {
+  it("reports an unreachable peer, reconnects automatically, and delivers no outdated messages", async () => {
     const pair = new Pair();
     const one = await pair.start(1 as PeerId);
     for (let round = 1; round <= 20; round++) {

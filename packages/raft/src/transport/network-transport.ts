@@ -121,7 +121,7 @@ export class NetworkTransport {
     for await (const frame of requests) {
       const from = this.#checkFrame(frame);
       if (certifiedId !== undefined && certifiedId !== String(from))
-        throw new HoldfastError("denied", `master ${certifiedId} may not speak as master ${from}; nothing was changed`);
+        throw new HoldfastError("denied", `Master ${certifiedId} may not send messages as master ${from}.`);
       const listener = this.#requireListener();
       if (!equalBytes(frame.incarnation, incarnationBytes)) {
         incarnationBytes = frame.incarnation;
@@ -129,7 +129,7 @@ export class NetworkTransport {
       }
       if (frame.isHello) address = frame.address;
       if (!this.#isListed(from)) {
-        // The sender wants to join and is in no list. It can't be a leader, because a leader is never undecided.
+        // An undecided sender cannot be a leader, and leaders are the only unlisted senders that are accepted.
         if (frame.isUndecided) throw this.#misaddressed(frame);
         for (const bytes of frame.messages)
           listener.onMessage(this.#acceptUnlistedLeader(bytes, { from, address }), incarnation, 0);
@@ -190,7 +190,7 @@ export class NetworkTransport {
   #misaddressed({ from, to }: Pick<ExchangeRequest, "from" | "to">): HoldfastError {
     return new HoldfastError(
       "wrongCluster",
-      `this is master ${this.#options.self}; a frame from ${from} to ${to} is not for it. Nothing was changed; check the list of masters`,
+      `Master ${this.#options.self} received a message from master ${from} to master ${to}, and refused it. Check the list of masters.`,
     );
   }
 
@@ -199,8 +199,8 @@ export class NetworkTransport {
   }
 
   /**
-   * After a longer downtime, a message may come from a new leader that neither this node's log nor its configuration
-   * contains. It is accepted and answered, because the voters have checked the leader. Other unknown senders are
+   * Accepts a message from a leader that is in neither this node's log nor its configuration, which can happen after a
+   * long downtime. This is safe because the voters elected that leader. Messages from all other unknown senders are
    * refused.
    */
   #acceptUnlistedLeader(
@@ -229,7 +229,7 @@ export class NetworkTransport {
     this.#options.logger.warn("raft.message_refused", { from, fault: problem });
     throw new HoldfastError(
       "invalidArgument",
-      `a message of master ${from} cannot be taken: ${problem}; the stream ends here`,
+      `The stream from master ${from} was closed because of an invalid message: ${problem}.`,
     );
   }
 }

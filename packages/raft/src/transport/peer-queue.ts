@@ -17,8 +17,9 @@ interface QueuedMessage {
 const unusedSlotsMax = 64;
 
 /**
- * Messages waiting for one peer. While it is connected, the oldest ones are dropped when a limit is reached. Otherwise
- * only the newest of each kind is kept, and none with entries, because they would be outdated when the peer is back.
+ * The messages that are waiting for one peer. While the peer is connected, the oldest messages are dropped when a limit
+ * is reached. While it is disconnected, only the newest message of each kind is kept. Appends with entries are not kept
+ * at all, because they would be outdated by the time the peer returns.
  */
 export class PeerQueue {
   readonly #limits: PeerQueueLimits;

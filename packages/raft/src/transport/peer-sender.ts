@@ -63,7 +63,7 @@ export class PeerSender {
   #abort: AbortController | undefined;
   #retry: Timer | undefined;
   #wake: (() => void) | undefined;
-  /** Set while an append without entries is held back, because one with entries may still replace it. */
+  /** Set while an empty append is held back, because an append with entries may still replace it. */
   #lingering: Timer | undefined;
   /** The commit index of the last append that was queued. */
   #commitIndex = 0;

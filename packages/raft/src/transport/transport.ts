@@ -53,15 +53,15 @@ export interface TransportListener {
   /** A peer reports that all members have the log up to this index. */
   onEveryoneHas(index: LogIndex): void;
   /**
-   * A member opened a stream. Return false if it has lost votes or acknowledgements. The member is then informed, and
-   * nothing else from this stream is passed on. (The result belongs to the stream, because an old stream of an ended
-   * process may still deliver messages.)
+   * Called when a member opens a stream. Return false if the member has lost votes or acknowledgements. The transport
+   * then informs the member and no longer trusts that stream. The result applies to the stream rather than the member,
+   * because an old stream from a process that has exited may still deliver messages.
    */
   onHello(peer: PeerId, hello: PeerHello): boolean;
   /**
-   * How a member with this folder id is treated now. Messages are passed on only for `member`. Leaders' messages are
-   * always passed on, because the voters have checked them, and this node may not know yet that the member was
-   * readmitted.
+   * Returns how a member with this folder id is currently treated. Messages are passed on only if the status is
+   * `member`. A leader's messages are always passed on, because the voters elected it, and this node may not know yet
+   * that it was readmitted.
    */
   peerStatusOf(peer: PeerId, incarnation: string): PeerStatus;
   /** The folder ids of the other founders, if this node founded the group. */

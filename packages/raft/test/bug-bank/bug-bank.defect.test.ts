@@ -6,7 +6,10 @@ import { scenarios } from "./scenarios.ts";
 /** Maximum effort of each finder in this test. For medians over more seeds: `npm run raft:bug-bank`. */
 const effort = { random: 400, explore: 300_000, vopr: 60, lease: 60, script: 1 } as const;
 
-/** Bugs that only many seeds find, each with one that does. Should it stop doing so, the search goes on from there. */
+/**
+ * For bugs that few seeds find, a seed that is known to find each bug. If that seed stops working, the search continues
+ * from it.
+ */
 const firstSeeds: Readonly<Record<string, number>> = {
   longerLogWins: 67,
   leaseSurvivesSuspension: 8,

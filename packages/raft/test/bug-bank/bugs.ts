@@ -117,7 +117,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     name: "heartbeatCommitTrusted",
     about: "a heartbeat commits what the follower's log does not share",
     seenIn: "etcd raft (why it caps the commit at match)",
-    patches: [core("heartbeat.ts", "commit.term === 0", "true")],
+    patches: [core("heartbeat.ts", "commit.term === unknownTerm", "true")],
     finder: "random",
   },
   {
@@ -291,7 +291,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
 ];
 
-/** Must always be found at once. Otherwise the finders don't work. */
+/** A bug that every run triggers. If it is not found immediately, the finders are broken. */
 export const canary: PlantedBug = {
   name: "canary",
   about: "an invariant that always fails",
@@ -299,7 +299,7 @@ export const canary: PlantedBug = {
   patches: [
     core(
       "invariants.ts",
-      'assert(view.commitIndex <= view.lastIndex, "what is committed is in the log")',
+      'assert(view.commitIndex <= view.lastIndex, "committed entries are in the log")',
       'assert(false, "no canary sings")',
     ),
   ],

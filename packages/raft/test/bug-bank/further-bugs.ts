@@ -13,7 +13,7 @@ const inPeerListener = (find: string, replace: string): Patch => ({
   replace,
 });
 
-/** Bugs outside the core, each with a test of its own that looks for it. */
+/** Bugs outside the core. Each has a dedicated test that detects it. */
 export const furtherBugs: readonly Defect[] = [
   {
     name: "logCutAtDamage",

@@ -3,7 +3,7 @@ import type { PlantedBug } from "./planted-bug.ts";
 
 const inLease = (find: string, replace: string): Patch => ({ file: "packages/raft/src/node/lease.ts", find, replace });
 
-/** A node that has just started is not bound by what it may have promised. */
+/** Plants a bug: a node that has just started ignores any promise that it made before the restart. */
 export const noWaitAfterStart: readonly Patch[] = [
   inLease("this.#promisedMs = options.clock.monotonicMs()", "this.#promisedMs = -Infinity"),
 ];

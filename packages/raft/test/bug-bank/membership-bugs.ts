@@ -1,6 +1,6 @@
 import { core, type PlantedBug } from "./planted-bug.ts";
 
-/** Bugs around members that come, go and learn. */
+/** Bugs in adding and removing members, and in handling learners. */
 export const membershipBugs: readonly PlantedBug[] = [
   {
     name: "learnerRefusesVote",

@@ -298,8 +298,9 @@ function snapshotKeeps(transition: "auto" | "explicit"): void {
 }
 
 /**
- * One follower is cut off from the leader and keeps campaigning, so the lease rests on the other. That one restarts, and
- * then hears nothing of the leader. In some round it restarts just before a campaign.
+ * One follower is cut off from the leader and keeps campaigning, so the lease depends on the other follower. That
+ * follower restarts and then receives nothing from the leader. In one of the rounds, it restarts just before a
+ * campaign.
  */
 async function voterRestartsUnderLease(): Promise<void> {
   const cluster = new SimCluster({ seed: 1, settings: { timeoutExtensionMsMax: 0 } });

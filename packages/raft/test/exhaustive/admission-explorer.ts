@@ -53,7 +53,7 @@ function admissionOf(place: number, members: readonly Member[]): Admission {
   return admission;
 }
 
-/** Only the last answer of each member matters, and how often a folder id was new. */
+/** Only two things matter: the last answer from each member, and how many new folder ids were seen. */
 function keyOf(members: readonly Member[]): string {
   for (const member of members) if (!keysOfMembers.has(member)) keysOfMembers.set(member, keyOfMember(member));
   return members.map((member) => keysOfMembers.get(member)).join();

@@ -354,8 +354,8 @@ function used(counters: number, kind: ActionKind): number {
 }
 
 /**
- * Whether a message has no effect any more: answers and votes of an earlier term, and votes of a decided election. The
- * receiver's disk must also be in the later term.
+ * Whether a message can no longer have any effect. This applies to responses and votes from an earlier term, and to
+ * votes in an election that is decided. The receiver must also have stored the later term on its disk.
  */
 function isOutlived(message: Message, receiver: LocalNode): boolean {
   const { disk, view } = receiver;

@@ -127,8 +127,8 @@ function carryOut(core: RaftCore, diskBefore: TestDisk, pendingBefore: readonly 
 }
 
 /**
- * Whether a write only changes the stored commit index and has none before it. It is completed at once, because this
- * index is only a hint.
+ * Whether a write changes only the stored commit index and no earlier write is pending. Such a write is completed
+ * immediately, because that index is only a hint.
  */
 function isHintOnly(pending: PendingPersist | undefined): boolean {
   return pending !== undefined && !pending.request.mustSync && pending.after.length === 0;

@@ -27,7 +27,7 @@ const slackMs = 50;
 
 /**
  * Decides whether another member can notice that a disk lost data. The others remember a member's acknowledgements, and
- * store them at most `promisesKeptMs` later (DESIGN.md, "Who forgot"). If the only witness crashed before that, it may
+ * store them at most `promisesKeptMs` later (DESIGN.md, "Detecting a member that lost data"). If the only witness crashed before that, it may
  * know no more than the old copy. Then more than a minority has failed (VOPR seed 4781), so the test must not inject
  * this fault.
  */

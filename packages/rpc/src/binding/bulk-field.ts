@@ -37,16 +37,17 @@ export function bulkMessageOf(schema: DescMessage, data: Uint8Array): Message {
 }
 
 /**
- * Returns the `bytes` field of a message type that can be a bulk message: it has only that field, or only one `oneof`.
+ * Returns the `bytes` field of a message type that can be a bulk message. Such a type has only that field, or only a
+ * single `oneof` that contains it.
  */
 function bulkFieldOf(schema: DescMessage): DescField | undefined {
   const known = bulkFields.get(schema);
   if (known !== undefined) return known.field;
-  const isOneAtATime =
+  const hasOneFieldAtATime =
     schema.fields.length === 1 ||
     (schema.oneofs.length === 1 && schema.fields.every((field) => field.oneof !== undefined));
   const bytesFields = schema.fields.filter((field) => field.fieldKind === "scalar" && field.scalar === scalarTypeBytes);
-  const field = isOneAtATime && bytesFields.length === 1 ? bytesFields[0] : undefined;
+  const field = hasOneFieldAtATime && bytesFields.length === 1 ? bytesFields[0] : undefined;
   bulkFields.set(schema, { field });
   return field;
 }

@@ -14,8 +14,8 @@ export interface Codec<Sent, Received> {
 }
 
 /**
- * The client's side of a call. Each transport (gRPC, direct, simulator) implements it. Calls of `send` must not
- * overlap, nor may those of `receive`.
+ * The client's side of a call. Each transport (gRPC, direct, simulator) implements it. Wait for one `send` to settle
+ * before you start the next, and do the same for `receive`.
  */
 export interface ClientCall<Sent = EncodedMessage, Received = Uint8Array> {
   /** Settles when more can be sent. Rejects if the call has ended. */
@@ -69,7 +69,10 @@ export interface OpenCall {
 /** Larger messages are refused with `tooLarge` before they are sent. */
 export const messageBytesMax = 16 * 1024 * 1024;
 
-/** The size limit on the wire. It is higher because the shared stream wraps each message in a frame. */
+/**
+ * The size limit on the wire. It is higher than `messageBytesMax` because the shared stream wraps each message in a
+ * frame.
+ */
 export const wireMessageBytesMax = messageBytesMax + 64 * 1024;
 /** The longest delay that a timer supports. Servers shorten longer timeouts to this. */
 export const timeoutMsMax = 2 ** 31 - 1;
@@ -83,35 +86,30 @@ export function sizeOf(message: EncodedMessage): number {
 
 /** The error of a `ServerCall` whose client has ended the call. */
 export function callerGone(): HoldfastError {
-  return new HoldfastError("cancelled", "the caller is gone");
+  return new HoldfastError("cancelled", "The caller has disconnected or cancelled the call.");
 }
 
 /** The error of a call whose signal has aborted. */
 export function callerGaveUp(signal: AbortSignal): HoldfastError {
-  return new HoldfastError("cancelled", "the caller gave up", { cause: signal.reason });
-}
-
-/** The error that a client gets when its call times out. */
-export function noAnswerInTime(): HoldfastError {
-  return new HoldfastError("deadline", "no answer came in time; the request may or may not have been carried out");
+  return new HoldfastError("cancelled", "The caller cancelled the call.", { cause: signal.reason });
 }
 
 /** The error with which a server ends a call that has timed out. */
 export function deadlinePassed(): HoldfastError {
-  return new HoldfastError("deadline", "the deadline passed; the request may or may not have been carried out");
+  return new HoldfastError("deadline", "The request's deadline has passed. It may or may not have been carried out.");
 }
 
 /** The error of `send` after the end of the call. */
 export function callOver(): HoldfastError {
-  return new HoldfastError("cancelled", "the call is over");
+  return new HoldfastError("cancelled", "The call has already ended.");
 }
 
 /** The error of a call that ends because its server is shutting down. */
 export function serverStopping(): HoldfastError {
-  return new HoldfastError("unavailable", "the server is stopping; try another one or try again in a moment");
+  return new HoldfastError("unavailable", "The server is stopping. Try another server, or try again in a moment.");
 }
 
 /** The error of a call that ends because the calling process is shutting down. */
 export function clientStopping(): HoldfastError {
-  return new HoldfastError("unavailable", "this process is stopping");
+  return new HoldfastError("unavailable", "This process is stopping and makes no more calls.");
 }

@@ -29,7 +29,8 @@ export function pathOf(method: DescMethod): string {
 }
 
 /**
- * Creates a typed client for a service. It calls `chooserOf` once for each method, and the result once for each call.
+ * Creates a typed client for a service. `chooserOf` is called once for each method. The function that it returns
+ * chooses the transport for each call of that method.
  */
 export function bindClient<S extends DescService>(
   service: S,
@@ -111,11 +112,12 @@ function sendLast(call: RunningCall["call"], message: unknown): RunningCall["cal
 
 async function receiveOnly({ method, codec, call }: RunningCall): Promise<Message> {
   const first = await call.receive();
-  if (first === undefined) throw new HoldfastError("unavailable", `${method.name} ended without an answer; try again`);
+  if (first === undefined)
+    throw new HoldfastError("unavailable", `${method.name} ended without a response. Try again.`);
   if ((await call.receive()) !== undefined) {
     const error = new HoldfastError(
       "unavailable",
-      `${method.name} gave more than one answer; the server may run a different version`,
+      `${method.name} returned more than one response. The server may be running a different version.`,
     );
     call.cancel(error);
     throw error;
@@ -127,7 +129,7 @@ function decodeAnswer(method: DescMethod, codec: RunningCall["codec"], received:
   try {
     return codec.decode(method.output, received);
   } catch (cause) {
-    const message = `the answer to ${method.name} cannot be read; the server may run a different version`;
+    const message = `The response to ${method.name} cannot be decoded. The server may be running a different version.`;
     throw new HoldfastError("unavailable", message, { cause });
   }
 }
@@ -148,7 +150,7 @@ async function* responses(
       yield decodeAnswer(method, codec, received);
     }
   } finally {
-    if (!isOver) call.cancel(new HoldfastError("cancelled", `the caller of ${method.name} wanted no more answers`));
+    if (!isOver) call.cancel(new HoldfastError("cancelled", `The caller of ${method.name} stopped reading.`));
     stop?.();
   }
 }
@@ -168,12 +170,12 @@ function pump({ method, codec, call }: RunningCall, requests: AsyncIterable<Mess
       for (;;) {
         const next = await iterator.next();
         if (next.done === true) return call.finish();
-        // The call has ended, so this request is not needed any more.
+        // The call has ended, so this request is no longer needed.
         if (isStopped) return;
         await call.send(codec.encode(method.input, next.value)).catch(stop);
       }
     } catch (cause) {
-      const sentence = `the requests of ${method.name} ended with an error`;
+      const sentence = `The request stream of ${method.name} ended with an error.`;
       call.cancel(cause instanceof HoldfastError ? cause : new HoldfastError("cancelled", sentence, { cause }));
     }
   };

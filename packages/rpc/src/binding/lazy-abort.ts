@@ -1,6 +1,6 @@
 /**
- * An `AbortController` that is created on the first use of its signal. Most handlers never use it, which saves the
- * cost.
+ * An `AbortController` that is created only when its signal is first used. Most handlers never use the signal, so most
+ * calls avoid the cost of creating it.
  */
 export class LazyAbort {
   #controller: AbortController | undefined;

@@ -9,7 +9,7 @@ export function encodeMessage<D extends DescMessage>(schema: D, message: Message
   if (sizeOf(encoded) > messageBytesMax) {
     throw new HoldfastError(
       "tooLarge",
-      `a ${schema.name} of ${sizeOf(encoded)} bytes is larger than the limit of ${messageBytesMax}; send less at once`,
+      `A ${schema.name} of ${sizeOf(encoded)} bytes exceeds the limit of ${messageBytesMax} bytes. Send less data in each message.`,
     );
   }
   return encoded;
@@ -21,7 +21,7 @@ export function decodeMessage<D extends DescMessage>(schema: D, bytes: Uint8Arra
     // Decoded `bytes` fields share the memory and the class of the input, so it must not be a Buffer.
     return fromBinary(schema, plainBytes(bytes));
   } catch (cause) {
-    throw new HoldfastError("invalidArgument", `the bytes received are not a ${schema.name}`, { cause });
+    throw new HoldfastError("invalidArgument", `The received data is not a valid ${schema.name}.`, { cause });
   }
 }
 
@@ -29,7 +29,7 @@ function toBytes<D extends DescMessage>(schema: D, message: MessageShape<D>): Ui
   try {
     return toBinary(schema, message);
   } catch (cause) {
-    throw new HoldfastError("invalidArgument", `a ${schema.name} cannot be encoded: ${errorMessageOf(cause)}`, {
+    throw new HoldfastError("invalidArgument", `A ${schema.name} cannot be encoded: ${errorMessageOf(cause)}`, {
       cause,
     });
   }

@@ -101,16 +101,14 @@ export class ServedMethod {
   /** Counts a call as in progress, and refuses it if there are too many. `#leave` must follow in either case. */
   #enter(): void {
     if (++this.#limit.callCount <= this.#limit.callsMax) return;
-    const message = `too many requests at once for ${this.path}; nothing was done, try again in a moment`;
+    const message = `The server is handling too many requests and did not run ${this.path}. Try again in a moment.`;
     throw new HoldfastError("tooBusy", message);
   }
 
   #fail(call: Omit<UnaryServerCall, "respond">, thrown: unknown, startMs: number): void {
-    // After the client has cancelled, errors of the handler are only a consequence of that.
-    const error =
-      !(thrown instanceof HoldfastError) && call.signal.aborted
-        ? callerGaveUp(call.signal)
-        : toHoldfastError(thrown, this.#ports, { method: this.path, requestId: call.requestId });
+    const error = isCausedByAbort(thrown, call.signal)
+      ? callerGaveUp(call.signal)
+      : toHoldfastError(thrown, this.#ports, { method: this.path, requestId: call.requestId });
     call.end(error);
     this.#leave(error.kind, startMs);
   }
@@ -131,8 +129,17 @@ export class ServedMethod {
   }
 }
 
+/**
+ * Whether a handler failed only because its signal aborted: it threw the signal's reason, or the `AbortError` of a Node
+ * API. Any other unexpected error is a bug, and must be logged even though the caller has left.
+ */
+function isCausedByAbort(thrown: unknown, signal: AbortSignal): boolean {
+  if (thrown instanceof HoldfastError || !signal.aborted) return false;
+  return thrown === signal.reason || (thrown instanceof Error && thrown.name === "AbortError");
+}
 function onlyRequest<S, R>(method: DescMethod, received: R | undefined, codec: Codec<S, R>): Message {
-  if (received === undefined) throw new HoldfastError("invalidArgument", `${method.name} came without a request`);
+  if (received === undefined)
+    throw new HoldfastError("invalidArgument", `${method.name} was called without a request.`);
   return codec.decode(method.input, received);
 }
 

@@ -1,6 +1,7 @@
 import type { HoldfastError } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
-import { callerGaveUp, noAnswerInTime, type OpenCall } from "./call.ts";
+import { noAnswerInTime } from "../errors/wire-error.ts";
+import { callerGaveUp, type OpenCall } from "./call.ts";
 
 /**
  * Cancels a call when its deadline passes or its signal aborts, or immediately if the signal has already aborted. Call

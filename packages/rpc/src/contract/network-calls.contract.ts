@@ -22,7 +22,7 @@ import {
 export function networkCallsContract(start: () => Promise<NetworkHarness>): void {
   const { harness, listen, control, data } = networkUnderTest(start);
 
-  test("unary: the answer comes back, and the request id goes along", async () => {
+  test("unary: the response is returned, and the handler sees the request id", async () => {
     const address = await listen(served());
     expect((await harness().settle(control(address).statChunk(stat))).lengthBytes).toBe(7);
     const status = await harness().settle(
@@ -40,7 +40,7 @@ export function networkCallsContract(start: () => Promise<NetworkHarness>): void
     expect(await harness().settle(collect(data(address).readChunk(read(0))))).toEqual([]);
   });
 
-  test("bidi streaming: answers come while requests are still being made", async () => {
+  test("bidi streaming: responses arrive while requests are still being sent", async () => {
     const address = await listen(served());
     let answers = 0;
     async function* requests(): AsyncGenerator<WriteChunkRequest> {
@@ -128,7 +128,7 @@ export function networkCallsContract(start: () => Promise<NetworkHarness>): void
     expect(error.message).not.toContain("swordfish");
   });
 
-  test("requests that end with an error end the call with it", async () => {
+  test("an error in the request stream ends the call with that error", async () => {
     const address = await listen(served());
     async function* broken(): AsyncGenerator<WriteChunkRequest> {
       yield dataFrame(new Uint8Array(1));

@@ -100,7 +100,7 @@ export function networkEndingsContract(start: () => Promise<NetworkHarness>): vo
     await harness().eventually(() => isAborted);
   });
 
-  test("nobody listens: unavailable", async () => {
+  test("a call fails with unavailable if no server is listening", async () => {
     const address = await listen(served());
     await closeListener();
     expect((await failure(harness().settle(control(address).statChunk(stat, { timeoutMs: 5000 })))).kind).toBe(
@@ -108,12 +108,12 @@ export function networkEndingsContract(start: () => Promise<NetworkHarness>): vo
     );
   });
 
-  test("a taken port is a precondition", async () => {
+  test("listening on a port that is in use fails with precondition", async () => {
     const address = await listen(served());
     expect((await failure(harness().settle(harness().server.listen(address, served())))).kind).toBe("precondition");
   });
 
-  test("a server that closes ends its calls with unavailable, and their handlers", async () => {
+  test("a server that closes ends its calls with unavailable and aborts their handlers", async () => {
     let isAborted = false;
     let isStarted = false;
     const address = await listen(
@@ -138,7 +138,7 @@ export function networkEndingsContract(start: () => Promise<NetworkHarness>): vo
     expect(isAborted).toBe(true);
   });
 
-  test("after the server came back, calls work again", async () => {
+  test("calls work again after the server has restarted", async () => {
     const address = await listen(served());
     const client = control(address);
     await harness().settle(client.statChunk(stat));

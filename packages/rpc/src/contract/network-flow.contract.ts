@@ -18,7 +18,7 @@ import {
 
 const frameBytes = 256 * 1024;
 const frame = new Uint8Array(frameBytes);
-/** More than the 48 MiB that may be under way. */
+/** Enough frames to exceed the 48 MiB that may be in flight. */
 const frameCount = 200;
 
 /** Tests back-pressure and size limits. */
@@ -81,7 +81,7 @@ export function networkFlowContract(start: () => Promise<NetworkHarness>): void 
     expect(count).toBe(frameCount);
   });
 
-  test("a message over the limit is refused with tooLarge on the way out and back", async () => {
+  test("a request or response that exceeds the size limit is refused with tooLarge", async () => {
     const tooLarge = new Uint8Array(16 * 1024 * 1024 + 1);
     const address = await listen(
       served({

@@ -22,7 +22,7 @@ export interface NetworkHarness {
   readonly client: Network;
   /** Address for the server to listen on. */
   readonly listenAddress: string;
-  /** Is given the address of each new listener before the test uses it. */
+  /** Called with the address of each new listener before the test uses it. */
   prepare?(address: string): Promise<void>;
   /** Waits for the promise; in the simulator this advances the time. */
   settle<T>(promise: Promise<T>): Promise<T>;
@@ -39,8 +39,8 @@ export const dataFrame = (bytes: Uint8Array): WriteChunkRequest =>
   create(WriteChunkRequestSchema, { frame: { case: "data", value: bytes } });
 
 /**
- * Default handlers: `writeChunk` answers each frame with its size as node id, `readChunk` sends `lengthBytes` frames of
- * 1 KiB.
+ * The default handlers. `writeChunk` answers each frame with the frame's size in the `nodeId` field. `readChunk` sends
+ * `lengthBytes` frames of 1 KiB each.
  */
 const echoData: DataHandlers = {
   async *writeChunk(requests) {
@@ -130,5 +130,5 @@ export function networkUnderTest(start: () => Promise<NetworkHarness>): NetworkU
 
 /** A request for `statChunk`. */
 export const stat = create(StatChunkRequestSchema, { generation: 7, chunkId: 9n });
-/** A request for that many frames. */
+/** Creates a `readChunk` request for the given number of frames. */
 export const read = (frames: number) => create(ReadChunkRequestSchema, { lengthBytes: frames });

@@ -28,11 +28,11 @@ test.each([
   [grpcStatus.unavailable, "unavailable"],
   [grpcStatus.cancelled, "unavailable"],
   [grpcStatus.internal, "unavailable"],
-])("a bare status %i is told as %s", (status, kind) => {
+])("status %i without a detail is reported as %s", (status, kind) => {
   expect(fromWireError(status, "x", undefined).kind).toBe(kind);
 });
 
-test("a cause is never sent, and a very long message is cut", () => {
+test("the cause is never sent, and a very long message is truncated", () => {
   const error = new HoldfastError("diskFailed", "x".repeat(100_000), { cause: new Error("/secret/path") });
   const { detail, message } = toWireError(error, "r1");
   expect(Buffer.from(detail).toString("latin1")).not.toContain("secret");
@@ -45,7 +45,7 @@ test("a cause is never sent, and a very long message is cut", () => {
   });
 });
 
-test("a bug is logged under the incident id that the caller is told", () => {
+test("a bug is logged with the incident id that the caller receives", () => {
   const logger = createRecordingLogger();
   const error = toHoldfastError(
     new TypeError("oops"),

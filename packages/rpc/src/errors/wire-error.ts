@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { decodePhrase, encodePhrase, errorReasonOf, HoldfastError, stackOf, toHex } from "@holdfast/base";
+import { decodePhrase, encodePhrase, errorReasonOf, HoldfastError, phrase, stackOf, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import type { Random } from "@holdfast/runtime";
@@ -11,7 +11,10 @@ export const requestIdHeader = "holdfast-request-id";
 export const errorTrailer = "holdfast-error-bin";
 /** Longer error messages are truncated, because HTTP/2 limits the size of trailers. */
 const messageLengthMax = 2048;
-/** A longer phrase is not sent, for the same reason. The error is then shown in English. */
+/**
+ * A translatable phrase that is longer than this is not sent, because of the same limit. The error is then shown in
+ * English.
+ */
 const phraseLengthMax = 2048;
 
 export interface WireError {
@@ -39,15 +42,18 @@ export function toWireError(error: HoldfastError, requestId: string): WireError 
 
 /** Returns an error as a caller in another process would receive it, without encoding it. Direct calls use this. */
 export function asReceived(
-  { kind, message, phrase, reason, leaderAddress = "" }: HoldfastError,
+  { kind, message, phrase: translatable, reason, leaderAddress = "" }: HoldfastError,
   requestId: string,
 ): HoldfastError {
   const detail = leaderAddress === "" ? { requestId, reason } : { requestId, reason, leaderAddress };
-  const wording = message.length > messageLengthMax ? message.slice(0, messageLengthMax) : (phrase ?? message);
+  const wording = message.length > messageLengthMax ? message.slice(0, messageLengthMax) : (translatable ?? message);
   return new HoldfastError(kind, typeof wording === "string" ? wording.toWellFormed() : wording, detail);
 }
 
-/** Decodes the error of a failed call. Without a detail, for example from a proxy, it is derived from the status. */
+/**
+ * Decodes the error of a failed call. If there is no detail, as in a proxy's response, the error is derived from the
+ * gRPC status.
+ */
 export function fromWireError(status: number, message: string, detail: Uint8Array | undefined): HoldfastError {
   if (detail !== undefined) {
     try {
@@ -59,29 +65,37 @@ export function fromWireError(status: number, message: string, detail: Uint8Arra
         ...(leaderAddress === "" ? {} : { leaderAddress }),
       });
     } catch (cause) {
-      return new HoldfastError("unavailable", "the other side answered with an error that cannot be read; try again", {
+      return new HoldfastError("unavailable", "The server returned an error that cannot be decoded. Try again.", {
         cause,
       });
     }
   }
   switch (status) {
     case grpcStatus.deadlineExceeded:
-      return new HoldfastError("deadline", "no answer came in time; the request may or may not have been carried out");
+      return noAnswerInTime();
     case grpcStatus.resourceExhausted:
-      return new HoldfastError("tooLarge", `a message is larger than the limit: ${message}`);
+      return new HoldfastError("tooLarge", `A message exceeds the size limit: ${message}`);
     case grpcStatus.unimplemented:
       return unknownMethod();
     default:
       return new HoldfastError(
         "unavailable",
-        `the other side cannot be reached or stopped answering (${message}); the request may or may not have been carried out`,
+        `The server cannot be reached or has stopped responding (${message}). The request may or may not have been carried out.`,
       );
   }
 }
 
+/** The error that a client gets when its call times out. */
+export function noAnswerInTime(): HoldfastError {
+  return new HoldfastError("deadline", "The request timed out. It may or may not have been carried out.");
+}
+
 /** The error of a call to a method that the server does not implement. */
 export function unknownMethod(): HoldfastError {
-  return new HoldfastError("precondition", "the server does not know this request; it may run a different version");
+  return new HoldfastError(
+    "precondition",
+    "The server does not support this request. It may be running a different version.",
+  );
 }
 
 export interface IncidentPorts {
@@ -90,8 +104,8 @@ export interface IncidentPorts {
 }
 
 /**
- * Converts what a handler has thrown into the error for its client. An expected `HoldfastError` is returned unchanged.
- * Any other error is logged with an incident id, and the client gets an `internal` error with only that id.
+ * Converts the value that a handler threw into the error for its client. An expected `HoldfastError` is returned
+ * unchanged. Any other error is logged with an incident id, and the client gets an `internal` error with only that id.
  */
 export function toHoldfastError(
   thrown: unknown,
@@ -104,7 +118,9 @@ export function toHoldfastError(
   ports.logger.error("rpc.handler_failed", { incidentId, method: where.method, requestId: where.requestId, stack });
   return new HoldfastError(
     "internal",
-    `something went wrong on our side; quote incident ${incidentId} to the operator`,
+    phrase("An unexpected error occurred on the server. Contact your administrator and quote incident {incidentId}.", {
+      incidentId,
+    }),
     { cause: thrown },
   );
 }

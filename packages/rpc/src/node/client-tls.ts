@@ -28,7 +28,7 @@ export class ClientTls {
     if (credentials === undefined)
       throw new HoldfastError(
         "unavailable",
-        "This process has no certificate of the cluster yet; it is asking for one.",
+        "This process does not have a cluster certificate yet. It is requesting one, so try again in a moment.",
       );
     const { authority, own } = credentials;
     const certificates = authority + (own?.certificate ?? "");

@@ -30,7 +30,7 @@ const sharedStreamsMax = 4096;
 /** Passes incoming calls to the methods of a listener and checks permissions, for every transport. */
 export class Dispatcher {
   readonly methods: ReadonlyMap<string, ServedMethod>;
-  /** The paths that can be called over gRPC: those of `methods`, and that of the shared stream. */
+  /** The paths that can be called over gRPC: the path of each method, and the path of the shared stream. */
   readonly paths: ReadonlySet<string>;
   readonly security: NetworkSecurity | undefined;
   readonly #timers: Timers;
@@ -47,10 +47,13 @@ export class Dispatcher {
     this.#warn = limitWarnings(options.logger, options.clock);
   }
 
-  /** Returns and logs the error for a call that this client may not make; undefined if it may. `from` is for the log. */
+  /**
+   * Returns and logs an error if the client is not allowed to make this call, and returns undefined otherwise. `from`
+   * identifies the client in the log.
+   */
   refusalOf(path: string, peer: TlsPeer | undefined, from: string): HoldfastError | undefined {
     if (this.security === undefined) return undefined;
-    const refusal = refusalFor(path, peer ?? { rejection: "The connection is gone." }, this.security);
+    const refusal = refusalFor(path, peer ?? { rejection: "The connection has closed." }, this.security);
     if (refusal !== undefined) this.#warn("rpc.call_refused", { path, peer: from, reason: refusal.message });
     return refusal;
   }
@@ -62,7 +65,9 @@ export class Dispatcher {
     if (refusal !== undefined) return call.end(refusal);
     if (this.#isDraining) return call.end(serverStopping());
     if (this.#sharedStreams.size >= sharedStreamsMax)
-      return call.end(new HoldfastError("tooBusy", "too many shared streams; give each call a stream of its own"));
+      return call.end(
+        new HoldfastError("tooBusy", "Too many shared streams are open. Use a separate stream for each call."),
+      );
     const stream = new MultiplexServer(call, this.#timers, (innerPath, inner) => this.#answer(innerPath, inner, peer));
     this.#sharedStreams.add(stream);
     void stream.run().then(() => this.#sharedStreams.delete(stream));

@@ -7,7 +7,7 @@ import { networkContract } from "../contract/network.contract.ts";
 import { createTestNetwork, untilMultiplexed } from "../../test/test-network.ts";
 import type { Route } from "./routes.ts";
 
-// The server of grpc-js needs certificates, so its turn is in packages/trust.
+// The grpc-js server needs certificates, so it is tested in packages/trust.
 describe.each<readonly [string, Route]>([
   ["a stream for each call", { connection: "http2", isMultiplexed: false }],
   ["the shared stream", { connection: "http2", isMultiplexed: true }],
@@ -26,7 +26,7 @@ describe.each<readonly [string, Route]>([
     };
   });
 
-  test("over the limit of calls, the rest is told tooBusy; a closing listener lets the others end", async () => {
+  test("calls beyond the limit fail with tooBusy, and a closing listener lets the accepted calls finish", async () => {
     const both = createTestNetwork({ route, callsMax: 2 });
     onTestFinished(() => both.network.close());
     const gate = Promise.withResolvers<void>();
@@ -44,7 +44,7 @@ describe.each<readonly [string, Route]>([
   });
 });
 
-test("questions and small chunks share a stream, large chunks have their own, and rare calls go by grpc-js", async () => {
+test("queries and small chunks share a stream, large chunks get separate streams, and rare calls use grpc-js", async () => {
   const both = createTestNetwork();
   const { network, callCount } = both;
   const fleet = { service: FleetQueryService, handlers: { getFleet: async () => create(GetFleetResponseSchema) } };

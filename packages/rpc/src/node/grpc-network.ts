@@ -1,6 +1,7 @@
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { HoldfastError, splitAddress } from "@holdfast/base";
 import type { Counter } from "@holdfast/observability";
+import { clientStopping } from "../binding/call.ts";
 import { bindClient, pathOf, type ChooseTransport, type WireTransport } from "../binding/client-binding.ts";
 import type { Listener, Network } from "../network.ts";
 import type { PeerRole } from "../peer-identity.ts";
@@ -17,26 +18,29 @@ import { listenRemotely } from "./remote-listener.ts";
 import { routingOf, type Route } from "./routes.ts";
 
 export interface GrpcNetworkOptions extends DispatcherOptions {
-  /** False sends calls by gRPC even to listeners of this process; for tests of gRPC. Default true. */
+  /**
+   * If false, calls use gRPC even when the listener is in this process. Tests of gRPC need this. The default is true.
+   */
   readonly hasDirectCalls?: boolean;
   /**
    * Forces all calls to other processes onto this route, instead of choosing one by method. For tests and benchmarks.
    */
   readonly route?: Route;
-  /** Allows connections without encryption. An administrator sets it if nobody else uses this network or machine. */
+  /** Allows unencrypted connections. An administrator may set this if nobody else uses the network or the machine. */
   readonly isTrustedNetwork?: boolean;
 }
 
 /**
- * The `Network` port over gRPC (HTTP/2) with mutual TLS. Without certificates it refuses to work (`precondition`)
- * unless the network is declared as trusted; that includes loopback, which every user of the machine can reach. Calls to
- * a listener of the same process go directly to its handlers; `routes.ts` says how the others travel.
+ * Creates the `Network` port for gRPC (HTTP/2) with mutual TLS. Without certificates, calls fail with `precondition`
+ * unless the network is declared as trusted. This also applies to loopback, because every user of the machine can reach
+ * it. Calls to a listener in the same process go directly to its handlers. `routes.ts` chooses the transport for all
+ * other calls.
  */
 export function createGrpcNetwork(options: GrpcNetworkOptions): Network {
   return new GrpcNetwork(options);
 }
 
-/** The connections to one server. Each is established by its first call. */
+/** The connections to one server. Each connection is opened when a call first needs it. */
 class Connections {
   readonly #byName: Readonly<Record<Route["connection"], WireTransport & { close(): void }>>;
   readonly #shared: Partial<Record<Route["connection"], MultiplexClient>> = {};
@@ -120,8 +124,8 @@ class GrpcNetwork implements Network {
       const path = pathOf(method);
       const routeOf = routingOf(method);
       return (dataBytes) => {
-        if (this.#isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
-        this.#requireEncryptionOrTrust(address, "Talking to");
+        if (this.#isClosed) throw clientStopping();
+        this.#requireEncryptionOrTrust(address, "Connecting to");
         const direct = this.#direct?.transportTo(target, path, role);
         if (direct !== undefined) return this.#counted("direct", direct);
         connections ??= this.#connectionsTo(address, role);
@@ -147,7 +151,7 @@ class GrpcNetwork implements Network {
   #counted<T>(name: TransportName, transport: T): T {
     (this.#counters[name] ??= this.#options.metrics.counter({
       name: "holdfast_rpc_client_calls_total",
-      help: "Calls connections, by the way they travelled",
+      help: "Calls made, by transport",
       labels: { transport: name },
     })).add();
     return transport;
@@ -157,8 +161,8 @@ class GrpcNetwork implements Network {
     if (this.#options.security !== undefined || this.#options.isTrustedNetwork === true) return;
     throw new HoldfastError(
       "precondition",
-      `${action} ${address} in the clear is refused, and this process has no certificate. Nothing was changed. ` +
-        "Give it the cluster's authority, or say --trusted-network if nobody else is on this network and this machine.",
+      `${action} ${address} without encryption is not allowed, and this process has no certificate. ` +
+        "Give it the cluster's certificate authority, or pass --trusted-network if nobody else uses this network or this machine.",
     );
   }
 }

@@ -19,7 +19,8 @@ export interface NetworkSecurity {
   /** Registers a callback for changed certificates. */
   onChanged(listener: () => void): void;
   /**
-   * Why a peer with a valid certificate is refused, for example because it was removed; undefined if it is accepted.
+   * Returns the reason for refusing a peer that has a valid certificate, such as its removal from the cluster. Returns
+   * undefined if the peer is accepted.
    */
   refusalOf(peer: PeerIdentity): string | undefined;
 }

@@ -12,9 +12,9 @@ import type { NetworkSecurity } from "./network-security.ts";
 const lastAnswersMs = 200;
 
 /**
- * Serves other processes on one port. A connection goes to grpc-js if the client asks for it by the server name of
- * TLS and has a certificate of the cluster. All others go to the HTTP/2 server, which can say why it refuses a call.
- * Errors: `precondition` if the address cannot be used.
+ * Serves other processes on one port. A connection goes to grpc-js if the client has a cluster certificate and requests
+ * grpc-js through the TLS server name (SNI). All other connections go to the HTTP/2 server, which can explain why it
+ * refuses a call. Errors: `precondition` if the address cannot be used.
  */
 export async function listenRemotely(
   address: string,
@@ -61,8 +61,8 @@ export async function listenRemotely(
 }
 
 /**
- * Accepts connections with any certificate or none, so that each call can be refused with an explanation. A failed
- * handshake would not give one.
+ * Creates a TLS server that accepts connections with any certificate or none. Permissions are checked for each call
+ * instead, because a refused call can carry an explanation and a failed handshake cannot.
  */
 function createSecureServer(security: NetworkSecurity, accept: (socket: TLSSocket) => void): Server {
   const current = () => {

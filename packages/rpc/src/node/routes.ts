@@ -2,7 +2,10 @@ import type { DescMethod } from "@bufbuild/protobuf";
 
 /** How a call travels to another process (docs/internals/adr/0051-hot-calls-share-a-stream.md). */
 export interface Route {
-  /** Our own gRPC on `node:http2`, the same on a connection for file data, or `@grpc/grpc-js`. */
+  /**
+   * `http2` is our own gRPC implementation on `node:http2`. `http2Bulk` is the same implementation on a separate
+   * connection for file data. `grpcJs` is `@grpc/grpc-js`.
+   */
   readonly connection: "http2" | "http2Bulk" | "grpcJs";
   /** Whether the call is multiplexed onto the connection's shared stream, instead of opening its own stream. */
   readonly isMultiplexed: boolean;

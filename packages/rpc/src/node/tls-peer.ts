@@ -19,7 +19,7 @@ export function readPeer(session: ServerHttp2Session, { clusterId }: NetworkSecu
   return peerOfCertificate(certificate.subjectAltName, clusterId);
 }
 
-const withoutCertificate: TlsPeer = { rejection: "No certificate of this cluster was shown." };
+const withoutCertificate: TlsPeer = { rejection: "The client did not present a certificate for this cluster." };
 
 /**
  * Returns the peer that a TLS handshake would see in these credentials, for calls within a process. Returns undefined
@@ -55,14 +55,14 @@ export function identityOf(peer: TlsPeer | undefined): PeerIdentity | undefined 
 /** Returns the peer that the subject alternative name of a verified certificate identifies. */
 export function peerOfCertificate(subjectAltName: string | undefined, clusterId: string): TlsPeer {
   const identity = identityIn(subjectAltName);
-  if (identity === undefined) return { rejection: "The certificate names no process of a Holdfast cluster." };
+  if (identity === undefined) return { rejection: "The certificate does not identify a Holdfast process." };
   if (identity.clusterId !== clusterId) return { rejection: `The certificate is for cluster ${identity.clusterId}.` };
   return { identity };
 }
 
 /**
- * Returns the error for a call that this client may not make; undefined if it may. Kinds: `unauthenticated` (no valid
- * certificate), `denied` (not permitted).
+ * Returns an error if the client is not allowed to make this call, and undefined otherwise. The error is
+ * `unauthenticated` if the client has no valid certificate, and `denied` if it lacks permission.
  */
 export function refusalFor(path: string, peer: TlsPeer, security: NetworkSecurity): HoldfastError | undefined {
   if (isOpenToAnybody(path)) return undefined;
@@ -77,8 +77,8 @@ export function refusalFor(path: string, peer: TlsPeer, security: NetworkSecurit
 }
 
 /**
- * Checks in `checkServerIdentity` that the server has the expected cluster and role. Node has verified the
- * certificate's signature before.
+ * Checks that the server's certificate has the expected cluster and role. It is called from `checkServerIdentity`,
+ * after Node has verified the signature.
  */
 export function checkServerCertificate(
   { subjectaltname }: PeerCertificate,
@@ -87,17 +87,17 @@ export function checkServerCertificate(
   const identity = identityIn(subjectaltname);
   const untrusted = (why: string): HoldfastError =>
     new HoldfastError("unavailable", `The server is not trusted: ${why}.`);
-  if (identity === undefined) return untrusted("its certificate names no process of a Holdfast cluster");
+  if (identity === undefined) return untrusted("its certificate does not identify a Holdfast process");
   if (identity.clusterId !== clusterId) return untrusted(`its certificate is for cluster ${identity.clusterId}`);
   if (identity.role === role) return undefined;
-  return untrusted(`a ${role} was expected there, and it is ${describeIdentity(identity)}`);
+  return untrusted(`expected a ${role} at this address, but found ${describeIdentity(identity)}`);
 }
 
 /** Explains an OpenSSL error code. */
 export function describeChainError(code: string): string {
-  if (code === "CERT_HAS_EXPIRED") return "The certificate shown has expired.";
-  if (code === "CERT_NOT_YET_VALID") return "The certificate shown is not valid yet; compare the clocks.";
-  return `The certificate shown was not made by this cluster's authority (${code}).`;
+  if (code === "CERT_HAS_EXPIRED") return "The certificate has expired.";
+  if (code === "CERT_NOT_YET_VALID") return "The certificate is not valid yet. Check the clocks of both machines.";
+  return `The certificate was not issued by this cluster's authority (${code}).`;
 }
 
 /** Our certificates have exactly one name. */

@@ -6,7 +6,6 @@ import {
   callerGone,
   callOver,
   deadlinePassed,
-  noAnswerInTime,
   sizeOf,
   type ClientCall,
   type Codec,
@@ -15,7 +14,7 @@ import {
   type ServerCall,
 } from "../binding/call.ts";
 import { decodeMessage, encodeMessage } from "../binding/message-codec.ts";
-import { fromWireError, toWireError } from "../errors/wire-error.ts";
+import { fromWireError, noAnswerInTime, toWireError } from "../errors/wire-error.ts";
 import { brokenConnection, createLane, type SimLane, type SimLinks } from "./sim-links.ts";
 import { SimPipe, type PipeItem } from "./sim-pipe.ts";
 
@@ -40,7 +39,7 @@ export interface SimCallDeps {
   readonly onOver: (call: SimCall) => void;
 }
 
-/** One call between two simulated processes, and what happens when either of them ends. */
+/** One call between two simulated processes. It also handles the death of either process. */
 export class SimCall {
   readonly client: SimProcess;
   readonly targetMachine: string;
@@ -264,9 +263,9 @@ function throughTheWire(error: HoldfastError, requestId: string): HoldfastError 
 }
 
 /** One shared abort reason: creating one per call would cost more than ending the call. */
-const notWanted = new HoldfastError("cancelled", "the answer is not wanted any more");
+const notWanted = new HoldfastError("cancelled", "The response is no longer needed.");
 
-/** For code of a dead process, which must never continue. */
+/** Returns a promise that never settles, so that the code of a dead process does not continue. */
 function neverSettled(): Promise<never> {
   return new Promise<never>(() => undefined);
 }

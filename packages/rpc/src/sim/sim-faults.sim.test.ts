@@ -74,7 +74,7 @@ describe("faults of the simulated network", () => {
     expect(answers.length).toBe(count);
   });
 
-  test("a short partition delays, loses nothing and keeps the order", async () => {
+  test("a short partition delays messages without losing or reordering them", async () => {
     const { world, hub, ends, answers } = await startStream("short");
     hub.partition(["server"], ["client"]);
     await world.runFor(50);
@@ -88,7 +88,7 @@ describe("faults of the simulated network", () => {
     expect(ends).toEqual([]);
   });
 
-  test("a long partition, also of one way only, breaks the stream for both", async () => {
+  test("a long partition breaks the stream for both sides, even if it blocks only one direction", async () => {
     const { world, hub, ends } = await startStream("long");
     hub.block("server", "client");
     await world.runFor(6000);
@@ -122,14 +122,14 @@ describe("faults of the simulated network", () => {
     expect(await world.settle(waiting, 100)).toBe(1);
   });
 
-  test("a connection that breaks takes all its calls along", async () => {
+  test("a broken connection ends all its calls", async () => {
     const { world, hub, ends } = await startStream("break");
     hub.setQuality("client", "server", { breakProbability: 1 });
     await world.runFor(100);
     expect([...ends].sort()).toEqual(["client unavailable", "server aborted"]);
   });
 
-  test("runs the same from the same seed", async () => {
+  test("the same seed gives the same run", async () => {
     const run = async (seed: string): Promise<string> => {
       const { world, hub } = await startStream(seed);
       hub.setDefaultQuality({ delayMs: [1, 30] });
@@ -141,7 +141,7 @@ describe("faults of the simulated network", () => {
   });
 });
 
-test("a sender that reuses a buffer of file data too early damages what its receiver got", async () => {
+test("a sender that reuses a buffer of file data too early corrupts the received data", async () => {
   const { world, hub, server, client } = await startStream("shared data");
   const data = Buffer.alloc(8192, 1);
   async function* readChunk() {

@@ -32,11 +32,11 @@ export interface SimNetwork {
   partition(left: readonly string[], right: readonly string[]): void;
   /** Unblocks all directions. */
   heal(): void;
-  /** Ends every call between two machines at once. */
+  /** Immediately ends every call between two machines. */
   breakConnections(left: string, right: string): void;
   /** Changes delay, bandwidth and loss of one direction. */
   setQuality(source: string, target: string, quality: Partial<SimLinkQuality>): void;
-  /** Changes all directions without a quality of their own. */
+  /** Changes the quality of every direction that `setQuality` has not configured. */
   setDefaultQuality(quality: Partial<SimLinkQuality>): void;
 }
 
@@ -51,7 +51,7 @@ interface SimServer {
   readonly calls: Set<SimCall>;
 }
 
-/** Creates the network of a world. It is deterministic by the world's seed. */
+/** Creates the network of a simulated world. The same seed always gives the same behaviour. */
 export function createSimNetwork(world: SimWorld): SimNetwork {
   return new Hub(world);
 }
@@ -79,7 +79,7 @@ class Hub implements SimNetwork {
         const key = `${service.typeName} ${address}`;
         if (clients.has(key)) return clients.get(key) as ServiceClient<S>;
         const open = (call: OpenCall): SimClientCall => {
-          if (isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
+          if (isClosed) throw clientStopping();
           return this.#open(process, address, call);
         };
         const transport = { codec: simCodec, open };

@@ -44,7 +44,7 @@ function append(subject: Subject, lengthBytes: number): Promise<void> {
 
 test("essential writes succeed on a full disk by using the ballast's space", async () => {
   const subject = await start(createSimWorld(1));
-  await subject.world.settle(subject.ballast.hold(), 1000);
+  await subject.world.settle(subject.ballast.reserve(), 1000);
   expect(subject.ballast.isHeld).toBe(true);
   await fill(subject);
   await append(subject, 60_000);
@@ -56,19 +56,19 @@ test("essential writes succeed on a full disk by using the ballast's space", asy
 
 test("the ballast is created again only when there is plenty of space", async () => {
   const subject = await start(createSimWorld(2));
-  await subject.world.settle(subject.ballast.hold(), 1000);
+  await subject.world.settle(subject.ballast.reserve(), 1000);
   await fill(subject);
   await append(subject, 1);
-  await subject.world.settle(subject.ballast.hold(), 1000);
+  await subject.world.settle(subject.ballast.reserve(), 1000);
   expect(subject.ballast.isHeld).toBe(false);
   subject.machine.disk.foreignBytes -= 4 * sizeBytes;
-  await subject.world.settle(subject.ballast.hold(), 1000);
+  await subject.world.settle(subject.ballast.reserve(), 1000);
   expect(subject.told).toEqual(["held", "given", "held"]);
 });
 
 test("a start on a full disk can use the space that the previous process reserved", async () => {
   const before = await start(createSimWorld(3));
-  await before.world.settle(before.ballast.hold(), 1000);
+  await before.world.settle(before.ballast.reserve(), 1000);
   before.process.crash();
   before.machine.disk.foreignBytes = capacityBytes - sizeBytes;
   const after = await start(before.world);
@@ -78,7 +78,7 @@ test("a start on a full disk can use the space that the previous process reserve
 
 test("a start with enough space keeps the ballast, and completes an unfinished one", async () => {
   const before = await start(createSimWorld(4));
-  await before.world.settle(before.ballast.hold(), 1000);
+  await before.world.settle(before.ballast.reserve(), 1000);
   before.process.crash();
   const after = await start(before.world);
   expect(after.ballast.isHeld).toBe(true);
@@ -91,19 +91,19 @@ test("a start with enough space keeps the ballast, and completes an unfinished o
   after.process.crash();
   const again = await start(before.world);
   expect(again.ballast.isHeld).toBe(true);
-  await again.world.settle(again.ballast.hold(), 1000);
+  await again.world.settle(again.ballast.reserve(), 1000);
   expect((await again.world.settle(again.disk.stat("/data/holdfast.ballast"), 1000))?.sizeBytes).toBe(sizeBytes);
 });
 
-test("a failed disk only prevents the ballast; errors other than a full disk do not delete it", async () => {
+test("a failed disk does not make the ballast throw, and only a full disk deletes the ballast", async () => {
   const subject = await start(createSimWorld(5));
-  await subject.world.settle(subject.ballast.hold(), 1000);
+  await subject.world.settle(subject.ballast.reserve(), 1000);
   await expect(subject.world.settle(subject.disk.readFile("/data/none"), 1000)).rejects.toMatchObject({
     kind: "notFound",
   });
   expect(subject.ballast.isHeld).toBe(true);
   await subject.world.settle(subject.disk.remove("/data/holdfast.ballast"), 1000);
-  await subject.world.settle(subject.ballast.give(), 1000);
+  await subject.world.settle(subject.ballast.release(), 1000);
   expect(subject.ballast.isHeld).toBe(false);
 });
 
@@ -119,7 +119,7 @@ test("an unfinished ballast is deleted if the disk gets full", async () => {
   };
   const onChanged = (state: string): void => void told.push(state);
   const ballast = new Ballast({ disk: process.disk, random, folder: "/data", sizeBytes, onChanged });
-  await world.settle(ballast.hold(), 1000);
+  await world.settle(ballast.reserve(), 1000);
   expect(told).toEqual(["given"]);
   expect(ballast.isHeld).toBe(false);
   expect(await world.settle(process.disk.stat("/data/holdfast.ballast"), 1000)).toBeUndefined();

@@ -8,7 +8,7 @@ export interface BallastOptions {
   readonly random: Random;
   /** The file is created in this folder. */
   readonly folder: string;
-  /** Reserved space; less on a small disk. */
+  /** How much space to reserve. A small disk gets a smaller ballast; see `shareMax`. */
   readonly sizeBytes: number;
   /** Called when the ballast was deleted ("given") or created again ("held"). */
   readonly onChanged: (state: "held" | "given") => void;
@@ -21,7 +21,7 @@ export const ballastFileName = "holdfast.ballast";
 const shareMax = 0.02;
 
 /** The ballast is recreated only when this many times its size is free. */
-const roomFactor = 4;
+const freeSpaceFactor = 4;
 
 const blockBytes = 256 * 1024;
 
@@ -60,18 +60,18 @@ export class Ballast {
   }
 
   /** Deletes the ballast. Never rejects. */
-  give(): Promise<void> {
+  release(): Promise<void> {
     return this.#attempt(() => this.#delete());
   }
 
   /** Creates the ballast if there is enough space. Call it from time to time. Never rejects. */
-  hold(): Promise<void> {
+  reserve(): Promise<void> {
     return this.#attempt(async () => {
       const { disk, folder, onChanged } = this.#options;
       const sizeBytes = await this.sizeBytes();
       if (this.#heldBytes === sizeBytes) return;
       const { freeBytes } = await disk.space(folder);
-      if (freeBytes < roomFactor * sizeBytes) return;
+      if (freeBytes < freeSpaceFactor * sizeBytes) return;
       // Set before the write, so that an unfinished file is deleted too.
       this.#heldBytes = sizeBytes;
       try {

@@ -3,16 +3,16 @@ import type { Disk, DiskFile } from "../ports/disk.ts";
 import type { Ballast } from "./ballast.ts";
 
 /**
- * Wraps a disk: if a write fails because the disk is full, the ballast is deleted and the write is repeated. A failed
- * sync is never repeated, because nobody knows what is on the disk then.
+ * Wraps a disk so that a write that fails for lack of space deletes the ballast and is then retried. A failed sync is
+ * never retried, because the content of the disk is unknown after it.
  */
-export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "give">): Disk {
+export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "release">): Disk {
   const retryIfFull = async <T>(write: () => Promise<T>): Promise<T> => {
     try {
       return await write();
     } catch (error) {
       if (!isHoldfastError(error, "noSpace")) throw error;
-      await ballast.give();
+      await ballast.release();
       return write();
     }
   };

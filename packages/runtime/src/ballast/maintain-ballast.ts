@@ -30,11 +30,11 @@ export async function maintainBallast(
   const ballast = new Ballast(options);
   await ballast.begin();
   const holding = new OnDemandWork({ ...options, intervalMs: checkIntervalMs }, async () => {
-    await ballast.hold();
+    await ballast.reserve();
     return ballast.isHeld ? untilWoken : 0;
   });
   return {
-    disk: diskWithBallast(options.disk, { give: () => ballast.give().then(() => holding.wake()) }),
+    disk: diskWithBallast(options.disk, { release: () => ballast.release().then(() => holding.wake()) }),
     start: () => holding.start(),
     stop: () => void holding.stop(),
     sizeBytes: () => ballast.sizeBytes(),

@@ -22,7 +22,7 @@ export function clockTimersContract(name: string, start: () => Promise<ClockTime
     const fired = (delayMs: number): Promise<void> =>
       new Promise((resolve) => void harness.timers.after(delayMs, resolve));
 
-    test("the wall clock is in this century, the monotonic one goes on with a timer", async () => {
+    test("the wall clock is in this century, and the monotonic clock advances during a timer", async () => {
       expect(harness.clock.wallMs()).toBeGreaterThan(Date.UTC(2025, 0));
       const before = harness.clock.monotonicMs();
       await harness.settle(fired(20));
@@ -56,7 +56,7 @@ export function clockTimersContract(name: string, start: () => Promise<ClockTime
       expect(order).toEqual(["continuations", "0 ms", "1 ms"]);
     });
 
-    test("timers fire in order of their time, equal ones in order of setting", async () => {
+    test("timers fire in order of their due time, and then in the order in which they were set", async () => {
       const order: string[] = [];
       harness.timers.after(30, () => order.push("late"));
       harness.timers.after(10, () => order.push("first"));
@@ -85,7 +85,7 @@ export function clockTimersContract(name: string, start: () => Promise<ClockTime
       expect(count).toBe(3);
     });
 
-    test("sleep ends by time, or by its signal with cancelled", async () => {
+    test("sleep resolves after its delay, or rejects with cancelled when its signal aborts", async () => {
       await harness.settle(harness.timers.sleep(5));
       const controller = new AbortController();
       const asleep = harness.timers.sleep(1_000_000, controller.signal).then(

@@ -66,7 +66,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
         [0, 200_000],
         [content.length - 3, 10],
       ] as const;
-      // All are read before any is compared, so one that shares memory with a later one is noticed.
+      // Read all pieces before comparing any, to detect a piece that shares memory with a later read.
       const pieces: Uint8Array[] = [];
       for (const [start, length] of ranges) pieces.push(await file.read(start, length));
       expect(pieces.map(text)).toEqual(ranges.map(([start, length]) => content.slice(start, start + length)));
@@ -82,7 +82,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(Object.getPrototypeOf(await disk.readFile(at("plain")))).toBe(Uint8Array.prototype);
     });
 
-    test("parts are written one after another, empty ones and more than a system call takes included", async () => {
+    test("parts are written in order, including empty parts and more parts than one system call accepts", async () => {
       const parts = Array.from({ length: 3000 }, (_, index) => bytes(index % 7 === 0 ? "" : `${index},`));
       const file = await disk.open(at("a"), "create");
       await file.write(bytes("xx"), 0);
@@ -132,7 +132,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(text(await disk.readFile(at("a")))).toBe("hello");
     });
 
-    test("files that are created at once each get their own parts, whatever came before", async () => {
+    test("files that are created concurrently each get their own content", async () => {
       for (const length of [600_000, 5000, 3, 0]) {
         const files = ["a", "b", "c"].map((name) => ({ path: at(name + length), parts: [name.repeat(length), name] }));
         await Promise.all(files.map(({ path, parts }) => disk.createDurably(path, parts.map(bytes))));
@@ -147,7 +147,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(text(await disk.readFile(at("a")))).toBe("hello");
     });
 
-    test("a link is a second name that outlives the first, and replaces nothing", async () => {
+    test("a hard link outlives the original name, and never replaces an existing file", async () => {
       await disk.createDurably(at("a"), [bytes("hello")]);
       await disk.link(at("a"), at("b"));
       expect(await kindOf(disk.link(at("a"), at("b")))).toBe("precondition");
@@ -167,7 +167,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       await file.close();
     });
 
-    test("open modes: create refuses what exists, read and readWrite what does not, openOrCreate neither", async () => {
+    test("create refuses an existing file, read and readWrite refuse a missing file, and openOrCreate accepts both", async () => {
       expect(await kindOf(disk.open(at("a"), "read"))).toBe("notFound");
       expect(await kindOf(disk.open(at("a"), "readWrite"))).toBe("notFound");
       await write("a", "1");
@@ -178,7 +178,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(await kindOf(disk.open(at("no/such/folder"), "create"))).toBe("notFound");
     });
 
-    test("a closed file refuses; closing twice is fine", async () => {
+    test("a closed file refuses operations, and can be closed again", async () => {
       const file = await disk.open(at("a"), "create");
       await file.close();
       await file.close();
@@ -186,7 +186,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(await kindOf(file.write(bytes("x"), 0))).toBe("precondition");
     });
 
-    test("rename moves over what is there; the open file goes on", async () => {
+    test("rename replaces the target, and an open file stays usable", async () => {
       await write("a", "new");
       await write("b", "old");
       const file = await disk.open(at("a"), "readWrite");
@@ -198,7 +198,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(await kindOf(disk.rename(at("a"), at("c")))).toBe("notFound");
     });
 
-    test("folders: made with those above, listed in order, a missing one is not found", async () => {
+    test("folders are created with their parents and listed in order, and a missing folder is not found", async () => {
       await disk.makeDirectory(at("x/y/z"));
       await disk.makeDirectory(at("x/y"));
       for (const name of ["b", "a", "B", "é"]) await write(`x/y/${name}`, name);
@@ -210,7 +210,7 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(await kindOf(disk.syncDirectory(at("nowhere")))).toBe("notFound");
     });
 
-    test("remove takes a file once", async () => {
+    test("remove deletes a file, and fails the second time", async () => {
       await write("a", "1");
       await disk.remove(at("a"));
       expect(await kindOf(disk.remove(at("a")))).toBe("notFound");

@@ -96,7 +96,7 @@ export function keyValueStoreContract(name: string, start: () => Promise<KeyValu
       expect(await names({ start: key(2, 1), limit: 1 })).toEqual([3]);
     });
 
-    test("a range sees every write called before it and, once begun, none after", async () => {
+    test("a range includes all earlier writes, and no writes made after iteration began", async () => {
       const early = store.write([
         { key: key(1), value: key(1) },
         { key: key(2), value: key(1) },

@@ -14,7 +14,8 @@ export async function askScript(script: string, parameters: readonly string[]): 
   child.on("message", (answer: Answer) => answers.push(answer));
   await once(child, "close");
   const [answer] = answers;
-  if (answer === undefined) throw new HoldfastError("internal", "The work was interrupted. It can be repeated.");
+  if (answer === undefined)
+    throw new HoldfastError("internal", "The operation was interrupted. You can safely run it again.");
   if ("value" in answer) return answer.value;
   throw new HoldfastError(answer.kind, answer.message);
 }

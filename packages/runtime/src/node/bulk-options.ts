@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import options from "./bulk-options.json" with { type: "json" };
 
 /**
- * The Node flags and environment for a process that moves file data. Masters do too: small files pass through their log.
+ * The Node flags and environment for a process that moves file data. This includes masters, whose log carries small files.
  * The values are stored as JSON because `tools/launch.mjs` reads it too.
  *
  * - File data is in buffers outside of V8's heap. By default V8 runs a full garbage collection after every few MB of them,
@@ -11,7 +11,7 @@ import options from "./bulk-options.json" with { type: "json" };
  * - The next two flags limit the young generation, and keep a heap from growing to four times its live data.
  * - Half a minute after a start, V8 would collect the whole heap twice, to give back about 25 MiB. With the fifth flag it
  *   shrinks only a heap that has been full.
- * - A request passes hundreds of functions once each. Two flags let V8 optimise them three to four times sooner.
+ * - A request calls hundreds of functions, each only once. Two flags make V8 optimise them three to four times sooner.
  * - `node:ffi` (`system-calls.ts`) would warn that it may change. The version of Node is pinned.
  * - Disk operations use Node's thread pool. A master's log must not wait there behind the syncs of chunks.
  * - glibc would keep freed memory in up to eight arenas for each core, and raise its thresholds after the first password
@@ -25,8 +25,8 @@ export const bulkOptions: {
 } = options;
 
 /**
- * Replaces this process by one that runs `script` with `bulkOptions`. The process id stays. Variables that are set already
- * are kept.
+ * Replaces the program of this process with `script`, run with `bulkOptions`. The process id stays the same.
+ * Environment variables that are already set keep their values.
  */
 export function replaceProcess(script: string, parameters: readonly string[], environment: NodeJS.ProcessEnv): never {
   const execve = must(process.execve?.bind(process), "Holdfast's servers run on POSIX systems");

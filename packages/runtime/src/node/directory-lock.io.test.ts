@@ -16,7 +16,7 @@ const script = (folder: string): string[] => [
 `,
 ];
 
-test("a folder locked by a process is refused to others until that one ends, even by kill -9", async () => {
+test("a locked folder is refused to other processes until its owner exits, even by kill -9", async () => {
   const folder = await mkdtemp(join(tmpdir(), "holdfast-lock-"));
   const holder = spawn(process.execPath, [...script(folder), "--", "stay"]);
   const [first] = await once(holder.stdout, "data");

@@ -7,8 +7,9 @@ import { diskCall } from "./disk-errors.ts";
 import { openLevelStore } from "./level-store.ts";
 
 /**
- * Locks a folder for this process by opening an empty LevelDB in it, `lock`. LevelDB uses a lock of the operating
- * system, which also excludes processes in other containers and ends with the process. (Node has no `flock`.)
+ * Locks a folder for this process by opening an empty LevelDB named `lock` inside it, because Node has no `flock`.
+ * LevelDB takes an operating system lock, which also excludes processes in other containers and is released when the
+ * process exits.
  */
 export async function lockNodeDirectory(path: string): Promise<DirectoryLock> {
   await diskCall(`lock ${path}`, () => stat(path));
@@ -17,7 +18,7 @@ export async function lockNodeDirectory(path: string): Promise<DirectoryLock> {
     return { release: () => store.close() };
   } catch (cause) {
     if (!isHoldfastError(cause) || cause.reason !== "FolderInUse") throw cause;
-    const message = `${path} is in use by another process. Nothing was changed. Stop that one first, or choose another folder.`;
+    const message = `${path} is in use by another process. Nothing was changed. Stop that process first, or choose another folder.`;
     throw new HoldfastError("precondition", message, { reason: cause.reason, cause });
   }
 }

@@ -23,7 +23,8 @@ const sentenceByKind: Readonly<Partial<Record<ErrorKind, string>>> = {
 };
 
 /**
- * LevelDB reports the reason for an error only in its message, which quotes the operating system's if a call failed.
+ * LevelDB reports the cause of an error only in its message. If a system call failed, that message includes the
+ * operating system's error text.
  */
 const kindByLevelMessage: readonly (readonly [RegExp, ErrorKind])[] = [
   [/No space left on device|Disk quota exceeded/, "noSpace"],
@@ -39,7 +40,7 @@ export function toDiskError(action: string, cause: unknown): HoldfastError {
   const code = errorCodeOf(cause) ?? "unknown";
   const message = innermostMessage(cause);
   const kind = kindByCode[code] ?? kindByLevelMessage.find(([pattern]) => pattern.test(message))?.[1] ?? "diskFailed";
-  const sentence = sentenceByKind[kind] ?? "the disk failed; what was not synced before may be gone";
+  const sentence = sentenceByKind[kind] ?? "the disk failed, and data that was not yet synced may be lost";
   const reason = code.startsWith("LEVEL_") ? message : code;
   return new HoldfastError(kind, `cannot ${action}: ${sentence} (${reason})`, { cause });
 }

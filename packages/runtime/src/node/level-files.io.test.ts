@@ -46,7 +46,7 @@ async function unnoticedFlips(file: string, offsets: (sizeBytes: number) => read
   return unnoticed;
 }
 
-test("sound files pass", async () => {
+test("intact files pass", async () => {
   await expect(verifyLevelFiles(folder)).resolves.toBeUndefined();
 });
 
@@ -58,13 +58,13 @@ test("a flipped bit is found in the data, the filter and the indexes of a table"
   expect(await unnoticedFlips(await fileLike(/\.ldb$/), offsets)).toEqual([]);
 });
 
-test("a flipped bit is found in a journal, where LevelDB would skip records and go on", async () => {
+test("a flipped bit is found in a journal, where LevelDB would silently skip records", async () => {
   const firstHeader = [0, 1, 2, 3, 4, 5, 6];
   const offsets = () => [...firstHeader, ...Array.from({ length: 60 }, () => random.integer(32_000))];
   expect(await unnoticedFlips(await fileLike(/\.log$/), offsets)).toEqual([]);
 });
 
-test("a journal whose last write is unfinished opens with what came before", async () => {
+test("a journal whose last write is unfinished opens with the earlier writes", async () => {
   await truncate(await fileLike(/\.log$/), 50_000);
   const store = await openLevelStore(folder);
   expect([store.get(Uint8Array.of(2, 0))?.length, store.get(Uint8Array.of(2, 199))]).toEqual([400, undefined]);

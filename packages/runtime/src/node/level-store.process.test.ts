@@ -13,7 +13,7 @@ const script = `
   await store.write([], { isDurable: true });
   process.exit();`;
 
-// Only the system calls tell: the page cache survives the end of a process.
+// Only the system calls reveal a missing sync, because the page cache outlives the process.
 test.skipIf(!canTrace)("a durable write without changes syncs the earlier ones (needs strace)", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-level-"));
   const command = [process.execPath, "--input-type=module", "-e", script, join(folder.path, "store")];

@@ -29,7 +29,7 @@ export async function openLevelStore(path: string, options: LevelStoreOptions = 
     await level.open();
   } catch (error) {
     if (isLocked(error)) {
-      throw new HoldfastError("precondition", `the store ${path} is open in another process; stop that one first`, {
+      throw new HoldfastError("precondition", `the store ${path} is open in another process; stop that process first`, {
         reason: "FolderInUse",
         cause: error,
       });
@@ -251,7 +251,10 @@ function asPlain(value: Buffer | undefined): Uint8Array | undefined {
   return value === undefined ? undefined : plainBytes(value);
 }
 
-/** V8 keeps arrays up to this size in its heap. Asking for their `buffer` moves them out, which costs more than a copy. */
+/**
+ * V8 stores arrays up to this size in its heap. Reading their `buffer` property moves them out of the heap, which costs
+ * more than copying them.
+ */
 const copiedBytesMax = 64;
 
 function asBuffer(bytes: Uint8Array): Buffer {

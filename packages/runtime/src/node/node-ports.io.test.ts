@@ -20,7 +20,7 @@ diskContract("node", async () => {
   return { disk: createNodeDisk(), folder, stop: () => rm(folder, { recursive: true }) };
 });
 
-/** ext4, XFS and Btrfs by their numbers in statfs(2). Not every file system can refuse to wait. */
+/** The numbers identify ext4, XFS and Btrfs in statfs(2). Not every file system supports non-blocking reads. */
 const hasReadsWithoutWait =
   process.platform === "linux" && [0xef_53, 0x58_46_53_42, 0x91_23_68_3e].includes(statfsSync(tmpdir()).type);
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createNodeRandom } from "./node-random.ts";
 
-test("draws of any size are distinct, of the asked length, and never left as zeros", () => {
+test("random bytes of any size are distinct, have the requested length, and are never all zeros", () => {
   const random = createNodeRandom();
   const drawn = new Set<string>();
   for (let round = 0; round < 2000; round++) {

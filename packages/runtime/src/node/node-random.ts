@@ -1,7 +1,10 @@
 import { randomBytes, randomFillSync } from "node:crypto";
 import type { Random } from "../ports/random.ts";
 
-/** Small requests are served from a block, because a system call costs as much as generating the whole block. */
+/**
+ * Small requests are served from a block of random bytes, because each system call costs about as much as filling the
+ * block.
+ */
 const blockBytes = 4096;
 const smallBytesMax = 64;
 

@@ -2,7 +2,7 @@ import { assert } from "@holdfast/base";
 import type { Timers } from "../ports/timers.ts";
 import { sleepWith } from "../sleep.ts";
 
-/** Node's maximum (2^31 - 1 ms, 24 days). Longer timers would fire at once. */
+/** The longest delay that Node supports (2^31 - 1 ms, or 24 days). A longer timer would fire immediately. */
 const delayMsMax = 2_147_483_647;
 
 /** The `Timers` port on Node's event loop. */

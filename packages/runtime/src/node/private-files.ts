@@ -18,6 +18,6 @@ export async function closeToOthers(folder: string): Promise<string | undefined>
   } catch (error) {
     if (errorCodeOf(error) === "ENOENT") return undefined;
     const reason = errorMessageOf(error);
-    return `Other users of this machine may be able to read ${folder}, because its rights cannot be changed (${reason}).`;
+    return `Other users of this machine may be able to read ${folder}, because its permissions cannot be changed (${reason}).`;
   }
 }

@@ -53,13 +53,13 @@ async function run(
   return new Promise((resolve) => child.on("exit", (code) => resolve({ code, output })));
 }
 
-test("SIGTERM stops the process cleanly with 0", async () => {
+test("SIGTERM stops the process cleanly with exit code 0", async () => {
   const { code, output } = await run(["--manner", "run"], "process.started");
   expect({ code, stops: output.match(/^stopping$/gm)?.length }).toEqual({ code: 0, stops: 1 });
   expect(output).toContain("process.stopped");
 });
 
-test("wrong settings end it with 2, a refused start with 1", async () => {
+test("invalid settings give exit code 2, and a failed start gives exit code 1", async () => {
   expect(await run(["--manner", "dance"])).toMatchObject({
     code: 2,
     output: expect.stringContaining("must be one of run") as string,
@@ -71,14 +71,14 @@ test("wrong settings end it with 2, a refused start with 1", async () => {
   expect(await run(["--help"])).toMatchObject({ code: 0, output: expect.stringContaining("--manner") as string });
 });
 
-test.each(["throw", "reject"])("an uncaught error (%s) is logged and ends it with 1", async (manner) => {
+test.each(["throw", "reject"])("an uncaught error (%s) is logged and gives exit code 1", async (manner) => {
   expect(await run(["--manner", manner])).toMatchObject({
     code: 1,
     output: expect.stringContaining("process.uncaught a bug") as string,
   });
 });
 
-test("a stop that hangs is ended with 1", async () => {
+test("a stop that hangs gives exit code 1", async () => {
   expect(await run(["--manner", "hang"], "process.started")).toMatchObject({
     code: 1,
     output: expect.stringContaining("did not stop within 200 ms") as string,

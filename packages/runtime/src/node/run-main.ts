@@ -27,10 +27,10 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
   /** Creates the logger. `write` receives each line; if it is undefined, the log goes to standard error. */
   readonly createLogger: (values: SettingsOf<T>, write?: (line: string) => void) => L;
   /**
-   * Starts the process. If it throws a `HoldfastError`, the process ends with its message and exit code 1, or 2 if a
-   * restart would not help: a setting or a file is wrong or of a newer version (`invalidArgument`), or the data belong
-   * to another cluster (`wrongCluster`) or are lost (`dataLoss`). A start that fails leaves nothing open, because the
-   * supervisor may repeat it in the same process.
+   * Starts the process. If this throws a `HoldfastError`, the process prints the message and exits with code 1. It
+   * exits with code 2 instead if a restart would not help: a setting or file is invalid or from a newer version
+   * (`invalidArgument`), or the data belongs to another cluster (`wrongCluster`) or is lost (`dataLoss`). A failed
+   * start must leave nothing open, because the supervisor may retry it in the same process.
    */
   readonly start: (values: SettingsOf<T>, logger: L) => Promise<RunningProcess>;
   /** Data folders of this process. Permissions of other users are removed from them. */
@@ -61,9 +61,10 @@ export function isLasting(error: unknown): boolean {
 }
 
 /**
- * Runs a process: parses its settings, starts it, and stops it on SIGINT, SIGTERM or the end of its parent process.
- * Uncaught errors are logged and end it. A second signal ends it at once, unless a parent process controls it. Exit
- * codes: 0 stopped, 1 failed, 2 failed and would fail again.
+ * Runs a process: parses its settings, starts it, and stops it on SIGINT or SIGTERM, or when its parent process exits.
+ * An uncaught error is logged and ends the process. A second signal ends it immediately, unless a parent process
+ * controls it. The exit code is 0 after a clean stop, 1 after a failure, and 2 after a failure that a restart would not
+ * fix.
  */
 export async function runMain<T extends SettingsTable, L extends MainLogger>(
   program: MainProgram<T, L>,
@@ -78,7 +79,7 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
   }
   if (parsed.kind === "problems") {
     process.stderr.write(
-      `${program.name} cannot start; settings are wrong:\n${parsed.problems.map((problem) => `  ${problem}\n`).join("")}`,
+      `${program.name} cannot start because of invalid settings:\n${parsed.problems.map((problem) => `  ${problem}\n`).join("")}`,
     );
     process.exitCode = exitLasting;
     return;
@@ -95,8 +96,8 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
 }
 
 /**
- * At SIGUSR1 Node would open its debugger, which lets every user of the machine run code in this process. Scripts that
- * rotate logs send that signal. `--inspect` still works.
+ * Ignores SIGUSR1, which log rotation scripts often send. By default, Node opens its debugger on that signal, which
+ * lets every user of the machine run code in this process. `--inspect` still works.
  */
 export function ignoreDebugSignal(): void {
   process.on("SIGUSR1", () => undefined);
@@ -106,11 +107,14 @@ export interface ProgramRun<L extends MainLogger> {
   readonly logger: L;
   readonly stopWanted: Promise<void>;
   /**
-   * Is called after a successful start, with a function that stops the program within its timeout. If the program fails
+   * Called after a successful start, with a function that stops the program within its timeout. If the program fails
    * later, the caller is responsible for stopping it.
    */
   readonly onStarted?: (stop: () => Promise<void>) => void;
-  /** Is called if a start is abandoned. It continues, and the promise resolves when it has failed or has been stopped. */
+  /**
+   * Called if a slow start is abandoned. The start continues in the background, and `ended` resolves when it has failed
+   * or the program has been stopped.
+   */
   readonly onAbandoned?: (ended: Promise<void>) => void;
 }
 

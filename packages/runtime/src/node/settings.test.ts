@@ -65,7 +65,7 @@ test("a mistyped flag is one problem, with a suggestion", () => {
   });
 });
 
-test("help names flag, range, default and an unusual variable of each setting; secrets are not printed", () => {
+test("help lists each setting's flag, range, default and custom variable, and secrets are never printed", () => {
   expect(parse(["--help"])).toEqual({ kind: "help" });
   expect(settings.help()).toMatch(/--http-port N +Port of the page \(0 to 65535, default: 8080\)/);
   expect(settings.help()).toMatch(/--password PASSWORD +First password \(variable: DFS_PASSWORD\)/);

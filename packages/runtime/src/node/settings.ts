@@ -105,7 +105,9 @@ function helpText(table: SettingsTable): string {
   }
   return [
     ...sections.map(({ heading, rows }) => `${heading}:\n${formatTerms(rows)}`),
-    wrapText("Each flag is also an environment variable: --some-name is HOLDFAST_SOME_NAME. The flag wins."),
+    wrapText(
+      "You can also set each flag as an environment variable: --some-name becomes HOLDFAST_SOME_NAME. Flags take precedence.",
+    ),
   ].join("\n\n");
 }
 

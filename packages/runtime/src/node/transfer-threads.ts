@@ -22,7 +22,7 @@ const threads = new Set<TransferThread>();
  * The current limit on threads. It is zero on a single core, where threads would only add work, and after a thread has
  * failed.
  */
-let wantedCount = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availableParallelism());
+let threadLimit = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availableParallelism());
 
 /**
  * Fills `targets` from the start of a file and returns their CRC-32. Returns undefined if no thread is available or the
@@ -52,7 +52,7 @@ function regionsOf(pieces: readonly Uint8Array[]) {
 function threadFor(lengthBytes: number): TransferThread | undefined {
   if (lengthBytes < jobBytesMin || systemCalls() === undefined) return undefined;
   const byLoad = [...threads].sort((left, right) => left.jobCount - right.jobCount);
-  if (byLoad[0]?.jobCount !== 0 && threads.size < wantedCount) {
+  if (byLoad[0]?.jobCount !== 0 && threads.size < threadLimit) {
     try {
       threads.add(new TransferThread());
     } catch (error) {
@@ -63,7 +63,7 @@ function threadFor(lengthBytes: number): TransferThread | undefined {
 }
 
 function disableThreads(error: unknown): void {
-  wantedCount = 0;
+  threadLimit = 0;
   process.emitWarning(
     `A transfer thread failed, so no more are started. Large transfers may be slower: ${String(error)}`,
   );

@@ -1,10 +1,10 @@
 /**
- * A local file system, as a port. Rules of durability are those of POSIX, made explicit so that the simulator can
+ * The port for a local file system. It follows the POSIX durability rules, stated explicitly so that the simulator can
  * enforce them: written bytes are durable after `syncData`; a created, renamed or removed name is durable after
  * `syncDirectory` of the folder it is in. Before that, a crash may lose it.
  *
  * Paths are absolute with "/" separators. Errors: `HoldfastError` with kind `notFound`, `noSpace` or `diskFailed`
- * (cause: the system's error). After a failed sync nothing may be retried: the data may be gone.
+ * (cause: the system's error). Never retry a failed sync, because the data may already be lost.
  */
 export interface Disk {
   /**
@@ -27,8 +27,8 @@ export interface Disk {
   /** Renames a file atomically. An existing target is replaced. */
   rename(source: string, target: string): Promise<void>;
   /**
-   * Gives a file a second name (a hard link). Errors: `precondition` if the target exists, `diskFailed` also if the file
-   * system has no such links.
+   * Creates a hard link. Errors: `precondition` if the target exists; `diskFailed` if the file system does not support
+   * hard links.
    */
   link(source: string, target: string): Promise<void>;
   /** Removes a file. Errors: `notFound` if it does not exist. */

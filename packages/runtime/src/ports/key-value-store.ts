@@ -6,8 +6,8 @@ export interface KeyValueStore {
   /** Includes every batch whose `write` was called, even if its promise has not settled. */
   get(key: Uint8Array): Uint8Array | undefined;
   /**
-   * Applies a batch atomically, in call order. `get` sees it at once. With `isDurable`, this batch and all earlier ones
-   * survive a power cut once the promise settles.
+   * Applies a batch atomically, in call order. `get` sees it immediately. With `isDurable`, this batch and all earlier
+   * batches survive a power cut once the promise settles.
    */
   write(batch: readonly KeyValueChange[], options?: { readonly isDurable?: boolean }): Promise<void>;
   /**

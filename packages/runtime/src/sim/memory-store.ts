@@ -30,7 +30,7 @@ export class MemoryStoreData {
   /** Opens the store for one process. Errors: `precondition` if it is open. */
   open(delay: WriteDelay = () => Promise.resolve()): MemoryStore {
     if (this.#isOpen)
-      throw new HoldfastError("precondition", "the store is open in another process; stop that one first");
+      throw new HoldfastError("precondition", "the store is open in another process; stop that process first");
     this.#isOpen = true;
     return new MemoryStore(this, delay);
   }
@@ -52,8 +52,8 @@ export class MemoryStoreData {
   }
 
   /**
-   * Damages up to `count` neighbouring rows without the store noticing, as a flipped bit in one of LevelDB's files does.
-   * `position`, from 0 to 1, chooses the first. Returns whether there was a row.
+   * Silently damages up to `count` neighbouring rows, as a flipped bit in a LevelDB file would. `position`, from 0 to
+   * 1, selects the first row. Returns false if the store is empty.
    */
   damage(kind: RowDamage, position: number, count = 1): boolean {
     const rows = [...this.#map.snapshot().upwards(undefined, undefined)];

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { followRealTime } from "./real-time.ts";
 import { createSimWorld } from "./sim-world.ts";
 
-test("a world goes on by itself, as long as the real time, and answers who asks from outside", async () => {
+test("a world advances in real time, and answers requests from outside the simulation", async () => {
   const world = createSimWorld(1);
   const { timers, disk } = world.machine("m").startProcess();
   const realTime = followRealTime(world);
@@ -19,7 +19,7 @@ test("a world goes on by itself, as long as the real time, and answers who asks 
   expect({ nowMs: world.nowMs(), isOver }).toEqual({ nowMs: stoppedAtMs, isOver: false });
 });
 
-test("what a process throws is told to who stops the time", async () => {
+test("an error thrown by a process is reported to the caller of stop", async () => {
   const world = createSimWorld(1);
   const { timers } = world.machine("m").startProcess();
   const realTime = followRealTime(world);

@@ -125,7 +125,7 @@ export class SimDisk {
     if (this.#lockOwners.get(path)?.isAlive === true) {
       throw new HoldfastError(
         "precondition",
-        `${path} is in use by another process; nothing was changed. Stop that one first`,
+        `${path} is in use by another process; nothing was changed. Stop that process first`,
       );
     }
     this.#lockOwners.set(path, user);
@@ -145,7 +145,7 @@ export class SimDisk {
         finish: () => {
           try {
             if (this.isFailed)
-              throw new HoldfastError("diskFailed", `the disk of ${this.name} failed; what was not synced may be gone`);
+              throw new HoldfastError("diskFailed", `the disk of ${this.name} failed; unsynced data may be lost`);
             const value = effect();
             return () => resolve(value);
           } catch (error) {
@@ -164,10 +164,7 @@ export class SimDisk {
     this.failingSyncCount--;
     if (this.failsAfterSyncFault) this.isFailed = true;
     inode?.failSync();
-    throw new HoldfastError(
-      "diskFailed",
-      `the disk of ${this.name} failed a sync; what was written before may be gone`,
-    );
+    throw new HoldfastError("diskFailed", `the disk of ${this.name} failed a sync; unsynced data may be lost`);
   }
 
   /** Writes data. If the disk is full, it writes a random prefix and throws `noSpace`. */

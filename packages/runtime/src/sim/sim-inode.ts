@@ -59,8 +59,8 @@ export class SimInode {
   }
 
   /**
-   * A sync has failed. The unsynced data will never be durable, even if later syncs succeed, unless it is written
-   * again.
+   * Records a failed sync. The unsynced data will never become durable unless it is written again, even if later syncs
+   * succeed.
    */
   failSync(): void {
     this.#hasFailedSync = true;

@@ -168,8 +168,8 @@ export class SimProcess {
   }
 
   /**
-   * Runs a callback in this process: at once, after `resume` if it is paused, or never if it has ended. All events from
-   * outside must go through this method.
+   * Runs a callback in this process. It runs immediately, after `resume` if the process is paused, or never if the
+   * process has ended. All external events must go through this method.
    */
   enter(callback: () => void): void {
     if (!this.#isAlive) return;
@@ -182,7 +182,7 @@ export class SimProcess {
     this.#isPaused = true;
   }
 
-  /** Continues the process like SIGCONT. Callbacks from the meantime run first. */
+  /** Resumes the process like SIGCONT. Callbacks that arrived during the pause run first. */
   resume(): void {
     if (!this.#isPaused) return;
     this.#isPaused = false;
@@ -206,7 +206,7 @@ export class SimProcess {
     this.#onEnd.push(callback);
   }
 
-  /** Ends the process at once, like `kill -9`. Idempotent. */
+  /** Ends the process immediately, like `kill -9`. Idempotent. */
   crash(): void {
     if (!this.#isAlive) return;
     this.#isAlive = false;

@@ -21,7 +21,7 @@ describe("a paused process", () => {
     expect(seen).toEqual(["written", "timer"]);
   });
 
-  test("that is killed runs nothing any more", async () => {
+  test("runs nothing after it is killed", async () => {
     const world = createSimWorld(2);
     const process = world.machine("m").startProcess();
     let ran = false;
@@ -51,7 +51,7 @@ describe("a shared disk", () => {
     expect(await timeOf(4)).toBeGreaterThan(390);
   });
 
-  test("that another process has filled refuses writes, and reports its free space", async () => {
+  test("refuses writes when another process has filled it, and reports its free space", async () => {
     const world = createSimWorld(4);
     const machine = world.machine("m", { capacityBytes: 1000 });
     const { disk } = machine.startProcess();

@@ -29,7 +29,7 @@ async function busyRun(seed: string): Promise<string> {
 }
 
 describe("a simulated world", () => {
-  test("runs the same from the same seed, and differently from another", async () => {
+  test("gives the same run for the same seed, and a different run for another seed", async () => {
     const first = await busyRun("1");
     expect(await busyRun("1")).toBe(first);
     expect(await busyRun("2")).not.toBe(first);
@@ -124,7 +124,7 @@ describe("a power cut", () => {
     expect([...seen].sort()).toEqual(["all", "none", "torn"]);
   });
 
-  test("may lose a name whose folder was not synced, and bytes that were not", async () => {
+  test("may lose unsynced bytes, and a file name whose folder was not synced", async () => {
     const outcomes = { lost: 0, kept: 0, incomplete: 0 };
     for (const seed of seeds) {
       const world = createSimWorld(seed);

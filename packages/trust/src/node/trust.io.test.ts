@@ -133,8 +133,8 @@ describe.each([
     const { authority } = world;
     const stranger = await other.credentials("node", nodeUuid);
     const cases: readonly (readonly [TlsCredentials, string])[] = [
-      [{ authority: authority.certificate }, "No certificate of this cluster was shown"],
-      [{ ...stranger, authority: authority.certificate }, "was not made by this cluster's authority"],
+      [{ authority: authority.certificate }, "did not present a certificate for this cluster"],
+      [{ ...stranger, authority: authority.certificate }, "was not issued by this cluster's authority"],
       [await world.credentials("node", nodeUuid, { atMs: nowMs - 91 * dayMs }), "has expired"],
       [await world.credentials("node", nodeUuid, { clusterId: "d2".repeat(16) }), "is for cluster d2d2"],
     ];
@@ -162,15 +162,15 @@ describe.each([
     const foreign = await (await other.party("master", "1")).listen(fleet);
     await expect(poll(node, foreign)).rejects.toMatchObject({
       kind: "unavailable",
-      message: expect.stringContaining("was not made by this cluster's authority"),
+      message: expect.stringContaining("was not issued by this cluster's authority"),
     });
     const posing = await (await world.party("node", "cd".repeat(16))).listen(fleet);
     await expect(poll(node, posing)).rejects.toMatchObject({
-      message: expect.stringContaining("a master was expected"),
+      message: expect.stringContaining("expected a master"),
     });
     const stat = node.network.client(ChunkControlService, await (await world.party("gateway", "g")).listen(control));
     await expect(stat.statChunk(create(StatChunkRequestSchema))).rejects.toMatchObject({
-      message: expect.stringContaining("a node was expected there, and it is gateway g"),
+      message: expect.stringContaining("expected a node at this address, but found gateway g"),
     });
   });
 
@@ -267,7 +267,7 @@ describe("without encryption", () => {
       const client = plain.client(ChunkControlService, address);
       await expect(client.statChunk(create(StatChunkRequestSchema))).rejects.toMatchObject({
         kind: "precondition",
-        message: expect.stringContaining("in the clear is refused"),
+        message: expect.stringContaining("without encryption is not allowed"),
       });
     }
     const trusting = createGrpcNetwork({

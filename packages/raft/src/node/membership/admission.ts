@@ -13,16 +13,17 @@ const nobodyKnown: ReadonlyMap<PeerId, string> = new Map();
 /**
  * Decides whether a node with a new folder founds a group with the others, or has lost its folder and must join again.
  *
- * A group is founded only once, with all members present. Otherwise, members that lost their folders while the others
- * are down could found a second group. It proves nothing that a member knows no other folder for this node, because
- * that member may never have heard of it. Founding is safe if no member has taken part in a term: every acknowledged
- * entry was stored by a majority, so at least one member would have a history or a lost folder.
+ * A group is founded only once, with all members present. Otherwise, members that lose their folders while the others
+ * are down could found a second group. It is not enough that one member knows no other folder for this node, because
+ * that member may never have seen the old folder. Founding is safe if no member has taken part in a term. Every
+ * acknowledged entry was stored by a majority, so if there were such an entry, at least one member would report a
+ * history or a lost folder.
  *
- * A founder knows that the others' folders were new too, because they answered after it had learned their ids (see
- * `round`). It can confirm this to them later, when the group has a history. Without that, a member that could not
- * write its founding record, for example on a full disk, would never get a vote that the group may need (VOPR seed
- * 858). A node that founds because of such a confirmation passes on only that confirmation, because its own
- * observations are from a later time. A node that joins confirms nothing.
+ * A founder knows that the other members' folders were new too, because they answered after it had learned their ids
+ * (see `round`). It can confirm this to them later, when the group already has a history. Without that confirmation, a
+ * member that could not write its founding record, for example on a full disk, would never get its vote (VOPR seed
+ * 858). A node that founds because of a confirmation passes on only the folder ids in that confirmation, because its
+ * own observations were made too late. A node that joins confirms nothing.
  */
 export class Admission {
   readonly #self: { readonly id: PeerId; readonly incarnation: string };
@@ -47,7 +48,10 @@ export class Admission {
     this.#answers.set(peer, answer);
   }
 
-  /** Decides what to do now. `isLed`: there is a leader, and the other members have had time to confirm this folder. */
+  /**
+   * Decides what to do now. `isLed` is true if there is a leader and the other members have had time to confirm this
+   * folder.
+   */
   decide(isLed: boolean): AdmissionDecision {
     const answers = [...this.#answers.values()];
     if (answers.some(({ peerStatus }) => peerStatus !== "member")) return { kind: "join", cofounders: nobodyKnown };
@@ -62,8 +66,8 @@ export class Admission {
   }
 
   /**
-   * The members confirmed by a founder that also confirms this node's folder: that founder and the others, without this
-   * node.
+   * If a founder has confirmed this node's folder, returns the folder ids of that founder and of the other members that
+   * it confirms. Otherwise returns undefined.
    */
   get #confirmedFounders(): ReadonlyMap<PeerId, string> | undefined {
     const { id, incarnation } = this.#self;

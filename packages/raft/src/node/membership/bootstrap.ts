@@ -16,7 +16,8 @@ export interface BootstrapOptions {
   /** The start of a founder's log. */
   readonly founding: SnapshotMeta;
   /**
-   * Whether joining nodes get a snapshot. If the state machine has none, they start like a founder and get all entries.
+   * Whether joining nodes get a snapshot. If the state machine does not support snapshots, a joining node starts like a
+   * founder and receives the whole log.
    */
   readonly hasSnapshots: boolean;
   /** How many ticks a restarted node waits for the others to confirm that it has not lost data. */
@@ -68,8 +69,9 @@ export class Bootstrap {
   }
 
   /**
-   * Whether this node may vote. After a start, its folder may be an old copy that lacks votes and acknowledgements. The
-   * other members remember them, so it waits for their answers, but not forever, because some may be down.
+   * Whether this node may vote. A node that has just started may be using an old copy of its folder, which lacks some
+   * of its votes and acknowledgements. The other members remember those, so the node waits for their answers. The wait
+   * is limited, because some members may be down.
    */
   get mayVote(): boolean {
     if (this.#joinState !== "member") return false;

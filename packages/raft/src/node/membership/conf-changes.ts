@@ -35,8 +35,8 @@ export class ConfChanges {
   }
 
   /**
-   * Returns the next change, if one is needed. Called whenever ticks have passed. After a change it returns nothing until `settled`
-   * is called.
+   * Returns the next change, if one is needed. Call this whenever ticks have passed. After returning a change, it
+   * returns undefined until `settled` is called.
    */
   next(view: RaftView, nowMs: number): ConfigurationChange | undefined {
     if (!view.isReadyLeader) {
@@ -55,7 +55,7 @@ export class ConfChanges {
       this.#promotion(view, caughtUp);
     if (change === undefined) return undefined;
     this.#isUnderWay = true;
-    // A refused change is not repeated at once, because every refusal costs an empty entry.
+    // Wait before retrying a refused change, because every refusal adds an empty entry to the log.
     this.#notBeforeMs = nowMs + this.#electionMs;
     return change;
   }
@@ -100,8 +100,8 @@ export class ConfChanges {
       const incarnation = seen.get(peer);
       if (peer === view.id || incarnation === undefined || !isRegistered(known)) continue;
       if (incarnation === known?.incarnation) continue;
-      // If this is the last other voter, readmitting it leaves a group that can't lose any member. The folder is
-      // already lost anyway.
+      // Readmit the member even if the remaining group can then tolerate no further failure, because its folder is
+      // already lost.
       const isVoterWanted = view.membership.voters.includes(peer) || known?.isVoterWanted === true;
       return changeOf([{ action: "readmit", peer }], [{ ...this.#infoOf(peer, incarnation), isVoterWanted }]);
     }

@@ -6,9 +6,9 @@ import { nameOf, SimCluster } from "../../../test/sim-cluster.ts";
 const settings = { snapshotRetryMs: 50 };
 
 /**
- * The group's first member knows no leader yet, the second has an acknowledged entry and is down, and the third loses
- * its folder. Returns the entries of all members after the second is back, or nothing if the other two elected a leader
- * without it.
+ * The first member does not know a leader yet, the second has an acknowledged entry and is down, and the third loses
+ * its folder. Returns the entries of all members after the second member is back. Returns an empty list if the other
+ * two elected a leader without it.
  */
 async function loseYoung(seed: number): Promise<readonly (readonly string[])[]> {
   const cluster = new SimCluster({ seed, settings, pieceEntries: 10 });
@@ -41,7 +41,7 @@ describe("a new group", () => {
     for (let seed = 1; seed <= 9; seed++) expect(await loseYoung(seed)).toEqual([["young"], ["young"], ["young"]]);
   });
 
-  it("an entry would be lost if one answer without another folder id were enough", async () => {
+  it("an entry would be lost if a single answer were enough to found a group", async () => {
     expect(await withPlanted("welcomeIsEnough", () => loseYoung(3))).toEqual([]);
   });
 
@@ -59,8 +59,8 @@ describe("a new group", () => {
   });
 
   /**
-   * Two members found the group and write entries. The third is running, but can't write its founding. Then one of the
-   * two is lost.
+   * Two members found the group and write entries. The third is running, but cannot write its founding record. Then one
+   * of the first two members is lost.
    */
   async function startStalled(seed: number): Promise<boolean> {
     const cluster = new SimCluster({ seed, settings, pieceEntries: 10 });
@@ -79,17 +79,17 @@ describe("a new group", () => {
     return cluster.world.runUntil(() => cluster.leader() !== undefined, 5000);
   }
 
-  it("a member that could not write its founding gets its vote later", async () => {
+  it("a member that could not write its founding record gets its vote later", async () => {
     for (let seed = 1; seed <= 5; seed++) expect(await startStalled(seed)).toBe(true);
   });
 
-  it("it would have no vote if founders did not confirm each other", async () => {
+  it("such a member would never get a vote if founders did not confirm each other", async () => {
     expect(await withPlanted("foundersForgotten", () => startStalled(1))).toBe(false);
   });
 
   /**
-   * Two new members, whose configuration lists all five, are added to a group of three. Returns every joinState that the
-   * two ever had.
+   * Adds two new members to a group of three. Their configuration lists all five members. Returns every join state that
+   * the two new members went through.
    */
   async function growByTwo(seed: number): Promise<readonly string[]> {
     const cluster = new SimCluster({ seed, settings, pieceEntries: 10 });
@@ -119,7 +119,7 @@ describe("a new group", () => {
     for (let seed = 1; seed <= 5; seed++) expect(await growByTwo(seed)).toEqual(joined);
   });
 
-  it("they would found a second group if joining members confirmed others", async () => {
+  it("two new members would found a second group if joining members confirmed each other", async () => {
     const stories: string[] = [];
     await withPlanted("joinersVouch", async () => {
       for (let seed = 1; seed <= 5; seed++) stories.push((await growByTwo(seed)).join());

@@ -117,7 +117,7 @@ export class MemberInfoHistory {
     return this.describe(start);
   }
 
-  /** Adds the info at its index to a position. */
+  /** Returns the snapshot metadata with the member info at its index added as `context`. */
   describe(meta: SnapshotMeta): SnapshotMeta {
     return { ...meta, context: encodeMemberInfo(this.at(meta.index).values()) };
   }

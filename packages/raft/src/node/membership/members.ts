@@ -53,9 +53,9 @@ export class Members {
   }
 
   /**
-   * The peers to connect to: the members, and everybody whom the log or the configuration names. A member that lags may
-   * know that a peer was removed, but not that it was added again and now leads. It must be able to receive and answer
-   * its messages.
+   * Returns the peers to connect to: the current members, and every peer that the log or the configuration mentions. A
+   * lagging member may know that a peer was removed, but not that the peer was added again and is now the leader. The
+   * member must still be able to receive and answer that peer's messages.
    */
   peers(membership: Membership): readonly RaftPeer[] {
     const named = [...this.memberInfo.keys(), ...this.#configured.map(({ id }) => id)];
@@ -74,7 +74,10 @@ export class Members {
     return known === "" || incarnation === "" || known === incarnation ? "member" : "stranger";
   }
 
-  /** Records the promises in a message, unless it comes from an unknown folder (which a leader's message may). */
+  /**
+   * Records the promises in a message, unless the message comes from an unknown log folder. Only a leader's messages
+   * can arrive from such a folder.
+   */
   note(message: Message, incarnation: string): void {
     if (this.peerStatusOf(message.from, incarnation) === "member") this.promises.note(message, incarnation);
   }

@@ -255,8 +255,8 @@ describe("members", () => {
   });
 });
 
-describe("member infoHistory", () => {
-  it("contain the info at every index", () => {
+describe("member info history", () => {
+  it("contains the info at every index", () => {
     const start = { index: at(10), term: 1 as Term, membership: noContext, context: encodeMemberInfo([info(1)]) };
     const infoHistory = new MemberInfoHistory(start);
     const entry = (index: number, change: ReturnType<typeof changeOf>) =>

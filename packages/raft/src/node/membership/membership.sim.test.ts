@@ -251,7 +251,7 @@ describe("leadership transfer", () => {
     }
   });
 
-  it("to a chosen member; refused for one without a vote, without effect for one that is down", async () => {
+  it("goes to the chosen member, is refused for a learner, and has no effect if the member is down", async () => {
     const cluster = new SimCluster({ seed: 62 });
     await cluster.startAll();
     const leader = await cluster.elect();

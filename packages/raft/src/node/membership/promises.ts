@@ -20,7 +20,7 @@ interface Promises {
 const formatVersion = 2;
 /** Peer, length of the folder id, two terms and an index take at least one byte each. Version 2 added a flag. */
 const promisesBytesMin = 5;
-/** Number of processes remembered per member. Messages of older ones don't arrive any more. */
+/** How many processes are remembered for each member. Messages from older processes are no longer in transit. */
 const processesMax = 16;
 
 /** Promises are written after this time at the latest, if no other write includes them. */
@@ -41,8 +41,8 @@ export class PromiseMemory {
   readonly #verdicts = new Map<PeerId, Map<string, boolean>>();
   #isChanged = false;
   /**
-   * A member is in a later term than the stored promises say. This must be stored soon: after a crash, nobody could
-   * notice if the member lost that term.
+   * True if a member has reached a later term than the stored promises show. The new term must be stored soon.
+   * Otherwise, if this node crashed, it could not detect that the member had lost that term.
    */
   #isUrgent = false;
   #takenMs = Number.NEGATIVE_INFINITY;
@@ -69,8 +69,8 @@ export class PromiseMemory {
   }
 
   /**
-   * Records that the member has entries up to this position on disk: a follower by its acknowledgement, a leader by its
-   * own message.
+   * Records that the member has stored entries up to this position. A follower reports its position in
+   * acknowledgements, and a leader reports it along with its heartbeats.
    */
   noteHeld(peer: PeerId, incarnation: string, { term, index }: EntryId): void {
     const promises = this.#of(peer, incarnation);
@@ -94,8 +94,9 @@ export class PromiseMemory {
   }
 
   /**
-   * Whether a member's hello contains less than it promised. Each process is checked by its first hello only: later it
-   * can't lose anything, and a late hello of an old stream may be outdated.
+   * Whether a member's hello shows that it has lost votes or entries that it had acknowledged. Only the first hello of
+   * each process is checked, because a running process cannot lose anything, and a late hello from an old stream may be
+   * outdated.
    */
   hasLostPromises(peer: PeerId, hello: PeerHello): boolean {
     const verdicts = this.#verdicts.get(peer) ?? new Map<string, boolean>();
@@ -111,8 +112,8 @@ export class PromiseMemory {
   }
 
   /**
-   * The promises to include in the next write of the log. A new term is included at once, other changes only after some
-   * time.
+   * Returns the promises to include in the next log write. A new term is included immediately, and other changes at
+   * most once every `writeIntervalMsMin`.
    */
   takeDue(nowMs: number): Uint8Array | undefined {
     if (nowMs - this.#takenMs < writeIntervalMsMin && !this.#isUrgent) return undefined;

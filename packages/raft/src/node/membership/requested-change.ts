@@ -7,16 +7,16 @@ import type { MemberInfoMap, MemberInfo } from "./member-info.ts";
 import { changeOf } from "./conf-changes.ts";
 
 /**
- * Combines requested changes: one is a simple change, several are a joint one. Errors: `precondition` when a change
- * already took effect or is impossible.
+ * Combines requests into one configuration change. A single request becomes a simple change, and several requests
+ * become a joint change. Errors: `precondition` if a change has already taken effect or is impossible.
  */
 export function changeOfRequests(
   requests: readonly MembershipRequest[],
   present: { readonly membership: Membership; readonly memberInfo: MemberInfoMap },
 ): ConfigurationChange {
   const { membership, memberInfo } = present;
-  if (requests.length === 0) throw refusal("nothing was asked for");
-  if (isJoint(membership)) throw refusal("another change is under way");
+  if (requests.length === 0) throw refusal("no change was requested");
+  if (isJoint(membership)) throw refusal("another change is in progress");
   const requested = requests.map((request) => stepOf(request, membership, memberInfo));
   const steps = requested.map(({ step }) => step);
   const infos = requested.flatMap(({ info }) => info ?? []);
@@ -37,7 +37,7 @@ function stepOf(request: MembershipRequest, membership: Membership, memberInfo: 
     case "addVoter":
     case "replace": {
       const { id, address } = request.peer;
-      if (membersOf(membership).includes(id)) throw refusal(`member ${id} belongs to the group already`);
+      if (membersOf(membership).includes(id)) throw refusal(`member ${id} already belongs to the group`);
       const replaces = request.kind === "replace" ? request.remove : nobody;
       if (replaces !== nobody) mustBelong(membership, replaces);
       const isVoterWanted = request.kind !== "addLearner";
@@ -48,7 +48,7 @@ function stepOf(request: MembershipRequest, membership: Membership, memberInfo: 
     }
     case "promote":
       mustBelong(membership, request.id);
-      if (membership.voters.includes(request.id)) throw refusal(`member ${request.id} has a vote already`);
+      if (membership.voters.includes(request.id)) throw refusal(`member ${request.id} already has a vote`);
       return { step: { action: "addVoter", peer: request.id } };
     case "demote": {
       if (!membership.voters.includes(request.id)) throw refusal(`member ${request.id} has no vote`);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { SimCluster } from "../../../test/sim-cluster.ts";
 
 test.each(["follower", "leader"] as const)(
-  "a %s that sets itself aside ends, joins anew, and has a vote and the others' state again",
+  "a %s that sets its log aside stops, rejoins, and regains its vote and the group's state",
   async (who) => {
     const cluster = new SimCluster({ seed: `set aside ${who}`, pieceEntries: 10, settings: { snapshotRetryMs: 50 } });
     await cluster.startAll();

@@ -79,7 +79,7 @@ test("after a power cut at any moment the recovery can be repeated", async () =>
   expect(cutCount).toBeGreaterThan(5);
 });
 
-test("an only voter that was believed lost never leads again once it has met the survivor", async () => {
+test("a sole voter that was believed lost never leads again once it has contacted the survivor", async () => {
   const cluster = new SimCluster({ seed: 1, pieceEntries: 2 });
   await cluster.startAll();
   const old = await cluster.elect();

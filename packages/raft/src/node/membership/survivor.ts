@@ -19,9 +19,14 @@ import { encodeMemberInfo } from "./member-info.ts";
 export interface Survivor {
   readonly term: Term;
   readonly lastTerm: Term;
-  /** The last entry that can be applied: in a damaged log, the one before the first gap that the state does not cover. */
+  /**
+   * The last entry that can be applied. In a damaged log, this is the entry before the first gap that the state machine
+   * has not already applied.
+   */
   readonly lastIndex: LogIndex;
-  /** Set if the log is damaged. `isLossless`: the state contains every entry that can't be read. */
+  /**
+   * Set if the log is damaged. `isLossless` is true if the state machine has already applied every unreadable entry.
+   */
   readonly damage: { readonly reason: string; readonly isLossless: boolean } | undefined;
   /** All members according to this log, ascending; none if the log is new or can't be read. */
   readonly members: readonly PeerId[];
@@ -38,9 +43,9 @@ export interface Survivor {
 }
 
 /**
- * Opens a log for recovery, or creates one for a state from a backup. Errors: `precondition` when the member runs, `dataLoss`
- * when the log begins after the state, and the others of `openRaftNode`. The entries from `discardedFromIndex` on are
- * treated as if they were lost.
+ * Opens a log for recovery, or creates a log for a state that was restored from a backup. Entries at or after
+ * `discardedFromIndex` are treated as lost. Errors: `precondition` if the member is running, `dataLoss` if there is a
+ * gap between the state and the log, and the other errors of `openRaftNode`.
  */
 export async function openSurvivor(
   place: LogPlace,
@@ -58,8 +63,8 @@ export async function openSurvivor(
   const appliedIndex = stateMachine.appliedIndex();
   if (boot !== undefined && appliedIndex < boot.logStart.index) {
     await store?.close();
-    const gap = `entries ${appliedIndex + 1} to ${boot.logStart.index}`;
-    throw new HoldfastError("dataLoss", `Neither the state nor ${place.directory} has ${gap}`);
+    const lostRange = `entries ${appliedIndex + 1} to ${boot.logStart.index}`;
+    throw new HoldfastError("dataLoss", `Neither the state nor ${place.directory} has ${lostRange}`);
   }
   const gap = boot?.missing?.ranges.find(({ to }) => to > appliedIndex);
   const lastReadableIndex = gap === undefined ? (boot?.lastIndex ?? 0) : gap.from - 1;
@@ -125,8 +130,8 @@ async function replaceLog(options: FileLogStoreOptions): Promise<LogStore> {
 const skippedTermsMin = 10_000;
 
 /**
- * Whether a voter has met a group that was recovered without it. It must not campaign, because with a majority of the
- * old voters it could win an election in the recovered group's terms.
+ * Whether this voter has seen a term from a group that was recovered without it. Such a voter must not campaign,
+ * because a majority of the old voters could elect it in one of the recovered group's terms.
  */
 export function isSuperseded({ id, role, term, lastTerm, membership }: RaftView): boolean {
   return role === "follower" && term - lastTerm >= skippedTermsMin && membership.voters.includes(id);

@@ -48,7 +48,8 @@ export class SnapshotInstaller {
   }
 
   /**
-   * Call it after the core has processed all queued inputs. `taken`: the snapshot that the core wants to install now.
+   * Call this after the core has processed all queued inputs. `taken` is the snapshot that the core wants to install,
+   * if any. A snapshot that the core did not take is discarded.
    */
   async decided(taken: SnapshotMeta | undefined, commitIndex: LogIndex): Promise<void> {
     const staged = this.#staged;

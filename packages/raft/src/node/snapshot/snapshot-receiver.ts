@@ -89,7 +89,8 @@ export class SnapshotReceiver {
           await this.#add(incoming, piece, stream);
           continue;
         }
-        if (piece.piece !== incoming.piece || !equalBytes(piece.chain, incoming.chain)) throw broken("its end");
+        if (piece.piece !== incoming.piece || !equalBytes(piece.chain, incoming.chain))
+          throw broken("the last piece is out of sequence");
         return await this.#finish(incoming);
       }
       throw new HoldfastError("invalidArgument", "the snapshot stream ended before its last piece");
@@ -116,12 +117,13 @@ export class SnapshotReceiver {
     if (offer.clusterId !== clusterId || offer.to !== self) {
       throw new HoldfastError(
         "wrongCluster",
-        `this is member ${self} of "${clusterId}"; the snapshot is for another one`,
+        `The snapshot was meant for another member. This is member ${self} of cluster "${clusterId}".`,
       );
     }
     if (this.#isRefusing || stateMachine.snapshots === undefined)
       throw new HoldfastError("unavailable", `member ${self} does not accept snapshots at the moment; try again`);
-    // Only one at a time, because the state machine can store only one other state besides the current one.
+    // Accept one snapshot at a time, because the state machine can store only one state in addition to its current
+    // state.
     if (this.#isInstalling)
       throw new HoldfastError(
         "unavailable",
@@ -163,16 +165,17 @@ export class SnapshotReceiver {
 
   #incomingOf(piece: InstallSnapshotRequest, stream: symbol): Incoming {
     const incoming = this.#incoming;
-    if (incoming?.id !== toHex(piece.snapshotId)) throw broken("a snapshot that was not offered");
+    if (incoming?.id !== toHex(piece.snapshotId)) throw broken("the snapshot was not offered");
     incoming.stream ??= stream;
-    if (incoming.stream !== stream) throw broken("a stream that another one has replaced");
+    if (incoming.stream !== stream) throw broken("a newer stream has replaced it");
     return incoming;
   }
 
   async #add(incoming: Incoming, piece: InstallSnapshotRequest, stream: symbol): Promise<void> {
     const chain = chainOf(incoming.chain, piece.data);
     const isNext = piece.piece === incoming.piece && equalBytes(chain, piece.chain);
-    if (!isNext || crc32(piece.data) !== piece.crc32) throw broken(`piece ${piece.piece}`);
+    if (!isNext || crc32(piece.data) !== piece.crc32)
+      throw broken(`piece ${piece.piece} is damaged or out of sequence`);
     const added = incoming.installation.add({ data: piece.data, lastKey: piece.resumeKey });
     incoming.adding = added.catch(handledElsewhere);
     try {
@@ -185,7 +188,7 @@ export class SnapshotReceiver {
     incoming.resumeKey = piece.resumeKey;
     incoming.chain = chain;
     incoming.bytes += piece.data.length;
-    if (incoming.stream !== stream) throw broken("a stream that another one has replaced");
+    if (incoming.stream !== stream) throw broken("a newer stream has replaced it");
     this.#expireLater();
   }
 
@@ -222,6 +225,9 @@ export class SnapshotReceiver {
   }
 }
 
-function broken(what: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `the snapshot stream is broken at ${what}; offer it again to resume`);
+function broken(reason: string): HoldfastError {
+  return new HoldfastError(
+    "invalidArgument",
+    `The snapshot stream failed because ${reason}. Offer the snapshot again to resume.`,
+  );
 }

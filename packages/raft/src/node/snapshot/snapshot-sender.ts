@@ -13,8 +13,8 @@ export interface SnapshotSenderOptions extends SnapshotStreamOptions {
   readonly logger: Logger;
   readonly stateMachine: StateMachine;
   /**
-   * Term and membership at an index, as soon as it is applied here. Undefined when the log does not contain it any
-   * more.
+   * Waits until an index is applied, and returns the term and membership at that index. Returns undefined if the log no
+   * longer contains it.
    */
   readonly describe: (index: LogIndex) => Promise<SnapshotMeta | undefined>;
   /** Delay after a failed transfer to a member. */
@@ -87,7 +87,7 @@ export class SnapshotSender {
       if (!transfer.isRunning && nowMs - transfer.idleSinceMs > this.#options.keptMs) this.#drop(peer);
   }
 
-  /** Cancels all transfers, because this node does not lead any more. */
+  /** Cancels all transfers, because this node is no longer the leader. */
   end(): void {
     for (const peer of this.#transfers.keys()) this.#drop(peer);
   }
@@ -136,7 +136,10 @@ export class SnapshotSender {
     post({ kind: "happened", event: { kind: "snapshotSent", peer, index, bytes } });
   }
 
-  /** Returns the member's interrupted transfer, unless the log no longer continues its snapshot. Then it is dropped. */
+  /**
+   * Returns the member's interrupted transfer. If the entries after that snapshot have since been compacted, the
+   * transfer is dropped instead.
+   */
   #resumeOrDrop({ peer, firstIndex }: SnapshotRequest): Transfer | undefined {
     const transfer = this.#transfers.get(peer);
     if (transfer === undefined) return undefined;
@@ -147,7 +150,7 @@ export class SnapshotSender {
 
   async #begin({ peer, address }: SnapshotRequest): Promise<Transfer> {
     const { stateMachine, random, clock } = this.#options;
-    if (stateMachine.snapshots === undefined) throw cannotSend(peer, "the state machine makes no snapshots");
+    if (stateMachine.snapshots === undefined) throw cannotSend(peer, "the state machine does not support snapshots");
     if (address === undefined) throw cannotSend(peer, "its address is not known");
     this.#opening.add(peer);
     let snapshot: StateSnapshot | undefined;
@@ -155,7 +158,7 @@ export class SnapshotSender {
       snapshot = await stateMachine.snapshots.open();
       const meta = await this.#options.describe(snapshot.index);
       if (meta === undefined || this.#isStopped)
-        throw cannotSend(peer, `entry ${snapshot.index} is not known here any more`);
+        throw cannotSend(peer, `entry ${snapshot.index} is no longer in the log`);
       const outgoing = new OutgoingSnapshot({
         ...this.#options,
         to: peer,
@@ -193,5 +196,5 @@ export class SnapshotSender {
 }
 
 function cannotSend(peer: PeerId, why: string): HoldfastError {
-  return new HoldfastError("unavailable", `member ${peer} needs a snapshot and gets none: ${why}`);
+  return new HoldfastError("unavailable", `member ${peer} needs a snapshot, but none can be sent: ${why}`);
 }

@@ -20,8 +20,8 @@ export function runScript(kind: ScriptKind, text: string): ScriptResult {
   const differences: string[] = [];
   for (const command of commands) {
     const actual = run(command);
-    const left = wireGrade(command.expected);
-    const right = wireGrade(actual);
+    const left = normalizeOutput(command.expected);
+    const right = normalizeOutput(actual);
     if (left === right) continue;
     differences.push(`  line ${command.line}: ${command.name}\n--- expected\n${left}\n--- actual\n${right}\n---`);
   }
@@ -48,7 +48,7 @@ export function runnerOf(kind: ScriptKind): (command: ScriptCommand) => string {
 const logLine = /^\s*(DEBUG|INFO|WARN|ERROR|FATAL) /;
 
 /** Removes log lines and trailing spaces. An empty output equals `ok`. */
-export function wireGrade(output: string): string {
+export function normalizeOutput(output: string): string {
   const lines = output
     .split("\n")
     .filter((line) => !logLine.test(line))

@@ -26,7 +26,7 @@ interface Broken {
   readonly isHung: boolean;
 }
 
-/** Number and size of the final proposals: together more than any limit allows at once. */
+/** The number and size of the final proposals. Together they exceed every limit on data in flight. */
 const lastProposals = 24;
 const lastProposalBytes = 100;
 

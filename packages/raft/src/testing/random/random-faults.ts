@@ -132,8 +132,9 @@ export class RandomFaults {
   }
 
   /**
-   * Crashes a member and damages some entries on its disk; always the same member in a run. Not in groups with fewer
-   * than three voters or with a membership change in progress, which can't tolerate this.
+   * Crashes a member and damages some entries on its disk. A run always damages the same member. It does nothing if the
+   * group has fewer than three voters or a membership change is in progress, because the group could not tolerate the
+   * damage.
    */
   rot(): void {
     const membership = this.#cluster.leader()?.view().membership;

@@ -67,7 +67,7 @@ function outcomeOf(run: () => Message): unknown {
   }
 }
 
-test("a copy is what encoding and decoding give, and what they refuse is refused", () => {
+test("copying gives the same result or error as encoding and decoding", () => {
   const schemas = [CommandService, QueryService, FleetService, BackupService, OverviewService]
     .flatMap(({ methods }) => methods)
     .flatMap(({ input, output }) => [input, output]);

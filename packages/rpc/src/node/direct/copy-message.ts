@@ -41,7 +41,7 @@ interface Tally {
 type Copier = (value: unknown, tally: Tally) => unknown;
 type Fields = Record<string, unknown>;
 
-const unusual: Copier = (_value, tally) => void (tally.sizeBytes = Infinity);
+const forceEncoding: Copier = (_value, tally) => void (tally.sizeBytes = Infinity);
 
 const copiers = new WeakMap<DescMessage, Copier>();
 
@@ -73,12 +73,12 @@ function compileCopier(schema: DescMessage): Copier {
     .filter((name) => !(name in blank))
     .map((name) => `if (value.${name} !== undefined) copied.${name} = ${copyOf(name)};`);
   const source = `(value, tally) => {
-    if (value?.$typeName !== blank.$typeName || value.$unknown !== undefined) return unusual(value, tally);
+    if (value?.$typeName !== blank.$typeName || value.$unknown !== undefined) return forceEncoding(value, tally);
     const copied = { $typeName: blank.$typeName, ${always.join(", ")} };
     ${optional.join(" ")}
     return copied;
   }`;
-  return compile(source, { blank, members, unusual }) as Copier;
+  return compile(source, { blank, members, forceEncoding }) as Copier;
 }
 
 function oneofCopier({ fields }: DescOneof): Copier {
@@ -87,19 +87,19 @@ function oneofCopier({ fields }: DescOneof): Copier {
     const chosen = value as Fields | null | undefined;
     const name = chosen?.["case"];
     if (name === undefined) return { case: undefined };
-    return { case: name, value: (cases.get(name) ?? unusual)(chosen?.["value"], tally) };
+    return { case: name, value: (cases.get(name) ?? forceEncoding)(chosen?.["value"], tally) };
   };
 }
 
 function fieldCopier(field: DescField): Copier {
-  if (field.fieldKind === "map") return unusual;
+  if (field.fieldKind === "map") return forceEncoding;
   const copy =
     field.message === undefined
-      ? (scalarCopiers[field.scalar ?? ScalarType.INT32] ?? unusual)
+      ? (scalarCopiers[field.scalar ?? ScalarType.INT32] ?? forceEncoding)
       : copierOf(field.message);
   if (field.fieldKind !== "list") return copy;
   return (value, tally) => {
-    if (!Array.isArray(value)) return unusual(value, tally);
+    if (!Array.isArray(value)) return forceEncoding(value, tally);
     tally.sizeBytes += value.length * fieldBytesMax;
     const items: unknown[] = [];
     for (const item of value) items.push(copy(item, tally));
@@ -108,18 +108,18 @@ function fieldCopier(field: DescField): Copier {
 }
 
 const int32: Copier = (value, tally) =>
-  typeof value === "number" && (value | 0) === value ? value | 0 : unusual(value, tally);
+  typeof value === "number" && (value | 0) === value ? value | 0 : forceEncoding(value, tally);
 const uint32: Copier = (value, tally) =>
-  typeof value === "number" && value >>> 0 === value ? value >>> 0 : unusual(value, tally);
+  typeof value === "number" && value >>> 0 === value ? value >>> 0 : forceEncoding(value, tally);
 const int64: Copier = (value, tally) =>
-  typeof value === "bigint" && BigInt.asIntN(64, value) === value ? value : unusual(value, tally);
+  typeof value === "bigint" && BigInt.asIntN(64, value) === value ? value : forceEncoding(value, tally);
 const uint64: Copier = (value, tally) =>
-  typeof value === "bigint" && BigInt.asUintN(64, value) === value ? value : unusual(value, tally);
+  typeof value === "bigint" && BigInt.asUintN(64, value) === value ? value : forceEncoding(value, tally);
 
 /** The types that our protocols use. Enums are `INT32`. */
 const scalarCopiers: Partial<Record<ScalarType, Copier>> = {
-  [ScalarType.BOOL]: (value, tally) => (typeof value === "boolean" ? value : unusual(value, tally)),
-  [ScalarType.DOUBLE]: (value, tally) => (typeof value === "number" ? value : unusual(value, tally)),
+  [ScalarType.BOOL]: (value, tally) => (typeof value === "boolean" ? value : forceEncoding(value, tally)),
+  [ScalarType.DOUBLE]: (value, tally) => (typeof value === "number" ? value : forceEncoding(value, tally)),
   [ScalarType.INT32]: int32,
   [ScalarType.UINT32]: uint32,
   [ScalarType.FIXED32]: uint32,
@@ -128,12 +128,13 @@ const scalarCopiers: Partial<Record<ScalarType, Copier>> = {
   [ScalarType.UINT64]: uint64,
   [ScalarType.STRING]: (value, tally) => {
     // Decoding drops a byte order mark at the start.
-    if (typeof value !== "string" || !value.isWellFormed() || value.startsWith("\uFEFF")) return unusual(value, tally);
+    if (typeof value !== "string" || !value.isWellFormed() || value.startsWith("\uFEFF"))
+      return forceEncoding(value, tally);
     tally.sizeBytes += 3 * value.length;
     return value;
   },
   [ScalarType.BYTES]: (value, tally) => {
-    if (!(value instanceof Uint8Array)) return unusual(value, tally);
+    if (!(value instanceof Uint8Array)) return forceEncoding(value, tally);
     tally.sizeBytes += value.length;
     return value.length > copiedBytesMax ? plainBytes(value) : new Uint8Array(value);
   },

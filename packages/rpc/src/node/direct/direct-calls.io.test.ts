@@ -25,7 +25,7 @@ networkContract("within a process", async () => {
   };
 });
 
-/** Its answer says whether the call was direct. */
+/** A handler that reports whether the call was direct. */
 const tellsWay: ControlHandlers["statChunk"] = async (_request, { isSameProcess = false }) =>
   create(StatChunkResponseSchema, { isPresent: isSameProcess });
 
@@ -49,7 +49,7 @@ test("a call is direct exactly if a connection would reach a listener of this pr
   expect((await failure(ask("127.0.0.1"))).kind).toBe("unavailable");
 });
 
-test("direct calls and those by gRPC share one limit and the metrics", async () => {
+test("direct calls and gRPC calls share the call limit and the metrics", async () => {
   const gate = Promise.withResolvers<void>();
   const metrics = createMetrics();
   const waits: typeof tellsWay = (request, context) => gate.promise.then(() => tellsWay(request, context));
@@ -65,7 +65,7 @@ test("direct calls and those by gRPC share one limit and the metrics", async () 
   expect(metrics.render()).toMatch(/calls_total\{[^}]*"ok"[^}]*\} 1\n/);
 });
 
-test("loops of calls and endless streams let the event loop turn", async () => {
+test("loops of calls and endless streams do not block the event loop", async () => {
   const { network, listener, client } = await start();
   const endless = network
     .client(ChunkDataService, listener.address)
@@ -79,7 +79,7 @@ test("loops of calls and endless streams let the event loop turn", async () => {
   }
 });
 
-test("a call that is answered at once sets no timer", async () => {
+test("a call that is answered immediately sets no timer", async () => {
   const after = vi.fn(ports.timers.after);
   const { client } = await start(tellsWay, { timers: { ...ports.timers, after } });
   await client.statChunk(stat, { timeoutMs: 5000 });
@@ -87,7 +87,7 @@ test("a call that is answered at once sets no timer", async () => {
   expect(after.mock.calls.map(([delayMs]) => delayMs)).not.toContain(5000);
 });
 
-test("a listener that closes lets calls end within its grace; a network that closes ends its own", async () => {
+test("a closing listener lets calls finish within the grace period, and a closing network cancels its calls", async () => {
   const gate = Promise.withResolvers<void>();
   const { listener, client } = await start((request, context) => gate.promise.then(() => tellsWay(request, context)));
   const other = createNetwork();

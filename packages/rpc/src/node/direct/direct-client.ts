@@ -84,8 +84,8 @@ export class DirectClient {
 }
 
 /**
- * The direct calls in progress. Most of them end within the turn of the event loop in which they began. Only the others
- * get a timer and an abort listener, which are expensive to set up.
+ * The direct calls in progress. Most calls end in the same turn of the event loop in which they began. A timer and an
+ * abort listener are expensive to set up, so only calls that outlast that turn get them.
  */
 class OpenCalls {
   readonly all = new InFlightSet<DirectCall>();

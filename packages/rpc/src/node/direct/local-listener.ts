@@ -5,7 +5,7 @@ import { serverStopping } from "../../binding/call.ts";
 import type { Dispatcher } from "../dispatcher.ts";
 import type { DirectCall } from "./direct-call.ts";
 
-/** The listeners of this process by port. Several can have one port, on different addresses of the machine. */
+/** The listeners of this process, by port. Several listeners can use the same port on different addresses. */
 const listenersByPort = new Map<number, readonly LocalListener[]>();
 
 /** How long the machine's IP addresses are cached. Reading them is slow, but they can change. */
@@ -21,7 +21,7 @@ export class LocalListener {
   #ownHosts: { readonly atMs: number; readonly hosts: ReadonlySet<string> } | undefined;
   #onIdle: (() => void) | undefined;
 
-  /** `address`: the host:port that is bound. */
+  /** `address` is the host:port to which the listener is bound. */
   constructor(address: string, dispatcher: Dispatcher, ports: { readonly clock: Clock; readonly timers: Timers }) {
     ({ host: this.#host, port: this.#port } = splitAddress(address));
     this.dispatcher = dispatcher;

@@ -83,7 +83,7 @@ export class GrpcJsConnection implements WireTransport {
       let state = client.getChannel().getConnectivityState(true);
       const deadline = this.#options.clock.wallMs() + connectMsMax;
       while (state === CONNECTING || state === IDLE) state = await nextState(client, state, deadline);
-      if (state !== READY) throw new Error("the connection was not made");
+      if (state !== READY) throw new Error("the connection failed");
       client.getChannel().watchConnectivityState(READY, Infinity, retire);
       return client;
     } catch (error) {
@@ -111,7 +111,7 @@ function nextState(client: Client, state: State, deadline: number): Promise<Stat
   return new Promise((resolve, reject) => {
     channel.watchConnectivityState(state, deadline, (error) => {
       if (error === undefined) resolve(channel.getConnectivityState(true));
-      else reject(new Error("the connection was not made in time"));
+      else reject(new Error("the connection attempt timed out"));
     });
   });
 }

@@ -39,9 +39,10 @@ interface Http2Session {
 }
 
 /**
- * Increases the HTTP/2 receive windows of a grpc-js server. grpc-js 1.14 only does so for clients; with Node's default
- * of 64 KiB a server receives 0.2 instead of 0.8 GB/s. It uses a private field of grpc-js; if that is missing, a
- * warning is logged and the server is only slower. bench/src/rpc/throughput.ts measures it.
+ * Increases the HTTP/2 receive windows of a grpc-js server, which grpc-js 1.14 does only for clients. With Node's
+ * default of 64 KiB, a server receives 0.2 GB/s instead of 0.8 GB/s (see bench/src/rpc/throughput.ts). This function
+ * uses a private field of grpc-js. If the field is missing, it logs a warning, and the server still works but is
+ * slower.
  */
 export function raiseServerWindows(server: Server, logger: Logger): void {
   const http2Servers: unknown = Reflect.get(server, "http2Servers");

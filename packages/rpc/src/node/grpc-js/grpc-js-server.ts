@@ -11,7 +11,7 @@ import { raiseServerWindows, serverOptions } from "./grpc-js-options.ts";
 import { loadGrpc } from "./load-grpc.ts";
 import { asIs, readMessage, writeMessage } from "./message-stream.ts";
 
-/** Serves with grpc-js on connections whose TLS handshake is done. */
+/** Serves gRPC with grpc-js, on connections that have already completed their TLS handshake. */
 export class GrpcJsServer {
   readonly #server: Server;
   readonly #injector: ConnectionInjector;
@@ -31,7 +31,7 @@ export class GrpcJsServer {
       };
       this.#server.register(path, accept, asIs, asIs, "bidi");
     }
-    // "Insecure" means that grpc-js adds no second TLS.
+    // The connection is already encrypted. "Insecure" only means that grpc-js does not add a second layer of TLS.
     this.#injector = this.#server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
     raiseServerWindows(this.#server, logger);
   }

@@ -73,7 +73,7 @@ export class Http2Connection implements WireTransport {
     if (current !== undefined && !current.closed && !current.destroyed) return current;
     const session = this.#connect();
     const overdue = this.#timers.after(connectMsMax, () =>
-      session.destroy(new Error("the connection was not made in time")),
+      session.destroy(new Error("the connection attempt timed out")),
     );
     session.on("connect", () => {
       overdue.cancel();

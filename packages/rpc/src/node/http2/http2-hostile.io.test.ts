@@ -68,7 +68,7 @@ describe("an HTTP/2 server", () => {
       stream.end(concatBytes(pieces));
     });
 
-  test("answers a plain call of whatever client", async () => {
+  test("answers a plain call from any gRPC client", async () => {
     expect(await call(request)).toEqual({ status: "0", bytes: 5 });
   });
 

@@ -4,7 +4,7 @@ import type { Timer, Timers } from "@holdfast/runtime";
 import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
 import { frameMessage, MessageParser } from "./message-frames.ts";
 
-/** If more data than this waits to be sent, `send` waits. */
+/** `send` waits while more than this many bytes are unsent. */
 const unsentBytesMax = 1024 * 1024;
 /** If more received data than this is unread, the stream is paused and HTTP/2 flow control stops the sender. */
 const unreadBytesMax = 1024 * 1024;
@@ -18,8 +18,9 @@ export interface MessageChannelOptions {
 }
 
 /**
- * Sends and receives gRPC messages on an HTTP/2 stream, with back-pressure. The messages of one turn of the event loop
- * leave in one packet; the stream alone would send the first one and wake the peer again for the others.
+ * Sends and receives gRPC messages on an HTTP/2 stream, with back-pressure. All messages from one turn of the event
+ * loop are sent in one packet. Without this batching, the stream would send the first message alone, and the peer would
+ * have to wake up again for the rest.
  */
 export class MessageChannel {
   readonly #stream: Http2Stream;

@@ -34,7 +34,7 @@ test("large pieces are framed without a copy", () => {
   expect([...(pieces[0] ?? [])]).toEqual([0, 0, 0, 39, 19, 18, 144, 78]);
 });
 
-test("a message over the limit and a compressed one are refused before their bytes are kept", () => {
+test("oversized and compressed messages are refused before they are buffered", () => {
   const push =
     (...prefix: number[]) =>
     () =>
@@ -42,8 +42,8 @@ test("a message over the limit and a compressed one are refused before their byt
   // The limit is 16 MiB, and 64 KiB for what the shared stream wraps around a message.
   expect(push(0, 1, 1, 0, 0)).not.toThrow();
   expect(push(0, 1, 1, 0, 1)).toThrow(HoldfastError);
-  expect(push(0, 255, 255, 255, 255)).toThrow(/larger than the limit/);
-  expect(push(1, 0, 0, 0, 1)).toThrow(/compressed/);
+  expect(push(0, 255, 255, 255, 255)).toThrow(/exceeds the limit/);
+  expect(push(1, 0, 0, 0, 1)).toThrow(/Compressed/);
 });
 
 test("a stream that ends within a message is recognised", () => {

@@ -73,12 +73,12 @@ export class MessageParser {
   }
 
   #readPrefix(): number {
-    if (this.#prefix[0] !== 0) throw new HoldfastError("precondition", "compressed messages are not supported");
+    if (this.#prefix[0] !== 0) throw new HoldfastError("precondition", "Compressed messages are not supported.");
     const lengthBytes = this.#prefix.readUInt32BE(1);
     if (lengthBytes > wireMessageBytesMax) {
       throw new HoldfastError(
         "tooLarge",
-        `a message of ${lengthBytes} bytes is larger than the limit of ${messageBytesMax}; send less at once`,
+        `A message of ${lengthBytes} bytes exceeds the limit of ${messageBytesMax} bytes. Send less data in each message.`,
       );
     }
     return lengthBytes;

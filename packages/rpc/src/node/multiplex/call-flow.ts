@@ -48,7 +48,10 @@ export class CallFlow {
   take({ message, creditBytes }: Frame): void {
     if (message !== undefined) {
       if (this.#receivedBytes > windowBytes)
-        throw new HoldfastError("invalidArgument", "a message came without credit; the stream ends here");
+        throw new HoldfastError(
+          "invalidArgument",
+          "The sender exceeded the flow-control window, so the stream was closed.",
+        );
       this.#receivedBytes += frameOverheadBytes + message.length;
       this.inbox.push(message);
     }

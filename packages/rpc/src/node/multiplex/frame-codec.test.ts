@@ -24,19 +24,22 @@ const fields = fc.record({
   isClosing: fc.boolean(),
 } satisfies Record<keyof typeof FrameSchema.field, unknown>);
 
-test.for([MultiplexRequestSchema, MultiplexResponseSchema])("the library and we read each other's $name", (schema) => {
-  fc.assert(
-    fc.property(fc.array(fields, { maxLength: 3 }), (all) => {
-      const outgoing = all.map(({ message, ...rest }) => ({ frame: create(FrameSchema, rest), message }));
-      const frames = outgoing.map(({ frame, message }) => ({
-        ...frame,
-        ...(message && { message: concatBytes(message) }),
-      }));
-      expect(fromBinary(schema, concatBytes(encodeFrames(outgoing))).frames).toEqual(frames);
-      expect(decodeFrames(Buffer.from(toBinary(schema, create(schema, { frames }))))).toEqual(frames);
-    }),
-  );
-});
+test.for([MultiplexRequestSchema, MultiplexResponseSchema])(
+  "our codec and the protobuf library encode $name compatibly",
+  (schema) => {
+    fc.assert(
+      fc.property(fc.array(fields, { maxLength: 3 }), (all) => {
+        const outgoing = all.map(({ message, ...rest }) => ({ frame: create(FrameSchema, rest), message }));
+        const frames = outgoing.map(({ frame, message }) => ({
+          ...frame,
+          ...(message && { message: concatBytes(message) }),
+        }));
+        expect(fromBinary(schema, concatBytes(encodeFrames(outgoing))).frames).toEqual(frames);
+        expect(decodeFrames(Buffer.from(toBinary(schema, create(schema, { frames }))))).toEqual(frames);
+      }),
+    );
+  },
+);
 
 test("file data is not copied", () => {
   expect(encodeFrames([{ frame: create(FrameSchema), message: [fileData] }]).at(-1)).toBe(fileData);
@@ -53,6 +56,6 @@ test("a frame that is cut short, or shorter than its fields, is refused", () => 
   const frame = create(FrameSchema, { callId: 300, path: "/a/b", isLast: true });
   const bytes = concatBytes(encodeFrames([{ frame, message: [Uint8Array.of(1, 2, 3)] }]));
   for (let length = 1; length < bytes.length; length++)
-    expect(() => decodeFrames(bytes.subarray(0, length))).toThrow("not frames");
-  expect(() => decodeFrames(bytes.with(1, bytes.length - 3))).toThrow("not frames");
+    expect(() => decodeFrames(bytes.subarray(0, length))).toThrow("is malformed");
+  expect(() => decodeFrames(bytes.with(1, bytes.length - 3))).toThrow("is malformed");
 });

@@ -101,7 +101,7 @@ export function decodeFrames(bytes: Uint8Array): readonly Frame[] {
       else skipField(reader, tag);
     }
   } catch (cause) {
-    throw new HoldfastError("invalidArgument", "the bytes received are not frames of calls", { cause });
+    throw new HoldfastError("invalidArgument", "The data received on the shared stream is malformed.", { cause });
   }
   return frames;
 }

@@ -71,7 +71,10 @@ export class MultiplexServer {
     if (frame.isCancelled) return this.#calls.get(frame.callId)?.abort(callerGone());
     if (frame.path === "") return this.#calls.get(frame.callId)?.take(frame);
     if (frame.callId === controlCallId || this.#calls.has(frame.callId))
-      throw new HoldfastError("invalidArgument", "a call began with an id that is in use; the stream ends here");
+      throw new HoldfastError(
+        "invalidArgument",
+        "A new call has an id that is already in use, so the stream was closed.",
+      );
     const call = new MultiplexedCall(frame, this);
     this.#calls.set(frame.callId, call);
     call.take(frame);

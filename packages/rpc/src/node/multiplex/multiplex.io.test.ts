@@ -53,7 +53,7 @@ describe("the server of a shared stream", () => {
     expect(new Set(frames.filter(({ isLast }) => isLast).map(({ callId }) => callId))).toEqual(new Set([1, 2, 3]));
   });
 
-  test("refuses a bad call alone, and ignores frames of calls that it does not have", async () => {
+  test("refuses an invalid call without affecting others, and ignores frames of unknown calls", async () => {
     const { exchange } = await start();
     const bad = [
       [{ path: "/x.Y/Z" }, "precondition"],
@@ -65,7 +65,7 @@ describe("the server of a shared stream", () => {
       expect((await exchange({ callId: 9, message }, { callId: 1, ...frame })).map(kindOf)).toEqual([kind]);
   });
 
-  test("keeps a deadline without the client's help", async () => {
+  test("enforces a deadline without the client's help", async () => {
     const { exchange, signals } = await start();
     expect((await exchange({ callId: 1, path: writePath, timeoutMs: 5 })).map(kindOf)).toEqual(["deadline"]);
     expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
@@ -83,7 +83,7 @@ describe("the server of a shared stream", () => {
 });
 
 describe("the client of a shared stream", () => {
-  test("makes plain calls to a server of an older release, and asks it again only after a while", async () => {
+  test("uses separate streams with an older server, and retries the shared stream only after a delay", async () => {
     const answer = concatBytes(frameMessage([toBinary(StatChunkResponseSchema, create(StatChunkResponseSchema))]));
     const headers = { ":status": 200, "content-type": "application/grpc" };
     let askedCount = 0;
