@@ -11,6 +11,17 @@ export {
   sharedWithMeName,
 } from "./access.ts";
 export type { AccessTarget, AccountPrincipal, Action, HeldShare, LinkPrincipal, Principal } from "./access.ts";
+export {
+  controllerActor,
+  controllerNameOfActor,
+  gatewayActor,
+  isActorOfKind,
+  linkActor,
+  nodeActor,
+  taskActors,
+  userActor,
+  userIdOfActor,
+} from "./actor.ts";
 export { joinAddress, splitAddress } from "./address.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
+import { equalBytes, gatewayActor, HoldfastError, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
@@ -250,7 +250,7 @@ class HedgedRead {
     const scope = {
       requestId: toHex(random.bytes(16)),
       signal: new AbortController().signal,
-      actor: `gateway:${owner}`,
+      actor: gatewayActor(owner),
     };
     masters.execute({ case: "reportBadReplica", value }, scope).catch((failure: unknown) => {
       // A lost report is harmless, because the node also reports the damage in its next heartbeat.

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { concatBytes, encodePackIndex, isHoldfastError, packIndexBytes, toHex } from "@holdfast/base";
+import { concatBytes, encodePackIndex, gatewayActor, isHoldfastError, packIndexBytes, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   CompactPacksSchema,
@@ -205,7 +205,7 @@ async function writePack(
   }
   try {
     const value = create(CompactPacksSchema, { pack, extents, indexBytes: pack.lengthBytes - offsetBytes });
-    await masters.execute({ case: "compactPacks", value }, { ...scope, actor: `gateway:${owner}` });
+    await masters.execute({ case: "compactPacks", value }, { ...scope, actor: gatewayActor(owner) });
   } catch (error) {
     writer.release([pack]);
     throw error;

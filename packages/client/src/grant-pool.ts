@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ignoreHoldfastError, isHoldfastError, must, toHex } from "@holdfast/base";
+import { gatewayActor, ignoreHoldfastError, isHoldfastError, must, toHex } from "@holdfast/base";
 import { GrantChunksSchema, ReleaseChunksSchema } from "@holdfast/proto/master/v1/content";
 import type { ChunkPlace, GrantChunks } from "@holdfast/proto/master/v1/content";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -195,7 +195,7 @@ export class GrantPool {
     return {
       requestId: toHex(random.bytes(16)),
       signal,
-      actor: `gateway:${owner}`,
+      actor: gatewayActor(owner),
     };
   }
 }

@@ -8,6 +8,7 @@ import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { searchableText } from "./core/document-text.ts";
 import { fileInMemory } from "./decoders/source-file.ts";
 import { decodePdf } from "./decoders/pdf.ts";
+import { parseDocumentText, type Wanted } from "./jobs.ts";
 import { convertToPdf } from "./node/libreoffice.ts";
 import { runProgram } from "./node/run-program.ts";
 import { readScans } from "./readers/ocr.ts";
@@ -15,7 +16,6 @@ import { docxOf, pdfOf, run } from "./testing/documents.ts";
 import { quadrants } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
-import { parseDocumentText, type Wanted } from "./thumbnails.ts";
 
 const thumbnails = await openThumbnailsForTest();
 afterAll(async () => thumbnails.stop());

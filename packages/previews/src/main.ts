@@ -3,8 +3,8 @@ import { errorMessageOf } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { reasonOf } from "./core/failure.ts";
 import type { SourceFile } from "./decoders/source-file.ts";
+import { isDocumentJob, type Wanted } from "./jobs.ts";
 import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/frames.ts";
-import { isDocumentJob, type Wanted } from "./thumbnails.ts";
 
 /**
  * The worker process that decodes files, one at a time. A gateway starts it, talks to it through file descriptor 3, and

@@ -2,11 +2,11 @@ import { execFileSync } from "node:child_process";
 import { must } from "@holdfast/base";
 import sharp, { type Sharp } from "sharp";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { Wanted } from "./jobs.ts";
 import { films, filesOfEachKind, type ExampleFile } from "./testing/files-of-each-kind.ts";
 import { quadrantColours, quadrants, seen } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest, type ThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
-import type { Wanted } from "./thumbnails.ts";
 
 let thumbnails: ThumbnailsForTest;
 beforeAll(async () => {

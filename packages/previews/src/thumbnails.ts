@@ -1,61 +1,8 @@
 import type { ClientId } from "@holdfast/base";
+import type { CachedOrigins, Origin } from "./cached-origins.ts";
 import type { ByteRange } from "./core/byte-plan.ts";
-import type { DocumentText } from "./core/document-text.ts";
 import type { FailureReason } from "./core/failure.ts";
-
-/**
- * The jobs that produce results which are cached on disk.
- * - `small`, `large`: a WebP thumbnail of at most 512 or 2048 px.
- * - `tags`: the file's metadata as JSON, such as its dimensions, duration, camera or artist.
- */
-export type PictureJob = "small" | "large" | "tags";
-
-/**
- * The jobs that read a document's content. Their results are never written to disk.
- * - `text`: the document's text, as JSON for `parseDocumentText`.
- * - `ocr`: the text that tesseract recognises in an image or on scanned pages, in the same form.
- * - `contents`: the list of files in a zip, as JSON.
- * - `pages`: the document converted to PDF by LibreOffice.
- */
-export type DocumentJob = "text" | "ocr" | "contents" | "pages";
-
-/** The job that a caller requests for a file. */
-export type Wanted = PictureJob | DocumentJob;
-
-/** Whether a job reads a document's content. */
-export function isDocumentJob(wanted: Wanted): wanted is DocumentJob {
-  return wanted !== "small" && wanted !== "large" && wanted !== "tags";
-}
-
-/** Parses the result of a "text" or "ocr" job. Throws if it is not JSON. */
-export function parseDocumentText(bytes: Uint8Array): DocumentText {
-  return JSON.parse(new TextDecoder().decode(bytes)) as DocumentText;
-}
-
-/** The jobs that this machine can run. Any other job has the outcome "none". */
-export type Capabilities = Readonly<Record<DocumentJob, boolean>>;
-
-/** The file version from which a thumbnail or tags were created. */
-export interface Origin {
-  readonly ownerId: number;
-  readonly entryId: number;
-  readonly versionId: number;
-}
-
-/**
- * The thumbnails and tags that are cached on a gateway's disk. They reveal a file's content, so they must be deleted
- * with the file.
- */
-export interface CachedOrigins {
-  /** Returns one origin for each cached item, including the items that earlier processes left on disk. */
-  list(): Promise<Origin[]>;
-  /**
-   * Deletes the items of these origins. They are compared by identity, so they must be objects that `list` returned.
-   */
-  erase(origins: ReadonlySet<Origin>): Promise<void>;
-  /** Called after an item was added. The item's file may have been deleted while the item was being created. */
-  onAdded: ((origin: Origin) => void) | undefined;
-}
+import type { Capabilities, Wanted } from "./jobs.ts";
 
 /** One version of a file. */
 export interface ThumbnailSource {

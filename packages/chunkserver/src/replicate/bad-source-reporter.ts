@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { toHex } from "@holdfast/base";
+import { nodeActor, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { CommandService, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
 import type { Network } from "@holdfast/rpc";
@@ -34,7 +34,7 @@ export function createBadSourceReporter(options: BadSourceReporterOptions): (bad
     const value = { chunkId: BigInt(bad.chunkId), nodeId: bad.nodeId, reason: "corrupt" };
     const request = create(ExecuteRequestSchema, {
       requestId: toHex(random.bytes(16)),
-      actor: `node:${nodeId()}`,
+      actor: nodeActor(nodeId()),
       command: { command: { case: "reportBadReplica", value } },
     });
     network

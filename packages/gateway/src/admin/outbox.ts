@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { errorMessageOf, ignoringPrecondition, secondMs, toHex } from "@holdfast/base";
+import { errorMessageOf, ignoringPrecondition, secondMs, taskActors, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/users";
@@ -83,7 +83,10 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
         lifetimeMs: BigInt(Math.max(1, expiresAtMs - clock.wallMs())),
       });
       const requestId = toHex(random.bytes(16));
-      await masters.execute({ case: "keepMessage", value }, { requestId, signal: stopping.signal, actor: "messages" });
+      await masters.execute(
+        { case: "keepMessage", value },
+        { requestId, signal: stopping.signal, actor: taskActors.messages },
+      );
       await refresh();
     },
     close() {

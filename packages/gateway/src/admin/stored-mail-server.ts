@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { decodeUtf8, encodeUtf8, HoldfastError, ignoringKinds, ignoringPrecondition, toHex } from "@holdfast/base";
+import {
+  decodeUtf8,
+  encodeUtf8,
+  HoldfastError,
+  ignoringKinds,
+  ignoringPrecondition,
+  taskActors,
+  toHex,
+} from "@holdfast/base";
 import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
 import {
   GetMailServerRequestSchema,
@@ -103,7 +111,7 @@ export class StoredMailServer {
     });
     await masters.execute(
       { case: "setMailServer", value },
-      { requestId: toHex(random.bytes(16)), signal, actor: "sealing" },
+      { requestId: toHex(random.bytes(16)), signal, actor: taskActors.reencryption },
     );
   }
 

@@ -1,5 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { accountClient, anonymousClient, HoldfastError, hourMs, phrase, type ClientId } from "@holdfast/base";
+import {
+  accountClient,
+  anonymousClient,
+  HoldfastError,
+  hourMs,
+  phrase,
+  taskActors,
+  userActor,
+  type ClientId,
+} from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { IssuePasswordLinkSchema, SetPasswordByLinkSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -66,7 +75,7 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
       tokenSha256: tokenSha256(token),
       lifetimeMs: BigInt(passwordLinkLifetimeMs),
     });
-    await masters.execute({ case: "issuePasswordLink", value }, { ...scope, actor: "sign-in" });
+    await masters.execute({ case: "issuePasswordLink", value }, { ...scope, actor: taskActors.signIn });
     const expiresAtMs = clock.wallMs() + passwordLinkLifetimeMs;
     const message = passwordLinkMessage(`${deps.pageUrl}/reset#${token}`, languageOfRecipient(user));
     deps.messages.send({ ...message, to: email, expiresAtMs }, client);
@@ -100,7 +109,7 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
         tokenSha256: tokenSha256(token),
         passwordHash: await hasher.hash(password, accountClient(user.userId)),
       });
-      await masters.execute({ case: "setPasswordByLink", value }, { ...scope, actor: `user:${user.userId}` });
+      await masters.execute({ case: "setPasswordByLink", value }, { ...scope, actor: userActor(user.userId) });
       deps.onUsed();
       return user;
     },

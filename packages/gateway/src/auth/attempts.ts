@@ -3,11 +3,12 @@ import {
   anonymousClient,
   FairQueue,
   HoldfastError,
+  minuteMs,
   networkOf,
   phrase,
   secondMs,
+  taskActors,
   type Phrase,
-  minuteMs,
 } from "@holdfast/base";
 import { AttemptKeySchema, CountAttemptsSchema, type AttemptKey } from "@holdfast/proto/master/v1/sign_in";
 import { linkAbort, type LinkedAbort, type Random, type Timers } from "@holdfast/runtime";
@@ -126,7 +127,7 @@ export function createAttempts(deps: {
     const requestId = newRequestId(random);
     const { outcome } = await masters.execute(
       { case: "countAttempts", value },
-      { signal, requestId, actor: "sign-in" },
+      { signal, requestId, actor: taskActors.signIn },
     );
     return Number(outcome?.waitMs ?? 0n);
   };

@@ -3,6 +3,7 @@ import {
   AsyncQueue,
   backOffMs,
   dayMs,
+  gatewayActor,
   HoldfastError,
   hourMs,
   isFailedPrecondition,
@@ -204,5 +205,5 @@ export async function withRetries<T>(
 
 /** Executes a command in the gateway's own name. */
 function execute(deps: FirstAccountsDeps, command: CommandCase, signal: AbortSignal, id = newRequestId(deps.random)) {
-  return deps.masters.execute(command, { requestId: id, signal, actor: `gateway:${deps.gatewayName}` });
+  return deps.masters.execute(command, { requestId: id, signal, actor: gatewayActor(deps.gatewayName) });
 }

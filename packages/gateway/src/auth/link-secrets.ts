@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, ignoringPrecondition, phrase, type ClientId } from "@holdfast/base";
+import { encodeUtf8, HoldfastError, ignoringPrecondition, phrase, taskActors, type ClientId } from "@holdfast/base";
 import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/links";
 import { newRequestId } from "../fs/request-id.ts";
 import type { SessionsDeps } from "./session-deps.ts";
@@ -61,7 +61,7 @@ export class LinkSecrets {
         if (token === undefined) continue;
         const sealedToken = await encryptor.encrypt(purpose, encodeUtf8(token), signal);
         const value = create(ResealLinkSchema, { linkId: one.link?.linkId ?? 0n, sealedToken });
-        const options = { requestId: newRequestId(random), signal, actor: "sealing" };
+        const options = { requestId: newRequestId(random), signal, actor: taskActors.reencryption };
         await masters.execute({ case: "resealLink", value }, options);
       }
       ({ cursor } = page);

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isFailedPrecondition, isHoldfastError } from "@holdfast/base";
+import { isFailedPrecondition, isHoldfastError, taskActors } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { GetAuthenticatorRequestSchema, ResealAuthenticatorSchema } from "@holdfast/proto/master/v1/sign_in";
 import { ListUsersRequestSchema } from "@holdfast/proto/master/v1/users";
@@ -40,6 +40,6 @@ async function reencryptSeed(
   const sealedSeed = await encryptor.encrypt(seedPurpose, seed, signal);
   const value = create(ResealAuthenticatorSchema, { userId, formerSealedSeed, sealedSeed });
   const requestId = newRequestId(random);
-  await masters.execute({ case: "resealAuthenticator", value }, { requestId, signal, actor: "sealing" });
+  await masters.execute({ case: "resealAuthenticator", value }, { requestId, signal, actor: taskActors.reencryption });
   return true;
 }

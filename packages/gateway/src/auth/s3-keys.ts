@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { anonymousClient, encodeUtf8, HoldfastError, ignoringPrecondition, toHex } from "@holdfast/base";
+import { anonymousClient, encodeUtf8, HoldfastError, ignoringPrecondition, taskActors, toHex } from "@holdfast/base";
 import {
   GetAppPasswordRequestSchema,
   ListAllS3KeysRequestSchema,
@@ -110,7 +110,7 @@ export class S3Keys {
         if (secret === undefined) continue;
         const sealedSecret = await encryptor.encrypt(purposeOf(accessKeyId), secret, signal);
         const value = create(ResealS3KeySchema, { tokenSha256: s3KeySha256(accessKeyId), sealedSecret });
-        const options = { requestId: newRequestId(random), signal, actor: "sealing" };
+        const options = { requestId: newRequestId(random), signal, actor: taskActors.reencryption };
         await masters.execute({ case: "resealS3Key", value }, options);
       }
       ({ cursor } = page);

@@ -1,5 +1,14 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { accountClient, anonymousClient, HoldfastError, must, phrase, toHex } from "@holdfast/base";
+import {
+  accountClient,
+  anonymousClient,
+  HoldfastError,
+  must,
+  phrase,
+  taskActors,
+  toHex,
+  userActor,
+} from "@holdfast/base";
 import { StartSessionSchema, type PasskeyProofSchema } from "@holdfast/proto/master/v1/sign_in";
 import { CreateUserSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { RequestScope } from "../fs/ports.ts";
@@ -90,7 +99,7 @@ export async function setUp(deps: SessionsDeps, request: SetUpRequest, scope: Re
     isAdmin: true,
     setupTokenSha256: tokenSha256(request.token),
   });
-  const done = await deps.masters.execute({ case: "createUser", value }, { ...scope, actor: "setup" });
+  const done = await deps.masters.execute({ case: "createUser", value }, { ...scope, actor: taskActors.setup });
   const userId = must(done.outcome, "a created account has an outcome").userId;
   const user = must(
     await findUser(deps.masters, { userId, atLeastIndex: done.index }, scope),
@@ -137,7 +146,7 @@ export async function startSession(
   const requestId = newRequestId(deps.random);
   await deps.masters.execute(
     { case: "startSession", value },
-    { signal: scope.signal, requestId, actor: `user:${user.userId}` },
+    { signal: scope.signal, requestId, actor: userActor(user.userId) },
   );
   const caller = callerOfNewSession(user, value, lifetime, deps.clock.wallMs());
   return { caller, channel, token, deviceToken };

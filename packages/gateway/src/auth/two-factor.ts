@@ -6,6 +6,7 @@ import {
   minuteMs,
   must,
   phrase,
+  userActor,
   type ContactChannel,
 } from "@holdfast/base";
 import {
@@ -186,5 +187,5 @@ async function findSignIn({ masters }: SessionsDeps, ticket: string, scope: Requ
 
 /** Returns options with a new request id, because one request from a client leads to several commands. */
 function optionsFor({ random }: SessionsDeps, { userId }: User, { signal }: RequestScope): CommandOptions {
-  return { requestId: newRequestId(random), signal, actor: `user:${userId}` };
+  return { requestId: newRequestId(random), signal, actor: userActor(userId) };
 }

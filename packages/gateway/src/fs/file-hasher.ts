@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError } from "@holdfast/base";
+import { gatewayActor, isHoldfastError } from "@holdfast/base";
 import { SaveVersionHashSchema } from "@holdfast/proto/master/v1/content";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { Semaphore } from "@holdfast/runtime";
@@ -129,7 +129,7 @@ export class FileHasher {
       const sha256 = sha256Hash === undefined ? knownSha256 : new Uint8Array(sha256Hash.digest());
       const sha1Hex = sha1Hash?.digest("hex");
       const value = create(SaveVersionHashSchema, { versionId, sha256, ...(sha1Hex !== undefined && { sha1Hex }) });
-      await masters.execute({ case: "saveVersionHash", value }, { ...scope, actor: `gateway:${gatewayName}` });
+      await masters.execute({ case: "saveVersionHash", value }, { ...scope, actor: gatewayActor(gatewayName) });
       return {
         sha256,
         clientChecksums: sha1Hex === undefined ? clientChecksums : `${clientChecksums} SHA1:${sha1Hex}`.trim(),

@@ -4,12 +4,12 @@ import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
 import { PropertyChangeSchema } from "@holdfast/proto/events/v1/events";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import type { DeadProperty, ListFolderRequest, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
-import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
+import type { Entry, FileReplicas, Version } from "@holdfast/proto/model/v1/model";
 import { Bucket, listBuckets, type BucketInfo } from "./bucket.ts";
 import type { Caller } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
-import { EntryLists } from "./entry-lists.ts";
+import type { ListedEntry } from "./listed-entry.ts";
 import { listFolder, type ListingPage, type ListOptions } from "./listing.ts";
 import { Locks } from "./locks.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
@@ -32,6 +32,9 @@ import {
 } from "./refs.ts";
 import { derivedRequestId } from "./request-id.ts";
 import { onBehalfOf, Requester } from "./requester.ts";
+import { searchNewest, type NewestQuery } from "./search-newest.ts";
+import { Stars } from "./stars.ts";
+import { Trash } from "./trash.ts";
 import { NamedUpload } from "./uploads/named-upload.ts";
 import { Uploads } from "./uploads/uploads.ts";
 import { watchChanges } from "./watch/watch.ts";
@@ -314,8 +317,22 @@ export class FileSystem {
     return new Locks(this.#deps, this.#requester, (at) => this.stat(at));
   }
 
-  get lists(): EntryLists {
-    return new EntryLists(this.#requester);
+  /** Yields all matches of a search, most recently modified first. Errors: unavailable (the index is incomplete). */
+  searchNewest(query: NewestQuery, pageEntries: number): AsyncGenerator<ListedEntry> {
+    return searchNewest(this.#requester, query, pageEntries);
+  }
+
+  /** Lists a file's versions, newest first, including the current one. */
+  async listVersions(entryId: bigint): Promise<readonly Version[]> {
+    return (await this.#requester.query("listVersions", { entryId })).versions;
+  }
+
+  get stars(): Stars {
+    return new Stars(this.#requester);
+  }
+
+  get trashed(): Trash {
+    return new Trash(this.#requester);
   }
 
   get uploads(): Uploads {

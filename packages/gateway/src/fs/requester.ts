@@ -1,5 +1,5 @@
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
-import { ByteReader, must } from "@holdfast/base";
+import { ByteReader, linkActor, must, userActor } from "@holdfast/base";
 import { CommandSchema, type ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { PrincipalSchema, type Principal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -89,7 +89,7 @@ export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions 
 
 /** Returns the name of a caller in the event log. */
 export function actorOf({ userId, visitor }: Caller): string {
-  return `${visitor === undefined ? "user" : "link"}:${userId}`;
+  return visitor === undefined ? userActor(userId) : linkActor(userId);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { dayMs, ignoringKinds, isHoldfastError, systemClient, toHex } from "@holdfast/base";
+import { dayMs, gatewayActor, ignoringKinds, isHoldfastError, systemClient, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ClaimEmailsSchema, ListDueEmailsRequestSchema } from "@holdfast/proto/master/v1/activity";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
@@ -84,7 +84,7 @@ export class NotificationEmails {
     if (emails.length === 0) return false;
     const hasMailServer = await messages.isSet("email");
     const value = create(ClaimEmailsSchema, { userIds: emails.map(({ userId }) => userId), throughNumber });
-    const options = { requestId: toHex(random.bytes(16)), signal, actor: `gateway:${gatewayName}` };
+    const options = { requestId: toHex(random.bytes(16)), signal, actor: gatewayActor(gatewayName) };
     const { outcome } = await masters.execute({ case: "claimEmails", value }, options);
     let isServerDown = false;
     for (const { userId, address, notifications, ...recipient } of emails) {

@@ -13,7 +13,7 @@ import { permissionsOfRole, shareTypes } from "./share-settings.ts";
  */
 export const writableFavourite: WritableProperty = {
   name: "oc:favorite",
-  parse: (text) => async (files, at) => files.lists.setStar((await files.stat(at)).entry.entryId, isTrue(text)),
+  parse: (text) => async (files, at) => files.stars.set((await files.stat(at)).entry.entryId, isTrue(text)),
 };
 
 /** The live properties that only the graphical apps use. */
@@ -21,7 +21,7 @@ export const appProperties: readonly LiveProperty<Resource>[] = [
   {
     name: "oc:favorite",
     async prepare({ files }) {
-      const starredIds = await files.lists.starredIds();
+      const starredIds = await files.stars.ids();
       return ({ entry }) => (starredIds.has(entry.entryId) ? "1" : "0");
     },
   },

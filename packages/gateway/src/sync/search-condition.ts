@@ -4,7 +4,7 @@
  */
 import type { FileKind } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import type { NewestQuery } from "../fs/entry-lists.ts";
+import type { NewestQuery } from "../fs/search-newest.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
 import { isFolder } from "../webdav/properties.ts";
 import { childOf, childrenOf, textOf } from "../webdav/xml.ts";

@@ -2,8 +2,8 @@
  * Serves the search field of the phone apps ("unified search"). Holdfast has one search provider, which searches file
  * names.
  */
+import { pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import type { Gateway } from "../gateway.ts";
-import { pathOf, type ListedEntry } from "../fs/entry-lists.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { isFolder } from "../webdav/properties.ts";
 import type { OcsValue } from "./ocs.ts";
@@ -29,9 +29,9 @@ export async function searchNames(gateway: Gateway, exchange: Exchange): Promise
   const end = start + (countOf("limit", limitMax) || limitDefault);
   const text = url.searchParams.get("term")?.trim() ?? "";
   const found: ListedEntry[] = [];
-  const { lists } = gateway.files(await exchange.caller(), scope);
+  const files = gateway.files(await exchange.caller(), scope);
   // Reading one result beyond the page shows whether another page follows.
-  for await (const one of text === "" ? [] : lists.newest({ text }, end + 1)) {
+  for await (const one of text === "" ? [] : files.searchNewest({ text }, end + 1)) {
     found.push(one);
     if (found.length > end) break;
   }

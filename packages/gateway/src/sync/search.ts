@@ -4,7 +4,7 @@
  */
 import { HoldfastError, ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
+import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
 import { placeNamed, placeOf } from "../webdav/addresses.ts";
 import type { DavRequest, Place } from "../webdav/dialect.ts";
@@ -41,7 +41,7 @@ export async function search(request: DavRequest): Promise<void> {
   const endCount = firstCount + (Math.min(countIn(limit, "nresults"), resultsMax) || resultsDefault);
   // The leader returns the newest entries first. For any other order, all matches must be read before sorting.
   const isInOrder = orders[0] === undefined || (orders[0].field === modified && orders[0].sign < 0);
-  const starredIds = await request.files.lists.starredIds();
+  const starredIds = await request.files.stars.ids();
   const matches: Match[] = [];
   let candidateCount = 0;
   for await (const found of await candidatesOf(request, place, { narrowing, pageEntries: endCount })) {
@@ -105,12 +105,12 @@ async function candidatesOf(
     return isTrashed ? [] : [{ entry: found.entry, folderPath: folderPathOf(found.ancestors) }];
   }
   if (narrowing.isStarred === true)
-    return (await files.lists.starred()).toSorted((one, other) =>
+    return (await files.stars.list()).toSorted((one, other) =>
       Number(other.entry.modifiedAtMs - one.entry.modifiedAtMs),
     );
   // "Shared with me" is a virtual folder that the masters cannot search below, so they search everything.
   const belowFolderId = scopeId === BigInt(sharedWithMeId) ? 0n : scopeId;
-  return files.lists.newest({ ...narrowing, belowFolderId }, pageEntries);
+  return files.searchNewest({ ...narrowing, belowFolderId }, pageEntries);
 }
 
 /** Answers the REPORT `oc:filter-files` with the favourites below a folder. Errors: invalidArgument, 415 (another report). */
@@ -122,7 +122,7 @@ export async function reportFavourites(request: DavRequest): Promise<void> {
   const rules = childrenOf(childOf(body, "filter-rules", ownCloud));
   if (rules.length === 0) throw malformed("the report needs filter-rules.");
   // Other rules name tags and circles, which no file has.
-  const starred = rules.every(({ name }) => name === "favorite") ? await request.files.lists.starred() : [];
+  const starred = rules.every(({ name }) => name === "favorite") ? await request.files.stars.list() : [];
   const asked: Asked = childOf(body, "prop") === undefined ? { kind: "default", names: [] } : askedIn(body);
   await sendEntries(request, place, { asked, entries: starred.filter((found) => isBelow(found, place)) });
 }

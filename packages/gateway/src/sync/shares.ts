@@ -1,11 +1,8 @@
 /** Serves shares and public links in the format of the apps. Source: Nextcloud's developer manual, "OCS Share API". */
-import { HoldfastError, must, roles, shareNumberOf, sharedWithMeName } from "@holdfast/base";
-import type { Share } from "@holdfast/proto/master/v1/shares";
-import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
-import { ProfileKind, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
-import { Sharing, type Numbered } from "../auth/sharing.ts";
+import { HoldfastError, roles, shareNumberOf, sharedWithMeName } from "@holdfast/base";
+import { Sharing } from "../auth/sharing.ts";
+import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import type { Gateway } from "../gateway.ts";
-import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
 import type { FileSystem } from "../fs/file-system.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Ref } from "../fs/refs.ts";
@@ -13,18 +10,8 @@ import type { Exchange } from "../http/exchange.ts";
 import { isFolder } from "../webdav/properties.ts";
 import type { OcsValue } from "./ocs.ts";
 import { isTrue, readParameters } from "./parameters.ts";
-import { hasPreview } from "./pictures.ts";
-import { appContentTypeOf } from "./properties.ts";
-import {
-  hiddenPassword,
-  lastDayOf,
-  linkSettingsAsked,
-  permissionsOfLink,
-  permissionsOfRole,
-  refusal,
-  roleAsked,
-  shareTypes,
-} from "./share-settings.ts";
+import { describeCommon, describeGrantee, describeLink, describeShare, displayNameOf } from "./share-descriptions.ts";
+import { linkSettingsAsked, permissionsOfRole, refusal, roleAsked, shareTypes } from "./share-settings.ts";
 import { appUserIdOf } from "./user-id.ts";
 
 /** The maximum number of shared entries in a listing. Each costs one or two requests to the masters. */
@@ -180,80 +167,4 @@ async function readShare(sharing: Sharing, found: ListedEntry, granteeId: bigint
   const share = shares.find(({ grantee }) => grantee?.id === granteeId);
   if (share === undefined) throw new HoldfastError("notFound", "This share has just been removed.");
   return describeShare(found, share, owner);
-}
-
-function describeShare(found: ListedEntry, share: Numbered<Share>, owner: Profile | undefined): OcsValue {
-  return {
-    ...describeCommon(found, { ...share, owner, creator: share.sharedBy, atMs: share.sharedAtMs }),
-    ...describeGrantee(must(share.grantee, "a share names its grantee")),
-    permissions: permissionsOfRole(share.role, isFolder(found.entry)),
-  };
-}
-
-function describeGrantee(grantee: Profile) {
-  const isGroup = grantee.kind === ProfileKind.GROUP;
-  return {
-    share_type: isGroup ? shareTypes.group : shareTypes.person,
-    share_with: isGroup ? grantee.name : appUserIdOf({ userId: grantee.id }),
-    share_with_displayname: displayNameOf(grantee),
-  };
-}
-
-const stoppedStates: ReadonlySet<LinkState> = new Set([LinkState.CREATOR_LOST_ACCESS, LinkState.APP_PASSWORD_REVOKED]);
-
-/** The Android app treats any share with a `url` as a link, and ownCloud's apps read the password from `share_with`. */
-function describeLink(found: ListedEntry, link: Numbered<Link>): OcsValue {
-  const { shareNumber, owner, creator, address } = link;
-  const password = link.hasPassword ? hiddenPassword : null;
-  const lastDay = lastDayOf(link);
-  return {
-    ...describeCommon(found, { shareNumber, owner, creator, atMs: link.createdAtMs }),
-    share_type: shareTypes.link,
-    permissions: permissionsOfLink(link),
-    expiration: lastDay === undefined ? null : `${lastDay} 00:00:00`,
-    label: stoppedStates.has(link.state) ? "Stopped: take it over in the web app" : "",
-    password,
-    share_with: password,
-    token: address.slice(address.lastIndexOf("/") + 1),
-    url: address,
-  };
-}
-
-type Origin = Readonly<{ shareNumber: number; owner: Profile | undefined; creator: Profile | undefined; atMs: bigint }>;
-
-/** Returns the fields that shares and links have in common. The Android app needs `id` to precede `token` and `url`. */
-function describeCommon(found: ListedEntry, { shareNumber, owner, creator = owner, atMs }: Origin) {
-  const { entry } = found;
-  return {
-    id: String(shareNumber),
-    ...describeEntry(entry),
-    path: pathOf(found),
-    stime: Number(atMs / 1000n),
-    uid_owner: creator && appUserIdOf({ userId: creator.id }),
-    displayname_owner: creator && displayNameOf(creator),
-    uid_file_owner: appUserIdOf({ userId: entry.ownerId }),
-    displayname_file_owner: owner && displayNameOf(owner),
-    expiration: null,
-    note: "",
-    label: "",
-    hide_download: 0,
-    can_edit: true,
-    can_delete: true,
-  };
-}
-
-function describeEntry(entry: Entry) {
-  return {
-    item_type: isFolder(entry) ? "folder" : "file",
-    mimetype: appContentTypeOf(entry),
-    has_preview: hasPreview(entry),
-    item_source: Number(entry.entryId),
-    file_source: Number(entry.entryId),
-    file_parent: Number(entry.parentId),
-    file_target: `/${entry.name}`,
-  };
-}
-
-function displayNameOf({ name, email }: Profile): string {
-  return name || email;
 }

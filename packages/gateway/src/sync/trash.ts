@@ -4,7 +4,7 @@
  */
 import { HoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { pathOf } from "../fs/entry-lists.ts";
+import { pathOf } from "../fs/listed-entry.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { hrefOf, namesOf } from "../webdav/addresses.ts";
 import type { DavRequest, LiveProperty, Resource } from "../webdav/dialect.ts";
@@ -43,7 +43,7 @@ export async function listTrash(request: DavRequest, groups: readonly string[]):
   async function* pages(): AsyncGenerator<readonly string[]> {
     yield [first];
     if (depthOf(exchange) === 0 || (top !== undefined && !isFolder(top))) return;
-    for await (const page of files.lists.trash(top?.entryId ?? 0n))
+    for await (const page of files.trashed.list(top?.entryId))
       yield page.map(({ entry, folderPath }) =>
         describe(entry, { at: `${own}/${encodeURIComponent(entry.name)}.d${entry.entryId}`, folderPath }),
       );
@@ -59,7 +59,7 @@ export async function restoreFromTrash(request: DavRequest, groups: readonly str
   requireRestoreDestination(request, "trashbin");
   const entry = await trashedEntryAt(request, groups);
   if (entry === undefined) throw new HoldfastError("denied", "Restore one file or folder at a time.");
-  await request.files.lists.restore(entry.entryId);
+  await request.files.trashed.restore(entry.entryId);
   request.exchange.response.writeHead(201, { "Content-Length": 0 }).end();
 }
 
@@ -67,7 +67,7 @@ export async function restoreFromTrash(request: DavRequest, groups: readonly str
 export async function deleteFromTrash(request: DavRequest, groups: readonly string[]): Promise<void> {
   const { files, exchange } = request;
   const entry = await trashedEntryAt(request, groups);
-  if (entry === undefined) await files.lists.emptyTrash();
+  if (entry === undefined) await files.trashed.empty();
   else await files.remove({ id: entry.entryId }, { isPermanent: true, onlyIfTrashed: true });
   exchange.response.writeHead(204).end();
 }

@@ -81,7 +81,7 @@ export async function restoreVersion(request: DavRequest, groups: readonly strin
 async function versionsAt({ files, caller }: DavRequest, [user = "", fileId = "", name]: readonly string[]) {
   requireOwnId(user, caller);
   const entryId = entryIdOf(fileId);
-  const versions = olderVersionsOf(await files.lists.versions(entryId));
+  const versions = olderVersionsOf(await files.listVersions(entryId));
   const named = versions.find(({ second }) => String(second) === name);
   return name === undefined || named !== undefined ? { entryId, versions, named } : refuseAbsent();
 }

@@ -1,6 +1,6 @@
 import type { KeyValueStore } from "@holdfast/runtime";
 import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
-import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "../domain/files/tree/entry-record.ts";
 import { isGone } from "../domain/files/tree/lookup.ts";
 import { folderMetadataBytes } from "../domain/files/tree/metadata-bytes.ts";
 import { addSums, noSums, setSums, sumsOf } from "../domain/files/tree/sums.ts";
@@ -35,7 +35,7 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
       folders.set(entryId, entry);
       add(direct, entryId, { metadataBytes: folderMetadataBytes(reader, entryId, entry) });
       if (entry.parentId !== 0) add(direct, entry.parentId, { folderCount: 1 });
-      else if (entry.trashedAtMs > 0 && !isGone(reader, entry)) add(trashes, entry.ownerId, { folderCount: 1 });
+      else if (isTrashedItself(entry) && !isGone(reader, entry)) add(trashes, entry.ownerId, { folderCount: 1 });
       continue;
     }
     const sums = sumsOf(reader, entryId, entry);
@@ -47,7 +47,7 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
     const folder = folders.get(folderId);
     if (folder === undefined || folder.isPurged) continue;
     setSums(output.tables, folderSumsTable, folderId, sums);
-    if (folder.trashedAtMs > 0 && !isGone(reader, folder)) add(trashes, folder.ownerId, sums);
+    if (isTrashedItself(folder) && !isGone(reader, folder)) add(trashes, folder.ownerId, sums);
     await output.writeIfFull();
   }
   for (const [ownerId, sums] of trashes) setSums(output.tables, trashSumsTable, ownerId, sums);

@@ -1,4 +1,4 @@
-import { isHoldfastError, minuteMs, ok } from "@holdfast/base";
+import { controllerActor, isHoldfastError, minuteMs, ok } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { OnDemandWork, type Clock, type Timers } from "@holdfast/runtime";
 import type { SubmitResult, Submitter } from "../application/submission.ts";
@@ -31,7 +31,7 @@ export function submitEvents(
   decide: (tables: TableReader, context: DecideContext) => readonly DomainEvent[],
 ): Promise<SubmitResult> {
   return submitter.submit({
-    actor: `controller:${controllerName}`,
+    actor: controllerActor(controllerName),
     decide: (tables, context) => ok({ events: decide(tables, context), outcome: {} }),
   });
 }

@@ -1,3 +1,4 @@
+import { taskActors } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
@@ -87,7 +88,7 @@ function createInitialiser({ config, store, submitter, logger }: ControllersOpti
       const { clusterId, chunkSizeBytes, replication } = config;
       logger.info("master.initialising", { clusterId, chunkSizeBytes, replication });
       await submitter.submit({
-        actor: "setup",
+        actor: taskActors.setup,
         decide: (tables) => decideInitialise(tables, { clusterId, chunkSizeBytes, replication }),
       });
       return untilWoken;

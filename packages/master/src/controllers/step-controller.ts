@@ -1,4 +1,4 @@
-import { isHoldfastError, ok } from "@holdfast/base";
+import { controllerActor, isHoldfastError, ok } from "@holdfast/base";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
@@ -29,7 +29,7 @@ export function createStepController(options: StepControllerOptions): Controller
       const nowMs = Math.floor(clock.wallMs());
       if (decide(applied, nowMs).events.length === 0) return (dueAtMs?.(applied) ?? untilWoken) - nowMs;
       const result = await submitter.submit({
-        actor: `controller:${name}`,
+        actor: controllerActor(name),
         decide: (tables, context) => ok(decide(tables, context.atMs)),
       });
       if (result.events.length === 0) break;

@@ -1,3 +1,4 @@
+import { isActorOfKind } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import type { AppliedBatch } from "../application/submission.ts";
 
@@ -14,7 +15,7 @@ export class CommandRate {
 
   /** Call this for every applied batch. */
   note({ actor }: Pick<AppliedBatch, "actor">): void {
-    if (!actor.startsWith("controller:") && !actor.startsWith("node:")) this.#count += 1;
+    if (!isActorOfKind(actor, "controller") && !isActorOfKind(actor, "node")) this.#count += 1;
   }
 
   /** Returns the average rate since the previous call, and starts a new measurement. */

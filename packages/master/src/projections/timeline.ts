@@ -1,4 +1,4 @@
-import { minuteMs } from "@holdfast/base";
+import { minuteMs, userIdOfActor } from "@holdfast/base";
 import type { Projection } from "../application/state-machine.ts";
 import { rulesOfEvent } from "../domain/features.ts";
 import { dateOf } from "../domain/kernel/evolve-context.ts";
@@ -112,8 +112,8 @@ function keep(tables: Tables, row: TimelineEvent, { kind, isRepetitive = false }
 
 /** Returns a text such as "by Mia (mia@example.org)". It is empty if no person acted, or if the summary names them. */
 export function byPerson(tables: TableReader, actor: string, summary: string): string {
-  const userId = /^user:(\d{1,15})$/.exec(actor)?.[1];
-  const user = userId === undefined ? undefined : tables.get(usersTable, [Number(userId)]);
+  const userId = userIdOfActor(actor);
+  const user = userId === undefined ? undefined : tables.get(usersTable, [userId]);
   if (user === undefined || summary.split(/[ ,;]/).includes(user.email)) return "";
   // People choose their names, so a name alone could be somebody else's.
   return `by ${user.name && !user.name.includes("@") ? `${user.name} (${user.email})` : user.email}`;

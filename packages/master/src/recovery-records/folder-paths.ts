@@ -1,6 +1,6 @@
 import { folderDepthMax } from "../domain/files/changes/depth.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
-import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "../domain/files/tree/entry-record.ts";
 import { isGone } from "../domain/files/tree/lookup.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
@@ -53,7 +53,7 @@ export class FolderPaths {
 
   #extended(before: FolderPath, folder: EntryRecord): FolderPath {
     if (isGone(this.#tables, folder)) return deletedPath;
-    if (folder.parentId === 0) return { ...emptyPath, isInTrash: folder.trashedAtMs > 0 };
+    if (folder.parentId === 0) return { ...emptyPath, isInTrash: isTrashedItself(folder) };
     if (before.isDeleted || before.nameCount === folderDepthMax) return before;
     return { ...before, nameCount: before.nameCount + 1, last: { name: folder.name, before } };
   }

@@ -17,7 +17,7 @@ import { encodeRecordedRow } from "../domain/files/changes/evolve-versions.ts";
 import { holdersOf } from "../domain/files/changes/holders.ts";
 import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/files/tree/change-journal.ts";
 import { entryKind, entryTable, versionTable } from "../domain/files/tree/entries.ts";
-import type { EntryRecord, VersionRecord } from "../domain/files/tree/entry-record.ts";
+import { isTrashedItself, type EntryRecord, type VersionRecord } from "../domain/files/tree/entry-record.ts";
 import { isGone } from "../domain/files/tree/lookup.ts";
 import { ownerOf } from "../domain/files/tree/new-owners.ts";
 import { modificationTimeOf, readVersion, versionsOf, versionWithin } from "../domain/files/tree/versions.ts";
@@ -252,12 +252,12 @@ class RecoveryRecordBuilder {
     if (this.#lastOwner?.ownerId !== ownerId) this.#lastOwner = { ownerId, row: tables.get(usersTable, [ownerId]) };
     const owner = this.#lastOwner.row;
     // A restore that lacks the delete markers puts a hidden file into the trash.
-    const isTrashed = entry.trashedAtMs > 0 || entry.hiddenKey !== undefined;
+    const isTrashed = isTrashedItself(entry) || entry.hiddenKey !== undefined;
     const place = {
       ...emptyRecord,
       entryId: BigInt(entryId),
       revision: BigInt(entry.revision),
-      parentId: BigInt(entry.trashedAtMs > 0 ? entry.originParentId : entry.parentId),
+      parentId: BigInt(isTrashedItself(entry) ? entry.originParentId : entry.parentId),
       name: entry.name,
       spelling: entry.spelling,
       isTrashed,

@@ -13,9 +13,8 @@ import { ownerOf, resolveOwnerId } from "../domain/files/tree/new-owners.ts";
 import { readVersion } from "../domain/files/tree/versions.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { teamIdNamed } from "../domain/kernel/groups.ts";
 import { nextIds } from "../domain/kernel/state.ts";
-import { userByEmailTable, usersTable } from "../domain/kernel/users.ts";
+import { teamIdNamed, userByEmailTable, usersTable } from "../domain/kernel/users.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
 /** The account or the team folder in a recovery record. */

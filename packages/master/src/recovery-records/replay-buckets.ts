@@ -10,6 +10,7 @@ import {
 } from "../domain/files/tree/bucket-versioning.ts";
 import { bucketSettingsTable } from "../domain/files/tree/buckets.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
+import { isTrashedItself } from "../domain/files/tree/entry-record.ts";
 import { lineageOf } from "../domain/files/tree/lookup.ts";
 import { ownerOf } from "../domain/files/tree/new-owners.ts";
 import { versionWithId } from "../domain/files/tree/versions.ts";
@@ -69,7 +70,7 @@ function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden
   const [file] = lineageOf(tables, entryId);
   const [bucket] = lineageOf(tables, bucketId);
   const place = tree.placeOf(entryId);
-  if (file === undefined || bucket === undefined || file.trashedAtMs === 0 || place?.isHidden !== true) return;
+  if (file === undefined || bucket === undefined || !isTrashedItself(file) || place?.isHidden !== true) return;
   const ownerId = ownerOf(tables, bucket);
   if (ownerOf(tables, file) !== ownerId) return;
   const { retentionMode, retainUntilMs, hasLegalHold } = versionWithId(tables, file.versionId);

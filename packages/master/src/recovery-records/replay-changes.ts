@@ -3,6 +3,7 @@ import { purgeEvents, trashCount, versionPurged } from "../domain/files/changes/
 import { runningCopies } from "../domain/files/changes/running-copies.ts";
 import { decideFollowTransfers } from "../domain/files/transfers/transfer.ts";
 import { entryKind, entryTable, trashSet } from "../domain/files/tree/entries.ts";
+import { isTrashedItself } from "../domain/files/tree/entry-record.ts";
 import { lineageOf, type NumberedEntry } from "../domain/files/tree/lookup.ts";
 import { ownerOf } from "../domain/files/tree/new-owners.ts";
 import { readVersion } from "../domain/files/tree/versions.ts";
@@ -104,7 +105,7 @@ export function* replayDeletions(
   // With damaged records the entries stay in the trash, because a lost record may have moved something out of them.
   for (const entryId of tree.damagedCount > 0 ? [] : deletedIds) {
     const [entry] = lineageOf(tables, entryId);
-    if (entry === undefined || entry.trashedAtMs === 0) continue;
+    if (entry === undefined || !isTrashedItself(entry)) continue;
     yield purgeEvents(tables, entryId, entry);
     deletedCount++;
   }
@@ -151,7 +152,7 @@ function isRoot({ parentId, trashedAtMs }: NumberedEntry): boolean {
 }
 
 function isAt(entry: NumberedEntry, { parentId, name, isTrashed }: Place): boolean {
-  const isInTrash = entry.trashedAtMs > 0;
+  const isInTrash = isTrashedItself(entry);
   if (entry.name !== name || isInTrash !== isTrashed) return false;
   return parentId === (isTrashed ? entry.originParentId : entry.parentId);
 }

@@ -1,4 +1,4 @@
-import type { SuspensionReason } from "@holdfast/base";
+import { taskActors, type SuspensionReason } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import type { LogIndex, Term } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
@@ -10,7 +10,6 @@ import { listMachines, type MachineRow } from "../domain/cluster/machines/state.
 import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { recoveryActor } from "../domain/kernel/evolve-context.ts";
 import { eventsToReach, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { usageTable } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
@@ -64,7 +63,7 @@ export function applyWithoutLog(
   const index = (appliedIndex + 1) as LogIndex;
   const data = encodeBatch({
     requestId: "",
-    actor: recoveryActor,
+    actor: taskActors.recovery,
     atMs,
     datedAtMs,
     events,

@@ -1,5 +1,5 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { HoldfastError, hourMs, isHoldfastError, must, type SuspensionReason } from "@holdfast/base";
+import { HoldfastError, hourMs, isHoldfastError, must, taskActors, type SuspensionReason } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/backup";
 import {
@@ -18,7 +18,6 @@ import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { noteRepair, openStoredTables } from "../application/stored-tables.ts";
 import { dataFormat, oldestDataFormat, tooOldError } from "../data-format/data-format.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { recoveryActor } from "../domain/kernel/evolve-context.ts";
 import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
 import { etagSuffixFor } from "../domain/cluster/setup/initialise.ts";
@@ -301,7 +300,7 @@ async function leadAlone(
   const { index, term } = recoveryPosition({ index: appliedIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);
   const data = encodeBatch({
     requestId: "",
-    actor: recoveryActor,
+    actor: taskActors.recovery,
     // The log's time is left to the masters, which compare their clocks first.
     atMs,
     datedAtMs: nowMs,

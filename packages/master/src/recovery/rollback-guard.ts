@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { dayMs, HoldfastError, isHoldfastError, ok } from "@holdfast/base";
+import { dayMs, HoldfastError, isHoldfastError, ok, taskActors } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import {
@@ -15,7 +15,6 @@ import type { Submission, Submitter } from "../application/submission.ts";
 import { nextIdFloor } from "../domain/cluster/setup/recovery.ts";
 import { describeRollback, isCertain, rollbackTable } from "../domain/cluster/setup/rollback.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { recoveryActor } from "../domain/kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
@@ -226,6 +225,6 @@ export class RollbackGuard {
         throw new HoldfastError("unavailable", "The leader has changed.");
       return ok({ events: eventsFor(tables), outcome: {} });
     };
-    await this.#options.submit({ actor: recoveryActor, decide, bypassesHold: true });
+    await this.#options.submit({ actor: taskActors.recovery, decide, bypassesHold: true });
   }
 }

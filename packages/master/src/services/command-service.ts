@@ -6,6 +6,7 @@ import {
   isHoldfastError,
   joinSentences,
   makingRoomMessage,
+  nodeActor,
   phrase,
   type ClientId,
   type Principal,
@@ -47,7 +48,7 @@ const actorLengthMax = 128;
 /** Nodes may only report damaged replicas, and only under their own name. */
 function requireOwnReport({ actor, command }: ExecuteRequest, tables: TableReader, nodeUuid: string): void {
   const nodeId = tables.get(nodeByUuidTable, [nodeUuid])?.nodeId;
-  if (command?.command.case === "reportBadReplica" && nodeId !== undefined && actor === `node:${nodeId}`) return;
+  if (command?.command.case === "reportBadReplica" && nodeId !== undefined && actor === nodeActor(nodeId)) return;
   const message = "A node may only report damaged replicas, and only as itself. Nothing was changed.";
   throw new HoldfastError("denied", message);
 }

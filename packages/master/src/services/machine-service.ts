@@ -1,59 +1,39 @@
-import { createHash } from "node:crypto";
 import { create, toBinary } from "@bufbuild/protobuf";
-import { describeSuspension, HoldfastError, must, ok, plainBytes } from "@holdfast/base";
+import { HoldfastError, must, ok, taskActors } from "@holdfast/base";
 import {
   AwaitRevocationResponseSchema,
   FetchBackupResponseSchema,
-  FetchLabelsResponseSchema,
   LogPositionSchema,
   MachineService,
   ReportRequestSchema,
-  ReportResponseSchema,
-  RollbackNoticeSchema,
-  type FetchLabelsRequest,
-  type FetchLabelsResponse,
-  type ReportResponse,
-  type RollbackNotice,
 } from "@holdfast/proto/machines/v1/machines";
-import { messageOf, plainOf } from "@holdfast/proto/plain";
+import { plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
-import type { KeyValueStore, Random, Timers } from "@holdfast/runtime";
-import { readProgress } from "../application/fold-entry.ts";
 import type { Submitter } from "../application/submission.ts";
-import type { StagingController } from "../controllers/staging/staging-controller.ts";
 import { compareRecords, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
 import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
-import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/cluster/machines/state.ts";
-import { describeRollback, isCertain, rollbackTable } from "../domain/cluster/setup/rollback.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import { backupKeyTable } from "../domain/cluster/machines/state.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
-import { listRecoveryRecords, positionAfter } from "../recovery-records/list-records.ts";
 import { RecentListings } from "../recovery-records/recent-listings.ts";
-import { encryptRecoveryRecords } from "../recovery-records/record-file.ts";
 import type { RevocationTracker } from "../recovery-records/revocations.ts";
-import { streamBackup, type BackupSources } from "./backup-service.ts";
+import { streamBackup } from "./backup-service.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
+import { hashSecret, openStream } from "./machines/admit-machine.ts";
+import { answerTo, type AnswerSources } from "./machines/answer-report.ts";
+import { streamRecoveryRecords, type RecoveryRecordSources } from "./machines/stream-recovery-records.ts";
 
-export interface MachineServiceOptions extends BackupSources {
-  readonly store: KeyValueStore;
+export interface MachineServiceOptions extends AnswerSources, RecoveryRecordSources {
   readonly submitter: Submitter;
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
   readonly machines: MachineObserver;
-  readonly staging: Pick<StagingController, "untilMoved">;
   readonly revocations: Pick<RevocationTracker, "awaitRevocation">;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly preset: () => { readonly name: string; readonly isChosen: boolean };
 }
 
-const pieceBytes = 256 << 10;
-/** A supervisor needs four streams. The rest is a margin for streams that broke unnoticed. */
-const streamsPerMachineMax = 6;
 const reportBytesMax = 64 << 10;
 
 /** Creates the service that the supervisors of all machines call. */
@@ -75,7 +55,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       // A dry run refuses unknown machines before they can cause a Raft round trip.
       const decided = decide(tables, { atMs: clock.wallMs() });
       if (!decided.ok) throw new HoldfastError(decided.error.kind, decided.error.message);
-      if (decided.value.events.length > 0) await submitter.submit({ actor: "supervisor", decide });
+      if (decided.value.events.length > 0) await submitter.submit({ actor: taskActors.supervisor, decide });
       // The supervisor stops any master that the response does not list, so a deposed leader must not respond.
       await gate.pass({ atLeastIndex: 0, signal });
       const row = must(findMachine(tables, secretSha256), "an admitted machine is in the tables");
@@ -123,117 +103,8 @@ async function submitComparison(
 ): Promise<void> {
   const compare = (tables: TableReader) => compareRecords(tables, secretSha256, recorded);
   if (compare(readerOf(store)).length === 0) return;
-  await submitter.submit({ actor: "supervisor", decide: (tables) => ok({ events: compare(tables), outcome: {} }) });
-}
-
-async function* streamRecoveryRecords(
-  { backup, gate, store, staging, timers, random }: MachineServiceOptions,
-  listings: RecentListings,
-  { afterVersionId, afterChangeNumber }: FetchLabelsRequest,
-  signal: AbortSignal,
-): AsyncGenerator<FetchLabelsResponse> {
-  const joinSecret = backup?.cluster.joinSecret ?? "";
-  if (joinSecret === "")
-    throw new HoldfastError(
-      "precondition",
-      "Recovery records cannot be encrypted, because the cluster has no join secret.",
-    );
-  const from = {
-    versionId: requestInteger(afterVersionId, "after_version_id"),
-    changeNumber:
-      afterChangeNumber === undefined ? undefined : requestInteger(afterChangeNumber, "after_change_number"),
-  };
-  await gate.pass({ atLeastIndex: 0, signal });
-  // Waiting keeps the records small, because the record of a staged file contains the file's content.
-  await staging.untilMoved();
-  const hasRows = hasLevel(readerOf(store), featureLevels.isolation);
-  await using cleanup = new AsyncDisposableStack();
-  const { to, records } = await listings.after(from, async (position) => {
-    const snapshot = cleanup.adopt(await store.snapshot(), (taken) => taken.close());
-    const encrypted = async function* (): AsyncGenerator<Uint8Array> {
-      for await (const group of listRecoveryRecords(snapshot, position, () => timers.sleep(0, signal)))
-        yield encryptRecoveryRecords(group, joinSecret, random);
-    };
-    return { to: positionAfter(readerOf(snapshot), position), records: encrypted() };
+  await submitter.submit({
+    actor: taskActors.supervisor,
+    decide: (tables) => ok({ events: compare(tables), outcome: {} }),
   });
-  const reached = messageOf(FetchLabelsResponseSchema, {
-    throughVersionId: to.versionId,
-    throughChangeNumber: to.changeNumber,
-    needsFullListing: to.needsFullListing,
-    hasRows,
-  });
-  yield reached;
-  for await (const record of records)
-    for (let at = 0; at < record.length; at += pieceBytes)
-      yield { ...reached, data: record.subarray(at, at + pieceBytes) };
-}
-
-/** Builds the answer to a machine's report. It includes only the keys that the machine's roles need. */
-function answerTo(
-  row: MachineRow,
-  needsKeys: boolean,
-  { store, members, backup, preset, clock }: MachineServiceOptions,
-): ReportResponse {
-  const { name, hasGateway } = row;
-  if (row.isRemoved && row.masters.length === 0) return create(ReportResponseSchema, { name, isRemoved: true });
-  const tables = readerOf(store);
-  const machines = listAllMachines(tables);
-  const started = machines.flatMap(({ masters }) => masters).filter(({ address }) => address !== "");
-  // An address that a machine has reported takes precedence, because it is newer than the address that Raft uses.
-  const addressById = new Map([...members(), ...started].map(({ id, address }) => [id, address]));
-  const { joinSecret = "", authority = "", sealingKeys = "" } = (needsKeys ? backup?.cluster : undefined) ?? {};
-  const { name: presetName, isChosen } = preset();
-  return create(ReportResponseSchema, {
-    name,
-    masterIds: row.masters.map(({ id }) => id),
-    hasGateway,
-    masters: [...addressById].map(([id, address]) => ({ id, address })),
-    gatewayUrls: [...new Set(machines.map(({ gatewayUrl }) => gatewayUrl).filter(isReachableUrl))],
-    chunkSizeBytes: tables.get(clusterTable, [])?.chunkSizeBytes ?? 0,
-    preset: presetName,
-    isPresetChosen: isChosen,
-    idFloor: BigInt(readCounter(tables, idFloorCounter)),
-    index: BigInt(readProgress(tables).appliedIndex),
-    backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",
-    rollback: rollbackNoticeOf(tables, clock.wallMs()),
-    ...(hasGateway ? { joinSecret } : {}),
-    ...(row.wantsMaster ? { joinSecret, authority, sealingKeys } : {}),
-  });
-}
-
-function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | undefined {
-  const rollback = tables.get(rollbackTable, []);
-  if (rollback === undefined) return undefined;
-  const { index, atMs, evidence } = rollback;
-  const { title, cause } = describeRollback(evidence);
-  const consequence = isCertain(evidence)
-    ? describeSuspension("rolledBack").title
-    : "If you restored a snapshot, start Holdfast once with --rolled-back";
-  const message = `${title}. ${cause}. ${consequence}. See /help/administration/recover-from-a-failure in the web app.`;
-  return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });
-}
-
-/**
- * Authenticates a machine and counts its long-running call until the result is disposed. The number of these calls is
- * limited, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`.
- */
-function openStream(
-  tables: TableReader,
-  secret: string,
-  counts: Map<number, number>,
-): Disposable & { readonly machineId: number } {
-  const row = findMachine(tables, hashSecret(secret));
-  if (row?.isRemoved !== false) throw new HoldfastError("denied", "This machine is not a member of the cluster.");
-  const count = (): number => counts.get(row.machineId) ?? 0;
-  if (count() >= streamsPerMachineMax)
-    throw new HoldfastError("tooBusy", "This machine has too many open streams. Try again later.");
-  counts.set(row.machineId, count() + 1);
-  return { machineId: row.machineId, [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
-}
-
-/** Returns the hash under which a machine's secret is stored. Errors: `unauthenticated` if it is malformed. */
-function hashSecret(secret: string): Uint8Array {
-  if (!/^[0-9a-f]{64}$/.test(secret))
-    throw new HoldfastError("unauthenticated", "A machine secret must consist of 64 hex digits.");
-  return plainBytes(createHash("sha256").update(secret).digest());
 }

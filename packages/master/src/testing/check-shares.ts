@@ -10,8 +10,8 @@ import {
   sharedBySet,
   shareTable,
 } from "../domain/files/tree/shares.ts";
-import { idsIn } from "../domain/kernel/groups.ts";
 import { readCounter } from "../domain/kernel/state.ts";
+import { idsIn } from "../domain/store/ordered-index.ts";
 import { parseTableKey, type TableReader } from "../domain/store/tables.ts";
 
 /** Checks that counts and indexes say the same as the rows of shares and entries. `keysOf` gives the keys of a table. */

@@ -1,5 +1,5 @@
 import { recognise, type FileKind } from "../core/file-kind.ts";
-import type { PictureJob } from "../thumbnails.ts";
+import type { PictureJob } from "../jobs.ts";
 import { fallBack } from "./decoder-fallback.ts";
 import { decodeJpeg, decodePicture } from "./picture.ts";
 import type { SourceFile } from "./source-file.ts";

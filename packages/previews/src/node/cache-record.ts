@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
-import type { Origin, Outcome } from "../thumbnails.ts";
+import type { Origin } from "../cached-origins.ts";
+import type { Outcome } from "../thumbnails.ts";
 import type { FailureReason } from "../core/failure.ts";
 
 /** The conditions under which a cached failure still applies. */

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { Origin } from "../thumbnails.ts";
+import type { Origin } from "../cached-origins.ts";
 import { DiskCache } from "./disk-cache.ts";
 
 test("thumbnails are erased by origin, even after a restart, and a thumbnail with an unreadable origin is deleted immediately", async () => {

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, statfs, utimes, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { accountClient, ClientTree, hourMs, ignoreSystemError, isSystemError, systemClient } from "@holdfast/base";
-import type { CachedOrigins, Origin } from "../thumbnails.ts";
+import type { CachedOrigins, Origin } from "../cached-origins.ts";
 import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } from "./cache-record.ts";
 
 /**

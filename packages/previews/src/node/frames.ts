@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 import type { FailureReason } from "../core/failure.ts";
-import type { Wanted } from "../thumbnails.ts";
+import type { Wanted } from "../jobs.ts";
 
 /** Messages from the gateway to a worker. */
 export type ToWorker =

@@ -1,18 +1,11 @@
 import { extensionOf, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
+import { isDocumentJob, type Capabilities, type Wanted } from "../jobs.ts";
 import { outcomeOfRecord, type CacheRecord } from "./cache-record.ts";
 import { rememberedMsByReason } from "../core/failure.ts";
 import { JobQueue, reserveWorkers, type Lane } from "../core/job-queue.ts";
-import {
-  isDocumentJob,
-  type Capabilities,
-  type Outcome,
-  type Priority,
-  type Thumbnails,
-  type ThumbnailSource,
-  type Wanted,
-} from "../thumbnails.ts";
+import type { Outcome, Priority, Thumbnails, ThumbnailSource } from "../thumbnails.ts";
 import type { DiskCache } from "./disk-cache.ts";
 import { findConversionObstacle } from "./libreoffice.ts";
 import { findOcrLanguages } from "./tesseract.ts";

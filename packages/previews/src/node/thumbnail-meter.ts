@@ -1,5 +1,6 @@
 import { durationHistogram, type Gauge, type Metrics } from "@holdfast/observability";
-import type { Outcome, Wanted } from "../thumbnails.ts";
+import type { Wanted } from "../jobs.ts";
+import type { Outcome } from "../thumbnails.ts";
 
 const durationBoundsMs = [10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000, 30_000];
 

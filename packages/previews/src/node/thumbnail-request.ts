@@ -1,6 +1,7 @@
 import { HoldfastError, phrase } from "@holdfast/base";
 import type { Timer } from "@holdfast/runtime";
-import type { Outcome, ThumbnailSource, Wanted } from "../thumbnails.ts";
+import type { Wanted } from "../jobs.ts";
+import type { Outcome, ThumbnailSource } from "../thumbnails.ts";
 
 interface Waiter {
   readonly leave: () => void;

@@ -1,5 +1,5 @@
 import type { SourceFile } from "../decoders/source-file.ts";
-import type { DocumentJob } from "../thumbnails.ts";
+import type { DocumentJob } from "../jobs.ts";
 
 /** Readers stop after half of the time limit that would get their worker killed, and return the text found so far. */
 const cpuMsMax = 10_000;

@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createMetrics, createRecordingLogger, type Metrics, type RecordingLogger } from "@holdfast/observability";
 import { createNodeClock, createNodeTimers } from "@holdfast/runtime/node";
+import type { Wanted } from "../jobs.ts";
 import { openThumbnails, type ThumbnailsOptions } from "../node/open-thumbnails.ts";
-import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "../thumbnails.ts";
+import type { Outcome, Thumbnails, ThumbnailSource } from "../thumbnails.ts";
 
 /** The thumbnail service with real worker processes and its own cache folder. */
 export interface ThumbnailsForTest extends Thumbnails {

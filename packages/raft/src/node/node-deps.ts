@@ -153,9 +153,9 @@ function createTransport(
     promiseMs: config.hasLease === false ? 0 : promiseMsOf(settings),
     everyoneHas: () => listener.everyoneHasIndex,
     ownHello: () => helloOf(core().view(), bootstrap, { incarnation, life }),
-    ownHeld: () => {
+    ownProgress: () => {
       const { term, durableIndex } = core().view();
-      return { term, index: durableIndex };
+      return { term, durableIndex };
     },
     ownLeadingTerm: () => {
       const { role, term, isQuorumOverdue } = core().view();

@@ -72,7 +72,7 @@ class Pair {
       promiseMs: 275,
       everyoneHas: () => 77 as LogIndex,
       ownLeadingTerm: () => 0 as Term,
-      ownHeld: () => ({ term: 4 as Term, index: 12 as LogIndex }),
+      ownProgress: () => ({ term: 4 as Term, durableIndex: 12 as LogIndex }),
       ownHello: () => ({ ...hello, incarnation: `0${id}`.repeat(16) }),
       snapshots: {
         offerSnapshot: () => Promise.reject(new HoldfastError("unavailable", "no snapshots here")),

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, isHoldfastError, toHex } from "@holdfast/base";
+import { backOffMs, isHoldfastError, toHex, type HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   ExchangeRequestSchema,
@@ -9,9 +9,8 @@ import {
 } from "@holdfast/proto/raft/v1/raft";
 import type { Network } from "@holdfast/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
-import type { EntryId } from "../core/entries.ts";
 import type { Message } from "../core/messages.ts";
-import type { LogIndex, PeerId } from "../core/types.ts";
+import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { encodeMessage } from "./codec.ts";
 import { bytesOfHex, cofoundersFromWire, peerStatusFromWire } from "./hello-codec.ts";
 import { isBareAppend, PeerQueue, type PeerQueueLimits } from "./peer-queue.ts";
@@ -20,7 +19,10 @@ import type { PeerAnswer, PeerHello } from "./transport.ts";
 /** Approximate maximum size of a frame. A larger message is sent alone. */
 const frameBytesMax = 1024 * 1024;
 
-/** How long a new commit index is held back to travel with the next entries. Followers delay applying for longer anyway. */
+/**
+ * How long a new commit index is held back, so that it can be sent together with the next entries. This costs little,
+ * because a follower gathers committed entries for longer before it applies them (`followerApplyDelayMsMax`).
+ */
 const commitLingerMs = 20;
 
 /** The options that the senders to all peers share. */
@@ -42,8 +44,8 @@ export interface SenderOptions {
   readonly everyoneHas: () => LogIndex;
   /** Returns the state of this node's log, which it announces when it opens a stream. */
   readonly ownHello: () => PeerHello;
-  /** The term, and the last entry that this node has on disk. */
-  readonly ownHeld: () => EntryId;
+  /** Returns this node's current term, and the index of the last entry that it has on disk. */
+  readonly ownProgress: () => { readonly term: Term; readonly durableIndex: LogIndex };
 }
 
 export interface PeerSenderOptions extends SenderOptions {
@@ -137,7 +139,7 @@ export class PeerSender {
       }
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
-      if (!this.#isStopped) this.#logBrokenStream(error.kind, error.message);
+      if (!this.#isStopped) this.#logBrokenStream(error);
     } finally {
       abort.abort();
       this.#flush();
@@ -145,7 +147,7 @@ export class PeerSender {
     this.#retryLater();
   }
 
-  #logBrokenStream(kind: string, message: string): void {
+  #logBrokenStream({ kind, message }: HoldfastError): void {
     const fields = { peer: this.#options.peer, address: this.#options.address, kind, message };
     // Unreachable peers are normal, and logging every attempt as a warning would fill the log.
     if (this.#failures === 0 || kind === "wrongCluster") this.#options.logger.warn("raft.peer_stream_broke", fields);
@@ -182,9 +184,9 @@ export class PeerSender {
       incarnation: this.#incarnation,
     });
     if (messages.some(({ kind }) => kind === "heartbeatRequest")) {
-      const held = this.#options.ownHeld();
-      frame.durableTerm = BigInt(held.term);
-      frame.durableIndex = BigInt(held.index);
+      const { term, durableIndex } = this.#options.ownProgress();
+      frame.durableTerm = BigInt(term);
+      frame.durableIndex = BigInt(durableIndex);
     }
     if (messages.some(({ kind }) => kind === "heartbeatResponse")) frame.promiseMs = this.#options.promiseMs;
     if (!this.#isHelloDue) return frame;

@@ -4,12 +4,13 @@ import {
   HoldfastError,
   ignoringKinds,
   ignoringPrecondition,
+  isHoldfastError,
   minuteMs,
   must,
   phrase,
   systemClient,
+  taskActors,
   toHex,
-  isHoldfastError,
 } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
@@ -49,7 +50,7 @@ interface Journey extends RoundTrip {
 
 const journeyMsMax = 10 * minuteMs;
 const purpose = "single sign-on";
-const actor = "sign-in";
+const actor = taskActors.signIn;
 
 /** A request to send the browser to the provider. */
 export interface JourneyStart {

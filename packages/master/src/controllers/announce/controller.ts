@@ -1,3 +1,4 @@
+import { controllerActor } from "@holdfast/base";
 import type { RaftNode } from "@holdfast/raft";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
@@ -38,7 +39,7 @@ export function createAnnounceController(options: AnnounceControllerOptions): Co
   const announce = async (decide: (tables: TableReader, atMs: number) => DecideResult): Promise<void> => {
     const expected = decide(applied, Math.floor(clock.wallMs()));
     if (!expected.ok || expected.value.events.length === 0) return;
-    await submitter.submit({ actor: "controller:announce", decide: (tables, { atMs }) => decide(tables, atMs) });
+    await submitter.submit({ actor: controllerActor("announce"), decide: (tables, { atMs }) => decide(tables, atMs) });
   };
 
   return {

@@ -1,3 +1,4 @@
+import { controllerActor } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { PeerId, RaftNode } from "@holdfast/raft";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
@@ -77,7 +78,7 @@ function carryOut(
 ): Promise<unknown> {
   if ("machineId" in step)
     return submitter.submit({
-      actor: "controller:masters",
+      actor: controllerActor("masters"),
       decide: (tables) => decideAssignment(tables, step, memberIds),
     });
   if (step.kind === "transfer") return raft.transferLeadership(step.id as PeerId);

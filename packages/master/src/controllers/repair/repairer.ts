@@ -1,4 +1,4 @@
-import { sumOf } from "@holdfast/base";
+import { controllerActor, sumOf } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
@@ -63,7 +63,7 @@ export class Repairer {
     const { tables, submitter } = this.#options;
     if (classes.short.length > 0 || !readHousekeeping(tables).isMassLossAccepted) return;
     await submitter.submit({
-      actor: "controller:repair",
+      actor: controllerActor("repair"),
       decide: (now) => decideHousekeeping(now, { isMassLossAccepted: false }),
     });
   }

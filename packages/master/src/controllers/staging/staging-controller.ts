@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { backOffMs, concatBytes, ignoreHoldfastError, must, plainBytes, toHex } from "@holdfast/base";
+import { backOffMs, concatBytes, controllerActor, ignoreHoldfastError, must, plainBytes, toHex } from "@holdfast/base";
 import { isWorthFanningOut, sendChunk } from "@holdfast/client";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
@@ -19,7 +19,7 @@ import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import type { Controller } from "../controller.ts";
 import { allowsStaging, type StagingView } from "./plan.ts";
 
-const actor = "controller:staging";
+const actor = controllerActor("staging");
 /** How long the result of `allowsStaging` is cached. */
 const admissionMs = 1000;
 /** A move that takes longer counts as stuck. */

@@ -2,6 +2,7 @@ import { blobPart } from "../store/key-codec.ts";
 import { blob, flag, later, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
+import { hasExpired } from "./expiry.ts";
 import { accessEpochField, type Credential } from "./suspension.ts";
 
 /** A password that an app uses instead of the account's password. See `holdfast.master.v1.AppPassword`. */
@@ -53,7 +54,7 @@ export const appPasswordTable = defineTable({
 /** Whether an app password has neither been revoked nor expired. */
 export function isAppPasswordValid(tables: TableReader, tokenSha256: Uint8Array, nowMs: number): boolean {
   const password = tables.get(appPasswordTable, [tokenSha256]);
-  return password !== undefined && (password.expiresAtMs === 0 || password.expiresAtMs > nowMs);
+  return password !== undefined && !hasExpired(password.expiresAtMs, nowMs);
 }
 
 /** Returns the set of an account's app passwords, newest first. Each key is a creation time and a password hash. */

@@ -1,6 +1,7 @@
 import { DecodedRows, readOnly } from "../store/decoded-rows.ts";
 import type { TableReader } from "../store/tables.ts";
 import type { DomainEvent } from "./events.ts";
+import { draftActor } from "./evolve-context.ts";
 import type { MayDraft } from "./feature.ts";
 
 /** A decision that is built in steps, because its later events depend on the effects of its earlier events. */
@@ -24,7 +25,7 @@ export function createDraft(base: TableReader, { evolve }: MayDraft): Draft {
     events,
     add(added) {
       for (const event of added) {
-        evolve(tables, event, { index: 0, atMs: 0, actor: "" });
+        evolve(tables, event, { index: 0, atMs: 0, actor: draftActor });
         events.push(event);
       }
     },

@@ -15,5 +15,5 @@ export function dateOf({ atMs, datedAtMs = atMs }: Pick<EvolveContext, "atMs" | 
   return datedAtMs;
 }
 
-/** The actor of the events that a restore, a recovery or a rollback writes. */
-export const recoveryActor = "recovery";
+/** The actor of the events that a draft tries out. No committed batch has an empty actor. */
+export const draftActor = "";

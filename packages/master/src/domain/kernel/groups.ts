@@ -1,11 +1,8 @@
-import { normaliseGranteeName } from "@holdfast/base";
-import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
-import type { PlainOf } from "@holdfast/proto/plain";
+import { must } from "@holdfast/base";
 import { idPart } from "../store/key-codec.ts";
-import { orderedCount, orderedFamily, orderedIds, type OrderedSet } from "../store/ordered-index.ts";
+import { idsIn, orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
 import { later, listOf, nested, optionalFlag, record, text, uint } from "../store/value-codec.ts";
-import { teamOf, teamsSet, usersTable } from "./users.ts";
 
 /** A named set of people. */
 export interface GroupRecord {
@@ -53,43 +50,13 @@ export function membershipsOf(tables: TableReader, userId: number): readonly Mem
   return tables.get(membershipsTable, [userId])?.memberships ?? [];
 }
 
-/** Returns the ids in an ordered set whose keys end with an id. */
-export function idsIn(tables: TableReader, set: OrderedSet): readonly number[] {
-  return orderedIds(tables, set, { offset: 0, limit: Infinity });
-}
-
 /** Returns the ids of all groups, by their names in lower case. */
 export function groupIdsByName(tables: TableReader): ReadonlyMap<string, number> {
-  return new Map(idsIn(tables, groupsSet).map((id) => [tables.get(groupTable, [id])?.name.toLowerCase() ?? "", id]));
-}
-
-/** Returns the id of the team folder with this name, ignoring case. */
-export function teamIdNamed(tables: TableReader, name: string): number | undefined {
-  const wanted = normaliseGranteeName(name).toLowerCase();
-  return idsIn(tables, teamsSet).find((teamId) => teamOf(tables, teamId)?.name.toLowerCase() === wanted);
+  const nameOf = (id: number) => must(tables.get(groupTable, [id]), "a listed group has a row").name;
+  return new Map(idsIn(tables, groupsSet).map((id) => [nameOf(id).toLowerCase(), id]));
 }
 
 /** Returns the members of a group. If the id does not belong to a group, it returns only that id. */
 export function peopleOf(tables: TableReader, granteeId: number): readonly number[] {
   return tables.get(groupTable, [granteeId]) === undefined ? [granteeId] : idsIn(tables, membersSet(granteeId));
-}
-
-/** Returns the details of a user, group or team folder that all users may see, or undefined if it has been deleted. */
-export function profileOf(tables: TableReader, id: number): PlainOf<Profile> | undefined {
-  const user = tables.get(usersTable, [id]);
-  if (user !== undefined) {
-    const { name, email, isDisabled } = user;
-    const kind = user.isTeam === true ? ProfileKind.TEAM : ProfileKind.PERSON;
-    return { id, kind, name, email, isDisabled, memberCount: 0 };
-  }
-  const name = tables.get(groupTable, [id])?.name;
-  if (name === undefined) return undefined;
-  const memberCount = orderedCount(tables, membersSet(id));
-  return { id, kind: ProfileKind.GROUP, name, email: "", isDisabled: false, memberCount };
-}
-
-/** Names a person by their e-mail address, and a group or team folder by its name. */
-export function profileName(tables: TableReader, id: number): string {
-  const profile = profileOf(tables, id);
-  return profile === undefined ? "a deleted account or group" : profile.email || profile.name;
 }

@@ -1,6 +1,6 @@
-import { concatBytes, encodeUtf8 } from "@holdfast/base";
+import { concatBytes, encodeUtf8, normaliseGranteeName } from "@holdfast/base";
 import { idPart, textPart } from "../store/key-codec.ts";
-import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
+import { idsIn, orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
 import { idKey } from "../store/time-key.ts";
 import { flag, later, listOf, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
@@ -85,6 +85,12 @@ export function userName(tables: TableReader, userId: number): string {
 
 /** The set of all team folders. Its keys are created with `idKey`. */
 export const teamsSet: OrderedSet = { family: orderedFamily.teams, group: 0 };
+
+/** Returns the id of the team folder with this name, ignoring case. */
+export function teamIdNamed(tables: TableReader, name: string): number | undefined {
+  const wanted = normaliseGranteeName(name).toLowerCase();
+  return idsIn(tables, teamsSet).find((teamId) => teamOf(tables, teamId)?.name.toLowerCase() === wanted);
+}
 
 /** User ids, by e-mail address in lower case. */
 export const userByEmailTable = defineTable({

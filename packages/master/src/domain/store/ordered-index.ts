@@ -229,6 +229,11 @@ export function orderedIds(tables: TableReader, set: OrderedSet, { offset, limit
   return items;
 }
 
+/** Returns all ids in an ordered set whose keys end with an id. */
+export function idsIn(tables: TableReader, set: OrderedSet): readonly number[] {
+  return orderedIds(tables, set, { offset: 0, limit: Infinity });
+}
+
 /** The offset of the first key that sorts after `key`, which need not be in the set. */
 export function orderedOffsetAfter(tables: TableReader, set: OrderedSet, key: Uint8Array): number {
   return orderedRank(tables, set, key) + (orderedHas(tables, set, key) ? 1 : 0);

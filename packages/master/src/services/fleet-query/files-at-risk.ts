@@ -4,6 +4,7 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { holdersOf } from "../../domain/files/changes/holders.ts";
 import { entryTable } from "../../domain/files/tree/entries.ts";
+import { isTrashedItself } from "../../domain/files/tree/entry-record.ts";
 import { isGone } from "../../domain/files/tree/lookup.ts";
 import { readVersion } from "../../domain/files/tree/versions.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
@@ -62,7 +63,7 @@ export function pathOf(tables: TableReader, entryId: number): string | undefined
   for (let depth = 0; depth < depthMax; depth++) {
     const entry = tables.get(entryTable, [id]);
     if (entry === undefined || isGone(tables, entry)) return undefined;
-    isTrashed ||= entry.trashedAtMs > 0;
+    isTrashed ||= isTrashedItself(entry);
     if (entry.parentId === 0) break;
     names.unshift(entry.name);
     id = entry.parentId;

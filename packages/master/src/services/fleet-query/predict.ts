@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, listWords } from "@holdfast/base";
+import { HoldfastError, listWords, taskActors } from "@holdfast/base";
 import {
   PredictedFillSchema,
   PredictResponseSchema,
@@ -84,7 +84,7 @@ async function ask(question: PredictRequest["question"], now: Scenario, read: Fl
 async function askCommand(wire: FleetCommand, now: Scenario, read: FleetRead): Promise<Question> {
   const command = fleetFromWire(wire);
   const { tables, store, nowMs, term, writeCopiesMin, observer } = read;
-  const context = { atMs: nowMs, term, writeCopiesMin, nodes: observer.observedNodes(), actor: "prediction" };
+  const context = { atMs: nowMs, term, writeCopiesMin, nodes: observer.observedNodes(), actor: taskActors.prediction };
   const decided = decide(tables, await prepareFleetCommand(store, command), { kind: "cluster" }, context);
   if (!decided.ok && (decided.error.kind === "notFound" || decided.error.kind === "invalidArgument"))
     throw new HoldfastError(decided.error.kind, decided.error.message);

@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { AsyncQueue, isHoldfastError, must, type ErrorKind } from "@holdfast/base";
+import { AsyncQueue, isHoldfastError, must, nodeActor, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   HeartbeatResponseSchema,
@@ -305,7 +305,7 @@ export class HeartbeatSession {
     // Most reports change nothing. A dry run on the applied tables detects that without a Raft round trip.
     const dryRun = decideIntroduction(readerOf(store), introduction, { proof, atMs: 0 });
     if (dryRun.ok && dryRun.value.events.length === 0) return true;
-    const actor = `node:${readerOf(store).get(nodeByUuidTable, [introduction.nodeUuid])?.nodeId ?? 0}`;
+    const actor = nodeActor(readerOf(store).get(nodeByUuidTable, [introduction.nodeUuid])?.nodeId ?? 0);
     try {
       await submitter.submit({
         actor,

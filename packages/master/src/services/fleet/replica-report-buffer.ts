@@ -1,4 +1,4 @@
-import { isHoldfastError, ok } from "@holdfast/base";
+import { isHoldfastError, nodeActor, ok } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
@@ -131,7 +131,7 @@ export class ReplicaReportBuffer {
     };
     try {
       await submitter.submit({
-        actor: `node:${nodeId}`,
+        actor: nodeActor(nodeId),
         decide: (tables, context) => ok({ events: decideReplicaReport(tables, report, context), outcome: {} }),
       });
       return true;

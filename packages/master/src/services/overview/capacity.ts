@@ -8,9 +8,9 @@ import { roomForFiles, roomForUploads } from "../../domain/cluster/nodes/room.ts
 import { freeBytesAmong } from "../../domain/cluster/nodes/shared-disks.ts";
 import { unfinishedTable } from "../../domain/files/tree/upload-tables.ts";
 import { folderSumsTable, trashSumsTable } from "../../domain/files/tree/usage.ts";
-import { idsIn } from "../../domain/kernel/groups.ts";
 import { usageTable } from "../../domain/kernel/state.ts";
 import { teamsSet, usersSet, usersTable } from "../../domain/kernel/users.ts";
+import { idsIn } from "../../domain/store/ordered-index.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
 /** The total size of the data in all accounts, without replication. */

@@ -1,7 +1,8 @@
 import { Suspense, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { ListFailure } from "../files/list-states.tsx";
-import { Content, useEntry } from "../files/preview/preview.tsx";
+import { Content } from "../files/preview/preview.tsx";
+import { useEntry } from "../files/preview/use-entry.ts";
 import { isMedia, viewerOf } from "../files/preview/viewer.ts";
 import { DownloadButton, LinkHeading, sizeWords } from "./link-heading.tsx";
 import styles from "./link.module.css";

@@ -15,7 +15,7 @@ import { serverOrder } from "../files/model/entry-order.ts";
 import { setHidden } from "../files/received-shares.ts";
 import type { EntryAction } from "../files/row-source.ts";
 import { formatNames } from "./model/names.ts";
-import { OffersButton } from "./transfer-dialog.tsx";
+import { OffersButton } from "./offers-button.tsx";
 
 const hiddenActions: readonly EntryAction[] = [
   ...openActions,

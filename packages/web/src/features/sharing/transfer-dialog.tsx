@@ -1,23 +1,21 @@
-import { isHoldfastError, roleName, roles } from "@holdfast/base";
-import type { TransferOffer } from "@holdfast/proto/master/v1/teams";
+import { roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { useId, useRef, useState, type ReactNode } from "react";
 import { formText, submitHandler } from "../../lib/form-text.ts";
-import { formatDay, formatSize } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
-import { problemOf, queryClient, useMutation } from "../../lib/query.ts";
+import { useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
-import { Button } from "../../ui/button.tsx";
-import { useChrome } from "../../ui/chrome-store.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { entriesOf } from "../files/drive-store.ts";
 import { noRole } from "./model/access.ts";
 import { formatNames } from "./model/names.ts";
+import { OfferRow } from "./offer-row.tsx";
 import { teams, useOffers, useTeamFolders } from "./team-client.ts";
 import styles from "./teams.module.css";
+import { TransferProblem } from "./transfer-problem.tsx";
 import { useAccess } from "./use-access.ts";
 import { useGranteeSearch } from "./use-grantee-search.ts";
 
@@ -109,7 +107,7 @@ export function TransferDialog({ entryId }: { readonly entryId: number }): React
             })}
           </p>
         )}
-        <Problem error={error ?? access.error ?? offers.error} />
+        <TransferProblem error={error ?? access.error ?? offers.error} />
       </form>
     </Modal>
   );
@@ -126,123 +124,5 @@ function Receivers({ id, typed }: { readonly id: string; readonly typed: string 
       ))}
       {grantees.map(({ id: key, name, email }) => email !== "" && <option key={key} value={email} label={name} />)}
     </datalist>
-  );
-}
-
-/**
- * Shows an error. For some kinds of error, the standard advice is about uploads and files, so only the server's message
- * is shown.
- */
-function Problem({ error }: { readonly error: Error | null }): ReactNode {
-  const isPlain = isHoldfastError(error, "notFound", "quotaExceeded", "denied");
-  return (
-    <p role="alert" className={styles["problem"]}>
-      {isPlain ? error.message : problemOf(error)}
-    </p>
-  );
-}
-
-/** The button on "Shared with me" that lists the pending ownership transfers. It is hidden if there are none. */
-export function OffersButton(): ReactNode {
-  const { data: offers = [], error } = useOffers();
-  const [isOpen, setOpen] = useState(false);
-  const close = useRef<HTMLButtonElement>(null);
-  if (offers.length === 0 && error === null && !isOpen) return null;
-  return (
-    <>
-      <Button {...(offers.some(({ isIncoming }) => isIncoming) && { look: "primary" })} onClick={() => setOpen(true)}>
-        {error === null ? t("Offers ({count, number})", { count: offers.length }) : t("Offers")}
-      </Button>
-      {isOpen && (
-        <Modal
-          isWide
-          title={t("Ownership transfers")}
-          text={
-            offers.length === 0 && error === null
-              ? t("There are no more pending offers.")
-              : t("Accepted items count towards the new owner’s storage quota.")
-          }
-          onClose={() => setOpen(false)}
-          initialFocus={close}
-          footer={
-            <Button ref={close} onClick={() => setOpen(false)}>
-              {t("Done")}
-            </Button>
-          }
-        >
-          {error !== null && <Problem error={error} />}
-          {offers.map((offer) => (
-            <OfferRow key={offer.entryId} offer={offer} onEnded={() => close.current?.focus()} />
-          ))}
-        </Modal>
-      )}
-    </>
-  );
-}
-
-/** An offer with its buttons. `onEnded` is called before the row disappears, so that the parent can move the focus. */
-function OfferRow({ offer, onEnded }: { readonly offer: TransferOffer; readonly onEnded: () => void }): ReactNode {
-  const { entryId, name, isIncoming, offeredBy, receiver, keptRole } = offer;
-  const email = useChrome((chrome) => chrome.email);
-  const { mutate, error, isPending } = useMutation({
-    async mutationFn(isAccepted: boolean) {
-      const request = { requestId: randomHex(), entryId };
-      if (isAccepted) {
-        const accepted = await teams.acceptTransfer(request);
-        showToast(
-          receiver?.email === email
-            ? t("“{name}” now belongs to you", { name: accepted.name })
-            : t("“{name}” now belongs to {owner}", { name: accepted.name, owner: nameOf(receiver) }),
-        );
-      } else await teams.endTransferOffer(request);
-    },
-    onSuccess: () => {
-      onEnded();
-      return queryClient.invalidateQueries({ queryKey: ["offers"] });
-    },
-  });
-  const parties = { sender: nameOf(offeredBy), receiver: nameOf(receiver) };
-  return (
-    <div className={styles["row"]}>
-      <div className={styles["words"]}>
-        {name}
-        <small>{t("From {sender} to {receiver}", parties)}</small>
-        {keptRole !== noRole && (
-          <small>
-            {t(
-              "{role, select, viewer {{name} will still be able to view it.} editor {{name} will still be able to edit it.} other {{name} will still be able to manage it.}}",
-              { name: parties.sender, role: roleName(keptRole) },
-            )}
-          </small>
-        )}
-        <small>
-          {t("{count, plural, one {# file} other {# files}} · {size}", {
-            count: Number(offer.fileCount),
-            size: formatSize(offer.sizeBytes),
-          })}{" "}
-          · {t("Expires {when}", { when: formatDay(Number(offer.expiresAtMs)) })}
-        </small>
-        <Problem error={error} />
-      </div>
-      <div className={styles["buttons"]}>
-        <Button
-          aria-label={isIncoming ? t("Decline {name}", { name }) : t("Withdraw {name}", { name })}
-          disabled={isPending}
-          onClick={() => mutate(false)}
-        >
-          {isIncoming ? t("Decline") : t("Withdraw")}
-        </Button>
-        {isIncoming && (
-          <Button
-            look="primary"
-            aria-label={t("Accept {name}", { name })}
-            disabled={isPending}
-            onClick={() => mutate(true)}
-          >
-            {t("Accept")}
-          </Button>
-        )}
-      </div>
-    </div>
   );
 }

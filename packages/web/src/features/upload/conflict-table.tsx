@@ -13,7 +13,8 @@ import { LocalThumbnail } from "./local-thumbnail.tsx";
 import { answerFor, answersFor, type Answer } from "./model/conflict-answers.ts";
 import { describeDifference } from "./model/difference.ts";
 import type { UploadItem } from "./model/upload-item.ts";
-import { changeUploads, existingOf, fileOf, uploadQueue, useUploads } from "./upload-engine.ts";
+import { changeUploads, existingOf, fileOf, uploadQueue } from "./upload-engine.ts";
+import { useUploads } from "./upload-view.ts";
 
 /** Rows differ in height and cannot be virtualised, so a long list is shown in steps of this many rows. */
 const rowsAtOnce = 30;

@@ -4,6 +4,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { chooseFiles } from "../../lib/upload-port.ts";
 import { Button } from "../../ui/button.tsx";
+import { resumeBatch } from "./add-uploads.ts";
 import styles from "./interrupted-uploads.module.css";
 import { describeStop } from "./model/batch-progress.ts";
 import {
@@ -14,7 +15,6 @@ import {
   savedBatches,
   type SavedBatch,
 } from "./saved-batches.ts";
-import { resumeBatch } from "./upload-engine.ts";
 
 interface PermissionHandle {
   queryPermission(options: { readonly mode: "read" }): Promise<PermissionState>;

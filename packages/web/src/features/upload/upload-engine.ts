@@ -1,62 +1,23 @@
-import { backOffMs, ignoreHoldfastError, must } from "@holdfast/base";
-import { create } from "zustand";
-import { isLinkPage } from "../../lib/base-path.ts";
-import { explainFailure, failureText, isRetryable } from "../../lib/failure.ts";
+import { ignoreHoldfastError } from "@holdfast/base";
 import { t } from "../../lib/i18n.ts";
 import { randomFraction, randomHex } from "../../lib/random.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
-import { after, delay, every, nowMs } from "../../lib/time.ts";
-import { defaultPartSizeBytes, type UploadOffer } from "../../lib/upload-port.ts";
+import { after, every, nowMs } from "../../lib/time.ts";
+import { defaultPartSizeBytes } from "../../lib/upload-port.ts";
 import { showToast } from "../../ui/toast-store.ts";
-import { formatNames } from "../sharing/model/names.ts";
+import { createFolder } from "./create-folder.ts";
 import type { ExistingFile } from "./existing-files.ts";
-import { droppedName, progressOf } from "./model/batch-progress.ts";
-import { startRate, withSample, type Rate } from "./model/rate.ts";
 import { wholeFileKey, type UploadEffect, type UploadItem } from "./model/upload-item.ts";
-import { retriesMax, retryPauses, UploadQueue } from "./model/upload-queue.ts";
-import { hasUnfinished, summarize, type UploadSummary } from "./model/upload-summary.ts";
+import { UploadQueue } from "./model/upload-queue.ts";
+import { hasUnfinished, summarize } from "./model/upload-summary.ts";
+import { openBatches, saveBatches, setClosed } from "./open-batches.ts";
 import { classifyFailure, sendRequest, type ItemEffect, type RequestOutcome } from "./upload-requests.ts";
 import { forgetUpload, recallUpload, rememberUpload, type FileIdentity } from "./upload-memory.ts";
-import { BatchLog, takeOver, type BatchTarget, type SavedBatch, type SavedHandles } from "./saved-batches.ts";
 import { warnIfAlsoReplaced } from "./concurrent-replace.ts";
-import { withoutSent } from "./sent-files.ts";
-import { checkFreeSpace } from "./free-space.ts";
-import { chunkFiles, join, walkEntries, walkHandles, type WalkChunk } from "./walk-drop.ts";
-
-interface UploadView {
-  /** A counter that increases four times a second while the queue changes. */
-  readonly tick: number;
-  /** The account that the uploads belong to. It is undefined before the first upload. */
-  readonly account: string | undefined;
-  readonly summary: UploadSummary;
-  readonly rate: Rate;
-  /** The number of files found so far while a dropped folder is being read. It is undefined at other times. */
-  readonly preparing: number | undefined;
-  /** A warning that is set while the files being uploaded need more space than is free. */
-  readonly spaceWarning: string | undefined;
-}
-
-/** A batch that is not complete. */
-interface OpenBatch {
-  readonly log: BatchLog;
-  /** The number of files that were uploaded before the page was reloaded. */
-  readonly earlierCount: number;
-  readonly replaced?: UploadOffer["replaced"];
-  /** Whether all files of the batch have been added to the queue. */
-  isCounted: boolean;
-}
+import { showSummary } from "./upload-view.ts";
+import { join } from "./walk-drop.ts";
 
 const updateViewMs = 250;
-
-/** A copy of the queue's state for the upload panel. */
-export const useUploads = create<UploadView>(() => ({
-  tick: 0,
-  account: undefined,
-  spaceWarning: undefined,
-  summary: summarize([]),
-  rate: startRate(0, 0),
-  preparing: undefined,
-}));
 
 let queue: UploadQueue | undefined;
 let cancelWake: () => void = () => undefined;
@@ -65,12 +26,8 @@ const files = new Map<number, File>();
 const identities = new Map<number, FileIdentity>();
 const stops = new Map<number, AbortController>();
 const existingFiles = new Map<number, ExistingFile>();
-/** The incomplete batches, by batch id. */
-const openBatches = new Map<number, OpenBatch>();
 /** Whether the page is reloading on purpose, so that the browser must not ask for confirmation. */
 let isLeaving = false;
-/** Whether the user has left the page. */
-let isClosed = false;
 
 /** Returns the page's upload queue. The first call creates it, and only that call uses `partSizeBytes`. */
 export function uploadQueue(partSizeBytes = defaultPartSizeBytes): UploadQueue {
@@ -84,8 +41,8 @@ export function uploadQueue(partSizeBytes = defaultPartSizeBytes): UploadQueue {
   addEventListener("beforeunload", (event) => {
     if (!isLeaving && hasUnfinished(queue?.items.values() ?? [])) event.preventDefault();
   });
-  addEventListener("pagehide", () => setClosed(true));
-  addEventListener("pageshow", () => setClosed(false));
+  addEventListener("pagehide", () => setClosed(uploadQueue(), true));
+  addEventListener("pageshow", () => setClosed(uploadQueue(), false));
   return queue;
 }
 
@@ -97,83 +54,13 @@ export function leaveUploads(): void {
   location.reload();
 }
 
-/** Uploads dropped or selected files. Resolves when all of them are in the queue. */
-export async function takeOffer(
-  offer: UploadOffer,
-  { account, partSizeBytes }: { readonly account: string; readonly partSizeBytes: number },
-): Promise<void> {
-  const unreadable: string[] = [];
-  const chunks =
-    offer.entries === undefined
-      ? chunkFiles(offer.files ?? [])
-      : walkEntries(offer.entries, (name) => unreadable.push(name));
-  const target = { account, parentId: offer.parentId, folderName: offer.folderName };
-  const log = new BatchLog(target);
-  if (offer.handles !== undefined) log.keepHandles(offer.handles);
-  await queueFiles(
-    { ...target, chunks: isLinkPage ? withoutSent(chunks, account, log) : chunks, unreadable },
-    { log, earlierCount: 0, isCounted: false, replaced: offer.replaced },
-    partSizeBytes,
-  );
-}
-
-/** Continues an interrupted upload. */
-export async function resumeBatch(batch: SavedBatch, handles: SavedHandles, partSizeBytes: number): Promise<void> {
-  const { roots, donePaths } = handles;
-  const unreadable: string[] = [];
-  const chunks = walkHandles(roots, {
-    isDone: (path) => donePaths.has(path),
-    onUnreadable: (name) => unreadable.push(name),
-  });
-  const open = { log: new BatchLog(batch, batch), earlierCount: donePaths.size, isCounted: false };
-  await queueFiles({ ...batch, chunks, unreadable }, open, partSizeBytes);
-}
-
-async function queueFiles(
-  batch: BatchTarget & {
-    readonly chunks: AsyncIterable<WalkChunk> | Iterable<WalkChunk>;
-    readonly unreadable: readonly string[];
-  },
-  open: OpenBatch,
-  partSizeBytes: number,
-): Promise<void> {
-  const { account, parentId, chunks, unreadable } = batch;
-  const target = uploadQueue(partSizeBytes);
-  const batchId = target.openBatch(batch, open.replaced && "replace");
-  useUploads.setState({ account });
-  let found = 0;
-  for await (const chunk of chunks) {
-    for (const path of chunk.folders) target.addFolder(batchId, path);
-    const items = chunk.files.map(({ folderPath, file }) => addFile({ batchId, parentId, folderPath, file }));
-    openBatches.set(batchId, open);
-    takeOver(batch, new Set(items.map(droppedName)));
-    found += chunk.files.length;
-    useUploads.setState({ preparing: found });
-    run();
-    await delay(0);
-  }
-  useUploads.setState({ preparing: undefined });
-  open.isCounted = true;
-  openBatches.set(batchId, open);
-  isDirty = true;
-  updateView();
-  void checkFreeSpace(target.items.values(), parentId).then((warning) =>
-    useUploads.setState(({ summary }) => ({ spaceWarning: summary.moving > 0 ? warning : undefined })),
-  );
-  if (unreadable.length > 0)
-    showToast(t("Could not read {names}", { names: formatNames(unreadable.slice(0, 3), unreadable.length) }), {
-      detail: t("The other files are being uploaded."),
-      isError: true,
-    });
-}
-
 /** Changes the queue and executes the resulting effects. */
 export function changeUploads(change: (queue: UploadQueue) => void): void {
   const target = uploadQueue();
   change(target);
   for (const byItem of [files, existingFiles])
     for (const id of byItem.keys()) if (!target.items.has(id)) byItem.delete(id);
-  run();
+  runEffects();
   updateView();
 }
 
@@ -187,7 +74,8 @@ export function changeItems(items: Iterable<UploadItem>, how: "pause" | "resume"
   });
 }
 
-function addFile(found: {
+/** Adds a file to the queue. An interrupted upload of the same file is resumed. */
+export function addFile(found: {
   readonly batchId: number;
   readonly parentId: number;
   readonly folderPath: string;
@@ -209,17 +97,20 @@ function addFile(found: {
 }
 
 /** Executes all pending effects of the queue. */
-function run(): void {
+export function runEffects(): void {
   const target = uploadQueue();
   isDirty = true;
   for (const effect of target.drain(nowMs())) void execute(effect);
   cancelWake();
   const wakeMs = target.nextWakeMs();
-  if (wakeMs !== undefined) cancelWake = after(Math.max(10, wakeMs - nowMs()), run);
+  if (wakeMs !== undefined) cancelWake = after(Math.max(10, wakeMs - nowMs()), runEffects);
 }
 
 async function execute(effect: UploadEffect): Promise<void> {
-  if (effect.kind === "makeFolder") return makeFolder(effect);
+  if (effect.kind === "makeFolder") {
+    await createFolder(uploadQueue(), effect);
+    return runEffects();
+  }
   if (effect.kind === "abort") {
     forgetUpload(effect.uploadId);
     // If this fails, the upload expires automatically.
@@ -246,7 +137,7 @@ async function execute(effect: UploadEffect): Promise<void> {
   } catch (thrown) {
     if (!stop.signal.aborted) onFailure(effect, thrown);
   }
-  run();
+  runEffects();
 }
 
 function onOutcome(item: UploadItem, outcome: RequestOutcome): void {
@@ -296,33 +187,6 @@ function onFailure(effect: ItemEffect, thrown: unknown): void {
     });
 }
 
-async function makeFolder(effect: Extract<UploadEffect, { kind: "makeFolder" }>): Promise<void> {
-  const target = uploadQueue();
-  const requestId = randomHex();
-  for (let attempt = 0; ; attempt++) {
-    try {
-      const parentId = BigInt(effect.parentId);
-      const answer = await drive.createFolder({ requestId, parentId, name: effect.name, keepExisting: true });
-      target.folderCreated(
-        effect.batchId,
-        effect.path,
-        Number(must(answer.entry, "createFolder returns the folder").entryId),
-      );
-      break;
-    } catch (thrown) {
-      if (attempt < retriesMax && isRetryable(thrown)) {
-        await delay(backOffMs(retryPauses, attempt, randomFraction()));
-        continue;
-      }
-      const reason = failureText(explainFailure(thrown));
-      const message = `${t("The folder “{name}” could not be created.", { name: effect.name })} ${reason}`;
-      target.folderRefused(effect.batchId, effect.path, message);
-      break;
-    }
-  }
-  run();
-}
-
 /** Returns the existing file with the same name as an item. It is undefined until the two have been compared. */
 export function existingOf(item: UploadItem): ExistingFile | undefined {
   return existingFiles.get(item.id);
@@ -330,25 +194,6 @@ export function existingOf(item: UploadItem): ExistingFile | undefined {
 
 export function fileOf(item: UploadItem): File {
   return files.get(item.id) ?? new File([], item.name);
-}
-
-function setClosed(isClosedNow: boolean): void {
-  isClosed = isClosedNow;
-  saveBatches();
-}
-
-/** Saves the progress of open batches, and deletes the records of complete ones. */
-function saveBatches(): void {
-  if (openBatches.size === 0) return;
-  const itemsByBatch = Map.groupBy(uploadQueue().items.values(), (item) => item.batchId);
-  for (const [batchId, open] of openBatches) {
-    const progress = progressOf(itemsByBatch.get(batchId) ?? [], open);
-    if (progress !== undefined) open.log.save(progress, isClosed);
-    else {
-      open.log.end();
-      openBatches.delete(batchId);
-    }
-  }
 }
 
 /**
@@ -361,15 +206,17 @@ function requestsMax(): number {
   return protocol === "h2" || protocol === "h3" ? 6 : 4;
 }
 
+/** Updates the view immediately, even if the queue has not changed. */
+export function refreshView(): void {
+  isDirty = true;
+  updateView();
+}
+
 /** Copies the queue's state to `useUploads` and saves the batches, if anything has changed. */
 function updateView(): void {
   if (!isDirty || queue === undefined) return;
   const summary = summarize(queue.items.values());
   isDirty = summary.moving > 0;
-  saveBatches();
-  useUploads.setState((view) => {
-    const isFirst = view.summary.moving === 0 && summary.moving > 0;
-    const rate = isFirst ? startRate(summary.sentBytes, nowMs()) : withSample(view.rate, summary.sentBytes, nowMs());
-    return { tick: view.tick + 1, summary, rate, spaceWarning: summary.moving > 0 ? view.spaceWarning : undefined };
-  });
+  saveBatches(queue);
+  showSummary(summary);
 }

@@ -8,13 +8,15 @@ import { after } from "../../lib/time.ts";
 import type { UploadOffer } from "../../lib/upload-port.ts";
 import { IconButton } from "../../ui/button.tsx";
 import { useVisibleLines } from "../../ui/use-visible-lines.ts";
+import { takeOffer } from "./add-uploads.ts";
 import { ConflictTable } from "./conflict-table.tsx";
 import { InterruptedUploads } from "./interrupted-uploads.tsx";
 import { timeLeftMs } from "./model/rate.ts";
 import { headlineOf, panelRows, problemsOf, type UploadSummary } from "./model/upload-summary.ts";
-import { changeItems, changeUploads, leaveUploads, takeOffer, uploadQueue, useUploads } from "./upload-engine.ts";
+import { changeItems, changeUploads, leaveUploads, uploadQueue } from "./upload-engine.ts";
 import styles from "./upload-panel.module.css";
 import { ProgressBar, UploadRow } from "./upload-row.tsx";
+import { useUploads } from "./upload-view.ts";
 
 interface UploadPanelProps {
   readonly offers: readonly UploadOffer[];

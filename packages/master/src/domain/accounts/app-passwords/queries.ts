@@ -25,7 +25,7 @@ import {
   type AppPasswordRecord,
 } from "../../kernel/app-passwords.ts";
 import type { QueryContext } from "../../kernel/feature.ts";
-import { profileName } from "../../kernel/groups.ts";
+import { profileName } from "../../kernel/profiles.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { isSuspended } from "../../kernel/suspension.ts";

@@ -7,13 +7,14 @@ import { unindexGrantee } from "../../files/tree/share-indexes.ts";
 import { receivedSet } from "../../files/tree/shares.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
-import { groupsSet, groupTable, idsIn, membershipsOf, membersSet, profileOf } from "../../kernel/groups.ts";
+import { groupsSet, groupTable, membershipsOf, membersSet } from "../../kernel/groups.ts";
+import { profileOf } from "../../kernel/profiles.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { noteId } from "../../kernel/state.ts";
 import { userName } from "../../kernel/users.ts";
-import { orderedCount, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import { idsIn, orderedCount, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import {

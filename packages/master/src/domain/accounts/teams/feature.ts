@@ -10,10 +10,10 @@ import { granteesSet } from "../../files/tree/shares.ts";
 import { noSums } from "../../files/tree/sums.ts";
 import { trashSumsTable } from "../../files/tree/usage.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
-import { idsIn, profileName, profileOf } from "../../kernel/groups.ts";
+import { profileName, profileOf } from "../../kernel/profiles.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { teamOf, teamsSet, userName, type UserRecord } from "../../kernel/users.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
+import { idsIn, orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { changesOfInheritance } from "../users/remove-user.ts";
 import {

@@ -17,11 +17,11 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { Slices } from "../../kernel/feature.ts";
-import { idsIn, profileOf } from "../../kernel/groups.ts";
+import { profileOf } from "../../kernel/profiles.ts";
 import { absent, notFound } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { personOf, teamOf, teamsSet } from "../../kernel/users.ts";
-import { orderedPageAfter } from "../../store/ordered-index.ts";
+import { idsIn, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 

@@ -3,6 +3,7 @@ import { phrase, type Phrase } from "@holdfast/base";
 import { quoted, type Action, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
+import { isTrashedItself } from "../tree/entry-record.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { originalLocation } from "../tree/lookup.ts";
 
@@ -75,7 +76,7 @@ export function actionOn(tables: TableReader, entryId: number, details: Partial<
  * Describes an action on a located entry. An action on a trashed entry is attributed to the folder that it came from.
  */
 export function actionOnLocated(tables: TableReader, { entryId, entry, ownerId }: LocatedEntry): Action {
-  const folderId = entry.trashedAtMs > 0 ? originalLocation(tables, entry).folderId : entry.parentId;
+  const folderId = isTrashedItself(entry) ? originalLocation(tables, entry).folderId : entry.parentId;
   return {
     ownerId,
     entryId,

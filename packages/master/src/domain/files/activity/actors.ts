@@ -4,21 +4,13 @@
  */
 import { encodePhrase, englishOf, phrase, type Phrase } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
-import { profileOf } from "../../kernel/groups.ts";
+import { profileOf } from "../../kernel/profiles.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 /** The actor id of all link visitors. */
 export const visitorActorId = 0;
 /** The actor id of the cluster's automatic work. User ids never get this high. */
 export const clusterActorId = 2 ** 52;
-
-/**
- * Extracts the user id from the actor of a batch, such as 7 from "user:7". Returns undefined if the actor is not an
- * account.
- */
-export function userIdOf(actor: string): number | undefined {
-  return Number(/^user:(\d{1,15})$/.exec(actor)?.[1]) || undefined;
-}
 
 /** The fields of an activity line or a notification that hold its sentence. */
 type SentenceFields = Pick<ActivityLine, "who" | "text" | "whoPhraseJson" | "textPhraseJson">;

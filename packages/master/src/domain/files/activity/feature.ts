@@ -1,6 +1,6 @@
 import type { ActivityKinds } from "../../kernel/activity.ts";
 import { defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
-import { profileName } from "../../kernel/groups.ts";
+import { profileName } from "../../kernel/profiles.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { ownAccount } from "../../kernel/resources.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";

@@ -6,7 +6,7 @@ import type { ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { lineOf, type ItemGroup, type SeenItem } from "./sentences.ts";
-import { activityRowsOf } from "./state.ts";
+import { activityRowsOf, hasOtherParty, isCounter } from "./state.ts";
 import { ActivityFilter, type Asking } from "./visibility.ts";
 
 /** The query yields to other work after this many items. */
@@ -36,7 +36,7 @@ export function* listActivity(
       const kind = must(kinds.get(row.kind), "every stored kind of activity is declared");
       const seen: SeenItem[] = [];
       for (const item of row.items) {
-        const isBetweenOwners = kind.isMove === true && item.granteeId !== 0;
+        const isBetweenOwners = kind.isMove === true && hasOtherParty(item);
         if (isBetweenOwners && pathIds.has(item.entryId) && ownerIds.size < ownersMax) ownerIds.add(item.granteeId);
         // Both owners have an item for such a move, and the current owner's item has already been listed.
         if (isBetweenOwners && ownerId !== found.ownerId && item.granteeId === found.ownerId) continue;
@@ -65,6 +65,6 @@ function newestFirst(groups: readonly ItemGroup[]): readonly ItemGroup[] {
 
 function splitIntoLines({ grouping }: ActivityKind, items: readonly SeenItem[]): readonly (readonly SeenItem[])[] {
   if (grouping === "byEntry") return [...Map.groupBy(items, ({ entryId, role }) => `${entryId} ${role}`).values()];
-  const areFew = items.length <= singleLinesMax && items.every(({ entryId }) => entryId !== 0);
+  const areFew = items.length <= singleLinesMax && !items.some(isCounter);
   return areFew || grouping === "separate" ? items.map((item) => [item]) : [items];
 }

@@ -1,13 +1,14 @@
 /** Stores the activity that events declare. A batch changes two rows, however many files it has. */
-import { hourMs, minuteMs, must } from "@holdfast/base";
+import { controllerNameOfActor, hourMs, isActorOfKind, minuteMs, must, userIdOfActor } from "@holdfast/base";
 import type { Action, ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { dateOf, draftActor, type EvolveContext } from "../../kernel/evolve-context.ts";
 import type { ControllerRules, ReadsDeclarations } from "../../kernel/feature.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
-import { clusterActorId, userIdOf, visitorActorId } from "./actors.ts";
+import { clusterActorId, visitorActorId } from "./actors.ts";
+import { withItem } from "./merge-items.ts";
 import {
   activityTable,
   ownerActivityTable,
@@ -21,8 +22,6 @@ import {
 
 /** If an owner has more items than this, the actor who has the most loses their oldest row. */
 export const ownerItemsMax = 3000;
-/** Once a row has this many items, additional actions are only counted. */
-const rowItemsMax = 100;
 /** A row accepts more actions until there is a pause this long, or until it is `rowSpanMs` old. */
 const pauseMs = 5 * minuteMs;
 const rowSpanMs = hourMs;
@@ -43,8 +42,8 @@ type AttributedAction = Action & { readonly kind: ActivityKind; readonly actorId
 
 /** Records the activity that an event declares. Call it before the event is applied. */
 export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext, declared: Declared): void {
-  // A draft only tries events out, so it has no actor and records no activity.
-  if (context.actor === "") return;
+  // A draft only tries events out, so it records no activity.
+  if (context.actor === draftActor) return;
   for (const rule of declared.rulesOfEvent(event).activity) {
     const action = rule.action(event, tables);
     if (action === undefined) continue;
@@ -63,9 +62,10 @@ function actorIdOf(
   { actor, event, action }: { readonly actor: string; readonly event: DomainEvent; readonly action: Action },
   { controllerRules }: Declared,
 ): number | undefined {
-  if (actor.startsWith("link:")) return action.sender === undefined ? undefined : visitorActorId;
-  if (!actor.startsWith("controller:")) return userIdOf(actor);
-  const actsFor = controllerRules.get(actor.slice("controller:".length))?.actsFor;
+  if (isActorOfKind(actor, "link")) return action.sender === undefined ? undefined : visitorActorId;
+  const controllerName = controllerNameOfActor(actor);
+  if (controllerName === undefined) return userIdOfActor(actor);
+  const actsFor = controllerRules.get(controllerName)?.actsFor;
   return actsFor === undefined ? clusterActorId : actsFor(tables, event, action);
 }
 
@@ -134,79 +134,6 @@ function findOpenRow(
     if (kinds.get(row.kind)?.grantsAccess === true) return undefined;
   }
   return undefined;
-}
-
-/** Returns the items of a row after adding an action, or undefined if the action needs a new row. */
-function withItem(
-  items: readonly ActivityItem[],
-  item: ActivityItem,
-  { kind: { grouping }, folder }: AttributedAction,
-): readonly ActivityItem[] | undefined {
-  const isSameSubject = (other: ActivityItem) =>
-    item.lastFileId !== 0
-      ? other.lastFileId !== 0 && other.entryId !== 0
-      : grouping === "repeats" && other.entryId === item.entryId;
-  const same = items.findLastIndex((other) => isSameSubject(other) && isSamePlace(other, item));
-  if (same >= 0) return mergedAt(items, same, item);
-  if (items.length < rowItemsMax) return [...items, item];
-  // A move between owners always gets its own item, because the query uses it to find the entry's earlier activity.
-  const mustKeepItem = grouping === "separate" || grouping === "byEntry" || item.granteeId !== 0;
-  if (mustKeepItem || folder === undefined) return undefined;
-  return withCounted(items, item, [folder.entryId, ...folder.ancestorIds]);
-}
-
-/**
- * Counts an action in a full row, under the nearest ancestor folder that the row already mentions. This reveals
- * nothing, because anybody who could read that folder could also read its subfolders. Returns undefined if the row
- * mentions none.
- */
-function withCounted(
-  items: readonly ActivityItem[],
-  item: ActivityItem,
-  folderIds: readonly number[],
-): readonly ActivityItem[] | undefined {
-  for (const folderId of folderIds) {
-    const isThere = (other: ActivityItem) =>
-      other.folderId === folderId && other.sourceFolderId === item.sourceFolderId;
-    const counterPosition = items.findLastIndex((other) => other.entryId === 0 && isThere(other));
-    const known = items[counterPosition] ?? items.find(isThere);
-    if (known === undefined) continue;
-    const sharedIds = known.sharedIds.filter((id) => id !== known.entryId && item.sharedIds.includes(id));
-    const counter = { ...item, entryId: 0, name: "", formerName: "", folderId, sharedIds };
-    if (counterPosition < 0) return [...items, counter];
-    return isSamePlace(known, counter) ? mergedAt(items, counterPosition, item) : undefined;
-  }
-  return undefined;
-}
-
-/**
- * Returns whether two items have the same folders and the same shares above them, and so are visible to the same
- * people.
- */
-function isSamePlace(one: ActivityItem, other: ActivityItem): boolean {
-  return (
-    one.folderId === other.folderId &&
-    one.sourceFolderId === other.sourceFolderId &&
-    areEqual(one.sharedIds, other.sharedIds) &&
-    areEqual(one.sourceSharedIds, other.sourceSharedIds)
-  );
-}
-
-function areEqual(ids: readonly number[], others: readonly number[]): boolean {
-  return ids.length === others.length && ids.every((id, position) => id === others[position]);
-}
-
-function mergedAt(items: readonly ActivityItem[], position: number, next: ActivityItem): readonly ActivityItem[] {
-  const item = must(items[position], "the position is within the row");
-  return items.with(position, {
-    ...item,
-    firstFileId: item.firstFileId || next.firstFileId,
-    lastFileId: next.lastFileId || item.lastFileId,
-    count: item.count + 1,
-    folderCount: item.folderCount + next.folderCount,
-    datedAtMs: next.datedAtMs,
-    sequence: next.sequence,
-  });
 }
 
 function withinLimit(tables: Tables, ownerId: number, actors: readonly ActorRows[]): readonly ActorRows[] {

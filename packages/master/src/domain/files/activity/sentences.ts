@@ -4,12 +4,12 @@ import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { quoted, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
-import { profileOf } from "../../kernel/groups.ts";
+import { profileOf } from "../../kernel/profiles.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "../tree/entries.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { sentenceFields, visitorActorId } from "./actors.ts";
-import type { ActivityItem } from "./state.ts";
+import { isCounter, type ActivityItem } from "./state.ts";
 
 /** The part of an item that one reader may know. */
 export interface SeenItem extends ActivityItem {
@@ -64,8 +64,8 @@ export function lineOf(tables: TableReader, group: ItemGroup, reader: Reader): P
   };
 }
 
-function namesOneEntry({ grouping }: ActivityKind, { entryId, count }: SeenItem): boolean {
-  return entryId !== 0 && (grouping !== "additions" || count === 1);
+function namesOneEntry({ grouping }: ActivityKind, item: SeenItem): boolean {
+  return !isCounter(item) && (grouping !== "additions" || item.count === 1);
 }
 
 function partsOf(
@@ -101,7 +101,7 @@ function nameOf(tables: TableReader, { entryId, name, folderCount, folderId }: S
 }
 
 function countEntries(items: readonly SeenItem[], { grouping }: ActivityKind): Phrase {
-  const entryCountOf = (item: SeenItem) => (grouping === "repeats" && item.entryId !== 0 ? 1 : item.count);
+  const entryCountOf = (item: SeenItem) => (grouping === "repeats" && !isCounter(item) ? 1 : item.count);
   const folderCount = sumOf(items, "folderCount");
   const fileCount = items.reduce((sum, item) => sum + entryCountOf(item), 0) - folderCount;
   const files = phrase("{count, plural, one {# file} other {# files}}", { count: fileCount });

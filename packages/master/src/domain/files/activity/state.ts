@@ -41,6 +41,26 @@ export interface ActivityItem {
   readonly sequence: number;
 }
 
+/** Returns whether an item only counts actions in a full row, without naming an entry. */
+export function isCounter({ entryId }: ActivityItem): boolean {
+  return entryId === 0;
+}
+
+/** Returns a copy of an item that counts its actions but no longer names its entry. */
+export function asCounter(item: ActivityItem): ActivityItem {
+  return { ...item, entryId: 0, name: "", formerName: "" };
+}
+
+/** Returns whether an item describes or counts files that were added to a folder. */
+export function hasAddedFiles({ lastFileId }: ActivityItem): boolean {
+  return lastFileId !== 0;
+}
+
+/** Returns whether an item's action involved a grantee or another owner. */
+export function hasOtherParty({ granteeId }: ActivityItem): boolean {
+  return granteeId !== 0;
+}
+
 /** Actions of one kind by one actor in a short time. */
 export interface ActivityRow {
   /** The name of an `ActivityKind`. */

@@ -17,7 +17,7 @@ import {
   trashSet,
   versionTable,
 } from "../tree/entries.ts";
-import type { EntryRecord, VersionRecord } from "../tree/entry-record.ts";
+import { isTrashedItself, type EntryRecord, type VersionRecord } from "../tree/entry-record.ts";
 import { olderVersionsOf, unindexVersion } from "../tree/eviction-index.ts";
 import { deleteEntryRows, entryOf } from "../tree/evolve-entries.ts";
 import { isGone } from "../tree/lookup.ts";
@@ -67,7 +67,7 @@ export function evolveEntryPurged(
   const entry = entryOf(tables, entryId);
   assert(!entry.isPurged, "an entry is purged once");
   unindexPurged(tables, entryId, entry, context);
-  if (entry.trashedAtMs > 0) {
+  if (isTrashedItself(entry)) {
     if (!isGone(tables, entry)) addToTrash(tables, entry.ownerId, sumsOf(tables, entryId, entry), -1);
     orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, entryId));
     forgetEmptied(tables, entry.ownerId);

@@ -3,6 +3,7 @@ import { dayMs, hourMs, linkGoneMessage, ok, type LinkPrincipal, type Result } f
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { Refusal } from "../../kernel/decision.ts";
+import { hasExpired, hasExpiryDate } from "../../kernel/expiry.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
@@ -59,7 +60,7 @@ export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): L
   const reason = link.stopReason ?? reasonToStop(tables, link, found, nowMs);
   if (reason !== undefined)
     return reason === stopReason.appPasswordRevoked ? LinkState.APP_PASSWORD_REVOKED : LinkState.CREATOR_LOST_ACCESS;
-  if (link.expiresAtMs !== 0 && link.expiresAtMs <= nowMs) return LinkState.EXPIRED;
+  if (hasExpired(link.expiresAtMs, nowMs)) return LinkState.EXPIRED;
   if (isSuspended(tables, link)) return LinkState.SUSPENDED;
   if (policy.requiresPassword && link.passwordHash === "") return LinkState.NEEDS_PASSWORD;
   if (!isExpiryAllowed(policy, link)) return LinkState.NEEDS_EXPIRY;
@@ -99,7 +100,7 @@ export function isExpiryAllowed(
   if (!requiresExpiry) return true;
   // The extra hour covers the end of daylight saving time.
   const lifetimeMsMax = expiryDaysMax === 0 ? Infinity : (expiryDaysMax + 1) * dayMs + hourMs;
-  return expiresAtMs !== 0 && expiresAtMs - expirySetAtMs <= lifetimeMsMax;
+  return hasExpiryDate(expiresAtMs) && expiresAtMs - expirySetAtMs <= lifetimeMsMax;
 }
 
 /** Returns whether a visitor must still be counted towards the link's visitor limit before they download or upload. */

@@ -1,8 +1,9 @@
 /** A team folder has no owner who can sign in, so it must always keep at least one manager who can. */
 import { phrase, roles } from "@holdfast/base";
-import { idsIn, peopleOf } from "../../kernel/groups.ts";
+import { peopleOf } from "../../kernel/groups.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { personOf } from "../../kernel/users.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { granteesSet, shareTable } from "../tree/shares.ts";

@@ -19,7 +19,7 @@ import {
   trashSet,
   versionTable,
 } from "../tree/entries.ts";
-import type { EntryRecord } from "../tree/entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "../tree/entry-record.ts";
 import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { ownerOf, resolveOwnerId } from "../tree/new-owners.ts";
@@ -56,7 +56,9 @@ export function decidePurgeEntry(
 export function purgeEvents(tables: TableReader, entryId: number, entry: EntryRecord): readonly DomainEvent[] {
   const { isFreedLater } = weighVersions(versionsOf(tables, entry));
   const purged: DomainEvent = { kind: "entryPurged", entryId, ownerId: ownerOf(tables, entry), isFreedLater };
-  return entry.trashedAtMs > 0 ? [purged] : [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }, purged];
+  return isTrashedItself(entry)
+    ? [purged]
+    : [{ kind: "entryTrashed", entryId, sourceParentId: entry.parentId }, purged];
 }
 
 /** Empties a trash. The entries disappear immediately, and `decideContinuePurge` deletes them later. */

@@ -10,7 +10,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { findFor, type Destination } from "../tree/access.ts";
 import { holdsAnything } from "../tree/children.ts";
 import { entryTable } from "../tree/entries.ts";
-import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { entryKind, isTrashedItself, type EntryRecord } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { originalLocation } from "../tree/lookup.ts";
 import { ownerOf } from "../tree/new-owners.ts";
@@ -91,7 +91,7 @@ export function decideRestoreEntry(
   if (merge !== undefined) events.push(merge.before);
   // Only an entry that was trashed directly can be restored, so an entry inside a trashed folder is first trashed on
   // its own.
-  if (entry.trashedAtMs === 0) events.push({ kind: "entryTrashed", entryId, sourceParentId: entry.parentId });
+  if (!isTrashedItself(entry)) events.push({ kind: "entryTrashed", entryId, sourceParentId: entry.parentId });
   events.push({ kind: "entryRestored", entryId, targetParentId: parent.entryId, targetName }, ...(merge?.after ?? []));
   return ok({ events, outcome: { entryId, name: targetName } });
 }

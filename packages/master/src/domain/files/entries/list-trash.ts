@@ -12,10 +12,10 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import { readTrashRetention } from "../../cluster/setup/trash-retention.ts";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
-import { idsIn, profileOf } from "../../kernel/groups.ts";
+import { profileOf } from "../../kernel/profiles.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
-import { orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import { idsIn, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { trashCount } from "../changes/purge.ts";

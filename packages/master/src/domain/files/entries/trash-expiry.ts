@@ -8,7 +8,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
 import { freedAtOnceMax, purgeEvents, trashCount } from "../changes/purge.ts";
 import { childrenSet, entryKind, entryTable, trashSet } from "../tree/entries.ts";
-import type { EntryRecord } from "../tree/entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "../tree/entry-record.ts";
 import { locate } from "../tree/locate.ts";
 import { isGone } from "../tree/lookup.ts";
 import { versionsOf } from "../tree/versions.ts";
@@ -83,7 +83,7 @@ export function* findExpired(tables: TableReader, ownerId: number, nowMs: number
   let rowCount = 0;
   if (retention.days > 0 && retention.sinceMs <= throughMs)
     for (const { entryId, entry } of bottomUp(tables, ownerId, throughMs)) {
-      if (entry.trashedAtMs > 0 || hasPinnedVersion(tables, entry)) slice.push(entryId);
+      if (isTrashedItself(entry) || hasPinnedVersion(tables, entry)) slice.push(entryId);
       rowCount += Math.max(1, entry.versionCount);
       if (rowCount < sliceRowsMax) continue;
       rowCount = 0;
@@ -136,7 +136,7 @@ export function decideExpireTrash(tables: TableReader, entryIds: readonly number
     const found = locate(tables, entryId);
     if (found?.isInTrash !== true) continue;
     const { entry } = found;
-    if (entry.trashedAtMs === 0) events.push({ kind: "entryTrashed", entryId, sourceParentId: entry.parentId });
+    if (!isTrashedItself(entry)) events.push({ kind: "entryTrashed", entryId, sourceParentId: entry.parentId });
     else if ((expiryOf(tables, entry, entry.trashedAtMs, retention) ?? Infinity) <= atMs)
       events.push(...purgeEvents(tables, entryId, entry));
     else continue;

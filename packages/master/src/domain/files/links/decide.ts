@@ -4,6 +4,7 @@ import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { hasExpired } from "../../kernel/expiry.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
@@ -135,7 +136,7 @@ function checkSettings(
   if (passwordHash === "" && policy.requiresPassword)
     return invalid(phrase("Your administrator requires a password for public links."));
   if (expiresAtMs === undefined) return undefined;
-  if (expiresAtMs !== 0 && expiresAtMs <= atMs) return invalid(phrase("The expiry date is in the past."));
+  if (hasExpired(expiresAtMs, atMs)) return invalid(phrase("The expiry date is in the past."));
   if (expiresAtMs > expiresAtMsMax) return invalid(phrase("The expiry date is after the year 9999."));
   if (isExpiryAllowed(policy, { expiresAtMs, expirySetAtMs: atMs })) return undefined;
   return invalid(

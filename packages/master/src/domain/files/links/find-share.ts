@@ -3,8 +3,8 @@ import { HoldfastError, roleOf, roles, shareNumberOf, toHex, type AccountPrincip
 import { FindShareResponseSchema, type FindShareResponse } from "@holdfast/proto/master/v1/links";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
-import { idsIn } from "../../kernel/groups.ts";
 import { absent } from "../../kernel/refusals.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { readLink } from "../changes/link-access.ts";
 import { aliveEntry } from "../tree/access.ts";

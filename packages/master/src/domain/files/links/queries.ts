@@ -16,7 +16,7 @@ import { LinkState } from "@holdfast/proto/model/v1/link";
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
-import { profileOf } from "../../kernel/groups.ts";
+import { profileOf } from "../../kernel/profiles.ts";
 import { queryError } from "../../kernel/refusals.ts";
 import { pageLimit, requestInteger } from "../../kernel/request.ts";
 import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-index.ts";

@@ -8,9 +8,10 @@ import {
 import type { Share } from "@holdfast/proto/master/v1/shares";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
-import { idsIn, peopleOf } from "../../kernel/groups.ts";
+import { peopleOf } from "../../kernel/groups.ts";
 import { queryError } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isStopped } from "../changes/link-access.ts";
 import { findGrantee } from "../changes/sharing.ts";

@@ -1,10 +1,11 @@
 /** Puts the notifications that events declare into the inboxes of their recipients. */
+import { taskActors, userIdOfActor } from "@holdfast/base";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { dateOf, recoveryActor, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import type { Notice, NotificationKind, NotificationRule } from "../../kernel/notifications.ts";
 import { addToCounter, readCounter } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
-import { clusterActorId, userIdOf } from "../activity/actors.ts";
+import { clusterActorId } from "../activity/actors.ts";
 import { inboxTable, notificationCounter, recipientOf, type StoredNotification } from "../tree/notifications.ts";
 import { queueEmail } from "./emails.ts";
 import { inboxMax } from "./inbox.ts";
@@ -17,9 +18,9 @@ export function notifyOfEvent(
   rules: readonly NotificationRule<DomainEvent>[],
 ): void {
   // A restore repeats changes that people were notified of when they happened.
-  if (context.actor === recoveryActor) return;
+  if (context.actor === taskActors.recovery) return;
   for (const rule of rules) {
-    const actorId = userIdOf(context.actor) ?? clusterActorId;
+    const actorId = userIdOfActor(context.actor) ?? clusterActorId;
     const notice = rule.notice(event, tables, actorId);
     if (notice === undefined) continue;
     for (const recipientId of notice.recipientIds)

@@ -1,8 +1,8 @@
 /** Helpers with which features choose the recipients of a notification. */
 import { roles } from "@holdfast/base";
 import type { FeedChange } from "../../kernel/feature.ts";
-import { idsIn } from "../../kernel/groups.ts";
 import { teamOf } from "../../kernel/users.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { locate } from "../tree/locate.ts";
 import { granteesSet, shareTable } from "../tree/shares.ts";

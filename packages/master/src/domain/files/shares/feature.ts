@@ -10,7 +10,7 @@ import {
   type Resource,
   unannounced,
 } from "../../kernel/feature.ts";
-import { profileName } from "../../kernel/groups.ts";
+import { profileName } from "../../kernel/profiles.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";

@@ -19,10 +19,11 @@ import {
 } from "@holdfast/proto/master/v1/shares";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
-import { groupsSet, idsIn, profileOf } from "../../kernel/groups.ts";
+import { groupsSet } from "../../kernel/groups.ts";
+import { profileOf } from "../../kernel/profiles.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { usersSet } from "../../kernel/users.ts";
-import { orderedPageAfter } from "../../store/ordered-index.ts";
+import { idsIn, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { isSponsor } from "../changes/carried-shares.ts";

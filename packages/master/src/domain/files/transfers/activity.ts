@@ -2,9 +2,10 @@
 import { asAccount, phrase, roles, sharedWithMeId, sharedWithMeName, type Phrase } from "@holdfast/base";
 import { quoted, type ActivityKind, type ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { idsIn, profileName } from "../../kernel/groups.ts";
 import type { NotificationKind, NotificationRule, Notice, ShownNotice } from "../../kernel/notifications.ts";
+import { profileName } from "../../kernel/profiles.ts";
 import { teamOf } from "../../kernel/users.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { actionOn, moved } from "../activity/actions.ts";
 import { recipientsMax, representativesOf } from "../notifications/recipients.ts";

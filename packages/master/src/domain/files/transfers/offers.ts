@@ -6,12 +6,13 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { batchCostMax, type MayDraft, type Resource, type Slices } from "../../kernel/feature.ts";
-import { idsIn, profileName, profileOf, teamIdNamed } from "../../kernel/groups.ts";
+import { profileName, profileOf } from "../../kernel/profiles.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { wholeAccount } from "../../kernel/resources.ts";
-import { isEnabledPerson, personOf, teamOf, teamsSet, usersTable } from "../../kernel/users.ts";
+import { isEnabledPerson, personOf, teamIdNamed, teamOf, teamsSet, usersTable } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
+  idsIn,
   orderedCount,
   orderedFamily,
   orderedInsert,

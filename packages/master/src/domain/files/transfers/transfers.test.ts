@@ -8,7 +8,7 @@ import { checkDeadline } from "../../../testing/check-deadline.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
 import { evolve, rulesOfEvent } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
-import { idsIn } from "../../kernel/groups.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import { readLink, stateOf } from "../changes/link-access.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";

@@ -173,6 +173,11 @@ export interface EntryRecord extends ObjectFields {
   readonly onlyVersion?: OnlyVersion | undefined;
 }
 
+/** Returns whether the entry itself was moved to the trash. This is false for an entry inside a trashed folder. */
+export function isTrashedItself({ trashedAtMs }: Pick<EntryRecord, "trashedAtMs">): boolean {
+  return trashedAtMs !== 0;
+}
+
 /** The fields of an embedded version that the file's row does not already contain. */
 export interface OnlyVersion extends Pick<VersionRecord, "crc32" | "offsetBytes" | "authorId" | "appPasswordId"> {
   /** The version's only chunk, or 0 for an empty file. */

@@ -10,7 +10,7 @@ import { bucketSettingsTable, keyIndexingTable } from "./buckets.ts";
 import { attach, countTrashedChild, detach, holdsAnything } from "./children.ts";
 import { propertiesTable } from "./dead-properties.ts";
 import { emptiedTable, entryKind, entryTable, trashedByGuestSet, trashSet } from "./entries.ts";
-import type { EntryRecord } from "./entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
 import { restoreMarkFor, touchFolders } from "./etags.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
 import { forgetHeight } from "./heights.ts";
@@ -163,7 +163,7 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
 /** Restores an entry from the trash. */
 export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestored">, context: EvolveContext): void {
   const entry = entryOf(tables, event.entryId);
-  assert(entry.trashedAtMs > 0, "a restored entry was in the trash");
+  assert(isTrashedItself(entry), "a restored entry was in the trash");
   orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, event.entryId));
   const restored = {
     ...entry,

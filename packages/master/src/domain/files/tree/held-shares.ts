@@ -1,10 +1,12 @@
 /** Finds the shares that a person holds. `judgeAccess` decides which actions these shares allow. */
 import { asAccount, judgeAccess, roles, type HeldShare } from "@holdfast/base";
-import { idsIn, membershipsOf } from "../../kernel/groups.ts";
+import { membershipsOf } from "../../kernel/groups.ts";
 import { hasSuspension, isSuspended } from "../../kernel/suspension.ts";
 import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "./entries.ts";
+import { isTrashedItself } from "./entry-record.ts";
 import { locate, type LocatedEntry } from "./locate.ts";
 import { originalLocation } from "./lookup.ts";
 import { hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./shares.ts";
@@ -32,7 +34,7 @@ export function holderOf(tables: TableReader, userId: number): Holder {
 export function isShareSuspended(tables: TableReader, entryId: number, share: ShareRecord): boolean {
   if (!isSuspended(tables, share)) return false;
   const entry = tables.get(entryTable, [entryId]);
-  const isTeamFolder = entry?.parentId === 0 && entry.trashedAtMs === 0;
+  const isTeamFolder = entry?.parentId === 0 && !isTrashedItself(entry);
   return !(isTeamFolder && share.role === roles.manager);
 }
 

@@ -1,9 +1,8 @@
 /** The tables of links, their visits, and the administrator's policy for them. */
 import { concatBytes, hourMs } from "@holdfast/base";
-import { idsIn } from "../../kernel/groups.ts";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
-import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
+import { idsIn, orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import {

@@ -3,7 +3,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "./entries.ts";
-import type { EntryRecord } from "./entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
 import { isGone } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 
@@ -43,7 +43,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
     if (parent.restoreMark !== undefined) restoreMark = Math.max(restoreMark ?? 0, parent.restoreMark);
     top = parent;
   }
-  const isInTrash = top.trashedAtMs > 0;
+  const isInTrash = isTrashedItself(top);
   // The trash of a removed account is hidden until its items have been passed to the new owner.
   if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
   return {

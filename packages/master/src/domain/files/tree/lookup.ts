@@ -3,7 +3,7 @@ import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { emptiedTable, entryTable } from "./entries.ts";
-import type { EntryRecord } from "./entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./new-owners.ts";
 
 /**
@@ -15,7 +15,7 @@ const trashedAncestorsMax = 1024;
  * Returns whether an entry was deleted permanently although its row still exists, which includes emptying its trash.
  */
 export function isGone(tables: TableReader, entry: EntryRecord): boolean {
-  if (entry.isPurged || entry.trashedAtMs === 0) return entry.isPurged;
+  if (entry.isPurged || !isTrashedItself(entry)) return entry.isPurged;
   return entry.trashedAtMs <= (tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0);
 }
 
@@ -61,7 +61,7 @@ export function formerPath(tables: TableReader, folderId: number): string {
   for (let id = folderId; names.length <= trashedAncestorsMax;) {
     const folder = tables.get(entryTable, [id]);
     if (folder === undefined || folder.isPurged) return "";
-    const aboveId = folder.trashedAtMs > 0 ? folder.originParentId : folder.parentId;
+    const aboveId = isTrashedItself(folder) ? folder.originParentId : folder.parentId;
     if (aboveId === 0) return `/${names.reverse().join("/")}`;
     names.push(folder.name);
     id = aboveId;
@@ -93,7 +93,7 @@ export function originalLocation(
     const top = lineage.at(-1);
     if (top === undefined || (ownerId !== undefined && ownerOf(tables, top) !== ownerId))
       return { folderId: 0, trashed: trashed.reverse() };
-    if (top.trashedAtMs === 0) return { folderId, trashed: trashed.reverse() };
+    if (!isTrashedItself(top)) return { folderId, trashed: trashed.reverse() };
     for (const folder of lineage) trashed.push(folder);
     // Stored activity depends on this result, so the limit applies only after all masters are upgraded.
     if (trashed.length > trashedAncestorsMax && hasLevel(tables, featureLevels.isolation))

@@ -6,8 +6,8 @@
  */
 import { nameCollisionKey } from "@holdfast/base";
 import type { Slices } from "../../kernel/feature.ts";
-import { idsIn, peopleOf } from "../../kernel/groups.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
+import { peopleOf } from "../../kernel/groups.ts";
+import { idsIn, orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "./entries.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";

@@ -3,7 +3,7 @@ import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { newestFirstKey } from "../../store/time-key.ts";
 import { entryKind, entryTable } from "./entries.ts";
-import type { EntryRecord } from "./entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
 import { isGone } from "./lookup.ts";
 import { entryMetadataBytes, versionMetadataBytes } from "./metadata-bytes.ts";
 import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./usage.ts";
@@ -54,7 +54,7 @@ export function addToFolders(tables: Tables, folderId: number, change: Partial<S
     setSums(tables, folderSumsTable, id, addSums(tables.get(folderSumsTable, [id]) ?? noSums, change, sign));
     folder = tables.get(entryTable, [id]);
   }
-  if (folder !== undefined && folder.trashedAtMs > 0 && !isGone(tables, folder))
+  if (folder !== undefined && isTrashedItself(folder) && !isGone(tables, folder))
     addToTrash(tables, folder.ownerId, change, sign);
 }
 
@@ -71,7 +71,7 @@ export function addNestedFolders(tables: Tables, parentId: number, folderCount: 
 /** Changes all totals that include a file. */
 export function addAboveFile(tables: Tables, file: EntryRecord, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
   if (isGone(tables, file)) return;
-  if (file.trashedAtMs > 0) addToTrash(tables, file.ownerId, change, sign);
+  if (isTrashedItself(file)) addToTrash(tables, file.ownerId, change, sign);
   else addToFolders(tables, file.parentId, asCounted(file, change), sign);
 }
 

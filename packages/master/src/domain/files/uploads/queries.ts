@@ -14,13 +14,12 @@ import {
 } from "@holdfast/proto/master/v1/uploads";
 import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext } from "../../kernel/feature.ts";
-import { idsIn } from "../../kernel/groups.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { firstVisitorWriterId } from "../../kernel/resources.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { teamOf, teamsSet } from "../../kernel/users.ts";
-import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
+import { idsIn, orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { wholeChunk } from "../changes/version-content.ts";

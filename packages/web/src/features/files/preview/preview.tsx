@@ -3,14 +3,12 @@ import { ArrowLeft, ChevronLeft, ChevronRight } from "lucide-react";
 import { lazy, Suspense, useEffect, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import { formatDate, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
-import { failureOf, useQuery } from "../../../lib/query.ts";
-import { drive } from "../../../lib/rpc.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import { useOverlays } from "../../../ui/overlay-store.ts";
 import { recordOpening } from "../download.ts";
-import { storeEntries, useDrive } from "../drive-store.ts";
+import { useDrive } from "../drive-store.ts";
 import { ListFailure } from "../list-states.tsx";
-import { entryFromWire, isTrashed, type DriveEntry } from "../model/entry.ts";
+import { isTrashed, type DriveEntry } from "../model/entry.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { isSelected } from "../model/selection.ts";
 import type { List } from "../row-source.ts";
@@ -23,6 +21,7 @@ import { NotShown } from "./not-shown.tsx";
 import { PictureView } from "./picture-view.tsx";
 import { PreviewActions, useFullScreen, usePreviewKeys } from "./preview-actions.tsx";
 import styles from "./preview.module.css";
+import { useEntry } from "./use-entry.ts";
 import { useSwipe } from "./use-swipe.ts";
 import { useTags } from "./use-tags.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
@@ -230,22 +229,4 @@ function Strip({ ids, openId, onOpen }: StripProps): ReactNode {
       })}
     </nav>
   );
-}
-
-/** Returns the entry and loads it if necessary, for example after a URL was opened directly. */
-export function useEntry(id: number) {
-  const entry = useDrive((state) => state.entries.get(id));
-  // If the entry was in the store and has disappeared, it was deleted, so it is not loaded again.
-  const knownId = useRef<number>(undefined);
-  if (entry !== undefined) knownId.current = id;
-  const { error, refetch } = useQuery({
-    queryKey: ["entry", id],
-    queryFn: async () => {
-      const answer = await drive.getEntry({ entryId: BigInt(id) });
-      if (answer.entry !== undefined) storeEntries([entryFromWire(answer.entry)]);
-      return answer;
-    },
-    enabled: knownId.current !== id,
-  });
-  return { entry, failure: entry === undefined ? failureOf(error) : undefined, retry: refetch };
 }

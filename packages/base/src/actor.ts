@@ -1,0 +1,69 @@
+/**
+ * Builds and parses actors. An actor is the text with which the event log records who caused a change, such as
+ * "user:7". Stored logs contain these texts, so their format must not change.
+ */
+
+const prefixes = {
+  user: "user:",
+  link: "link:",
+  node: "node:",
+  gateway: "gateway:",
+  controller: "controller:",
+} as const;
+
+const userPattern = new RegExp(`^${prefixes.user}([0-9]{1,15})$`);
+
+/** The actors of tasks that are not attributed to a particular user or process. */
+export const taskActors = {
+  setup: "setup",
+  signIn: "sign-in",
+  /** Encrypts stored secrets again with the current key. */
+  reencryption: "sealing",
+  messages: "messages",
+  supervisor: "supervisor",
+  /** A restore, a recovery or a rollback. */
+  recovery: "recovery",
+  /** Predicts the effect of a command without committing it. */
+  prediction: "prediction",
+} as const;
+
+/** Returns the actor for a signed-in user. */
+export function userActor(userId: number | bigint): string {
+  return `${prefixes.user}${userId}`;
+}
+
+/** Returns the actor for a visitor of a public link. */
+export function linkActor(linkId: number | bigint): string {
+  return `${prefixes.link}${linkId}`;
+}
+
+/** Returns the actor for a storage node. */
+export function nodeActor(nodeId: number): string {
+  return `${prefixes.node}${nodeId}`;
+}
+
+/** Returns the actor for a gateway's own commands. */
+export function gatewayActor(name: string): string {
+  return `${prefixes.gateway}${name}`;
+}
+
+/** Returns the actor for a controller of the leading master. */
+export function controllerActor(name: string): string {
+  return `${prefixes.controller}${name}`;
+}
+
+/** Returns whether an actor is of the given kind. */
+export function isActorOfKind(actor: string, kind: keyof typeof prefixes): boolean {
+  return actor.startsWith(prefixes[kind]);
+}
+
+/** Returns the user id in an actor, or undefined if the actor is not a user. No user has the id 0. */
+export function userIdOfActor(actor: string): number | undefined {
+  const userId = Number(userPattern.exec(actor)?.[1]);
+  return userId > 0 ? userId : undefined;
+}
+
+/** Returns the controller's name in an actor, or undefined if the actor is not a controller. */
+export function controllerNameOfActor(actor: string): string | undefined {
+  return isActorOfKind(actor, "controller") ? actor.slice(prefixes.controller.length) : undefined;
+}

@@ -1,0 +1,49 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, phrase, type FileKind } from "@holdfast/base";
+import { NewestPageSchema, SearchFilterSchema } from "@holdfast/proto/master/v1/search";
+import { listedEntryOf, pageEntriesMax, type ListedEntry } from "./listed-entry.ts";
+import type { Requester } from "./requester.ts";
+
+/** The filter of `searchNewest`. An omitted field matches everything. */
+export interface NewestQuery {
+  /** A query in the syntax of the web app's search field. */
+  readonly text?: string | undefined;
+  readonly kinds?: readonly FileKind[] | undefined;
+  readonly modifiedFromMs?: number | undefined;
+  readonly modifiedBeforeMs?: number | undefined;
+  readonly belowFolderId?: bigint | undefined;
+}
+
+/**
+ * Yields all matches, most recently modified first. While the leader's index is incomplete, this function throws
+ * `unavailable` rather than omit matches.
+ */
+export async function* searchNewest(
+  requester: Requester,
+  query: NewestQuery,
+  pageEntries: number,
+): AsyncGenerator<ListedEntry> {
+  const { text = "", kinds = [], modifiedFromMs = 0, modifiedBeforeMs = Infinity, belowFolderId = 0n } = query;
+  const filter = create(SearchFilterSchema, {
+    kinds: [...kinds],
+    modifiedFromMs: boundedMs(modifiedFromMs),
+    modifiedBeforeMs: boundedMs(modifiedBeforeMs),
+  });
+  let newest = create(NewestPageSchema, { limit: Math.min(pageEntries, pageEntriesMax), belowFolderId });
+  for (;;) {
+    const { entries, isIncomplete, knowsNewest } = await requester.query("search", { text, filter, newest });
+    // A master of an earlier release ignores `newest`, so its answer is as unusable as an incomplete one.
+    if (isIncomplete || !knowsNewest)
+      throw new HoldfastError("unavailable", phrase("The server is still starting. Search again in a moment."));
+    yield* entries.map(listedEntryOf);
+    // A page can be short because entries were deleted in the meantime, so only an empty page marks the end.
+    const last = entries.at(-1)?.entry;
+    if (last === undefined) return;
+    const after = { afterModifiedAtMs: last.modifiedAtMs, afterEntryId: last.entryId };
+    newest = { ...newest, ...after, limit: pageEntriesMax };
+  }
+}
+
+function boundedMs(atMs: number): bigint {
+  return BigInt(Math.min(Math.max(0, Math.floor(atMs)), Number.MAX_SAFE_INTEGER));
+}

@@ -1,0 +1,79 @@
+/** Describes the versions and uploads that an unreadable chunk belongs to. */
+import { create } from "@bufbuild/protobuf";
+import {
+  UnreadableUploadSchema,
+  UnreadableVersionSchema,
+  type UnreadableUpload,
+  type UnreadableVersion,
+} from "@holdfast/proto/fsck/v1/fsck";
+import { chunkAvailability, worstAvailability } from "../../domain/cluster/chunks/availability.ts";
+import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
+import { parseHiddenKey } from "../../domain/files/tree/bucket-versioning.ts";
+import { unreadableToWire } from "../../domain/files/tree/entry-message.ts";
+import { isTrashedItself } from "../../domain/files/tree/entry-record.ts";
+import { lineageOf, type NumberedEntry } from "../../domain/files/tree/lookup.ts";
+import { ownerOf, resolveOwnerId } from "../../domain/files/tree/new-owners.ts";
+import { isCancelled, uploadTable } from "../../domain/files/tree/upload-tables.ts";
+import { readVersion } from "../../domain/files/tree/versions.ts";
+import { userName } from "../../domain/kernel/users.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+
+/**
+ * Describes a version if `chunkId` is its first unreadable chunk, so that each version is listed only once. Otherwise
+ * returns an empty list. The generator yields once for each row that it reads.
+ */
+export function* describeVersion(
+  tables: TableReader,
+  { versionId, chunkId }: { readonly versionId: number; readonly chunkId: number },
+  firstUnreadable: Map<number, number | undefined>,
+): Generator<undefined, readonly UnreadableVersion[], undefined> {
+  if (firstUnreadable.has(versionId) && firstUnreadable.get(versionId) !== chunkId) return [];
+  const version = readVersion(tables, versionId);
+  if (version === undefined) return [];
+  firstUnreadable.set(versionId, undefined);
+  for (const candidateId of version.chunkIds) {
+    if ((yield* worstAvailability(tables, [candidateId])) === "readable") continue;
+    firstUnreadable.set(versionId, candidateId);
+    break;
+  }
+  if (firstUnreadable.get(versionId) !== chunkId) return [];
+  const availability = yield* worstAvailability(tables, version.chunkIds);
+  const lineage = lineageOf(tables, version.entryId);
+  const [entry] = lineage;
+  if (entry === undefined || availability === "readable") return [];
+  return [
+    create(UnreadableVersionSchema, {
+      entryId: BigInt(version.entryId),
+      versionId: BigInt(versionId),
+      ownerEmail: userName(tables, ownerOf(tables, entry)),
+      path: pathOf([{ name: entry.hiddenKey ? parseHiddenKey(entry.hiddenKey).key : entry.name }, ...lineage.slice(1)]),
+      isInTrash: isTrashedItself(lineage.at(-1) ?? entry),
+      isCurrent: entry.versionId === versionId && entry.hiddenKey === undefined,
+      sizeBytes: BigInt(version.sizeBytes),
+      unreadable: unreadableToWire[availability],
+    }),
+  ];
+}
+
+/**
+ * Describes the upload that holds a chunk. Returns an empty list if there is no such upload or it has been cancelled.
+ */
+export function describeUpload(tables: TableReader, chunkId: number): readonly UnreadableUpload[] {
+  const row = tables.get(chunkTable, [chunkId]);
+  const upload = row?.holderUploadId ? tables.get(uploadTable, [row.holderUploadId]) : undefined;
+  if (row === undefined || upload === undefined || isCancelled(upload)) return [];
+  return [
+    create(UnreadableUploadSchema, {
+      uploadId: row.holderUploadId,
+      ownerEmail: userName(tables, resolveOwnerId(tables, upload.ownerId).ownerId),
+      path: pathOf([upload, ...lineageOf(tables, upload.parentId)]),
+      unreadable: unreadableToWire[chunkAvailability(tables, chunkId, row)],
+      chunkId: BigInt(chunkId),
+    }),
+  ];
+}
+
+function pathOf(lineage: readonly Pick<NumberedEntry, "name">[]): string {
+  const names = lineage.map(({ name }) => name).filter((name) => name !== "");
+  return `/${names.toReversed().join("/")}`;
+}

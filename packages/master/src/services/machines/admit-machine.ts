@@ -1,0 +1,33 @@
+/** Authenticates machines by their secrets, and limits their long-running calls. */
+import { createHash } from "node:crypto";
+import { HoldfastError, plainBytes } from "@holdfast/base";
+import { findMachine } from "../../domain/cluster/machines/decide-report.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+
+/** A supervisor needs four streams. The rest is a margin for streams that broke unnoticed. */
+const streamsPerMachineMax = 6;
+
+/**
+ * Authenticates a machine and counts its long-running call until the result is disposed. The number of these calls is
+ * limited, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`.
+ */
+export function openStream(
+  tables: TableReader,
+  secret: string,
+  counts: Map<number, number>,
+): Disposable & { readonly machineId: number } {
+  const row = findMachine(tables, hashSecret(secret));
+  if (row?.isRemoved !== false) throw new HoldfastError("denied", "This machine is not a member of the cluster.");
+  const count = (): number => counts.get(row.machineId) ?? 0;
+  if (count() >= streamsPerMachineMax)
+    throw new HoldfastError("tooBusy", "This machine has too many open streams. Try again later.");
+  counts.set(row.machineId, count() + 1);
+  return { machineId: row.machineId, [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
+}
+
+/** Returns the hash under which a machine's secret is stored. Errors: `unauthenticated` if it is malformed. */
+export function hashSecret(secret: string): Uint8Array {
+  if (!/^[0-9a-f]{64}$/.test(secret))
+    throw new HoldfastError("unauthenticated", "A machine secret must consist of 64 hex digits.");
+  return plainBytes(createHash("sha256").update(secret).digest());
+}

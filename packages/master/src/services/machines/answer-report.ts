@@ -1,0 +1,71 @@
+import { create } from "@bufbuild/protobuf";
+import { describeSuspension } from "@holdfast/base";
+import {
+  ReportResponseSchema,
+  RollbackNoticeSchema,
+  type ReportResponse,
+  type RollbackNotice,
+} from "@holdfast/proto/machines/v1/machines";
+import { messageOf } from "@holdfast/proto/plain";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { readProgress } from "../../application/fold-entry.ts";
+import {
+  backupKeyTable,
+  isReachableUrl,
+  listAllMachines,
+  type MachineRow,
+} from "../../domain/cluster/machines/state.ts";
+import { describeRollback, isCertain, rollbackTable } from "../../domain/cluster/setup/rollback.ts";
+import { clusterTable, idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
+import { readerOf, type TableReader } from "../../domain/store/tables.ts";
+import type { BackupSources } from "../backup-service.ts";
+
+export interface AnswerSources extends BackupSources {
+  readonly store: KeyValueStore;
+  readonly preset: () => { readonly name: string; readonly isChosen: boolean };
+}
+
+/** Builds the answer to a machine's report. It includes only the keys that the machine's roles need. */
+export function answerTo(
+  row: MachineRow,
+  needsKeys: boolean,
+  { store, members, backup, preset, clock }: AnswerSources,
+): ReportResponse {
+  const { name, hasGateway } = row;
+  if (row.isRemoved && row.masters.length === 0) return create(ReportResponseSchema, { name, isRemoved: true });
+  const tables = readerOf(store);
+  const machines = listAllMachines(tables);
+  const started = machines.flatMap(({ masters }) => masters).filter(({ address }) => address !== "");
+  // An address that a machine has reported takes precedence, because it is newer than the address that Raft uses.
+  const addressById = new Map([...members(), ...started].map(({ id, address }) => [id, address]));
+  const { joinSecret = "", authority = "", sealingKeys = "" } = (needsKeys ? backup?.cluster : undefined) ?? {};
+  const { name: presetName, isChosen } = preset();
+  return create(ReportResponseSchema, {
+    name,
+    masterIds: row.masters.map(({ id }) => id),
+    hasGateway,
+    masters: [...addressById].map(([id, address]) => ({ id, address })),
+    gatewayUrls: [...new Set(machines.map(({ gatewayUrl }) => gatewayUrl).filter(isReachableUrl))],
+    chunkSizeBytes: tables.get(clusterTable, [])?.chunkSizeBytes ?? 0,
+    preset: presetName,
+    isPresetChosen: isChosen,
+    idFloor: BigInt(readCounter(tables, idFloorCounter)),
+    index: BigInt(readProgress(tables).appliedIndex),
+    backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",
+    rollback: rollbackNoticeOf(tables, clock.wallMs()),
+    ...(hasGateway ? { joinSecret } : {}),
+    ...(row.wantsMaster ? { joinSecret, authority, sealingKeys } : {}),
+  });
+}
+
+function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | undefined {
+  const rollback = tables.get(rollbackTable, []);
+  if (rollback === undefined) return undefined;
+  const { index, atMs, evidence } = rollback;
+  const { title, cause } = describeRollback(evidence);
+  const consequence = isCertain(evidence)
+    ? describeSuspension("rolledBack").title
+    : "If you restored a snapshot, start Holdfast once with --rolled-back";
+  const message = `${title}. ${cause}. ${consequence}. See /help/administration/recover-from-a-failure in the web app.`;
+  return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });
+}

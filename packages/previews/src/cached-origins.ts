@@ -1,0 +1,21 @@
+/** The file version from which a thumbnail or tags were created. */
+export interface Origin {
+  readonly ownerId: number;
+  readonly entryId: number;
+  readonly versionId: number;
+}
+
+/**
+ * The thumbnails and tags that are cached on a gateway's disk. They reveal a file's content, so they must be deleted
+ * with the file.
+ */
+export interface CachedOrigins {
+  /** Returns one origin for each cached item, including the items that earlier processes left on disk. */
+  list(): Promise<Origin[]>;
+  /**
+   * Deletes the items of these origins. They are compared by identity, so they must be objects that `list` returned.
+   */
+  erase(origins: ReadonlySet<Origin>): Promise<void>;
+  /** Called after an item was added. The item's file may have been deleted while the item was being created. */
+  onAdded: ((origin: Origin) => void) | undefined;
+}

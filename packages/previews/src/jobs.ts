@@ -1,0 +1,33 @@
+import type { DocumentText } from "./core/document-text.ts";
+
+/**
+ * The jobs that produce results which are cached on disk.
+ * - `small`, `large`: a WebP thumbnail of at most 512 or 2048 px.
+ * - `tags`: the file's metadata as JSON, such as its dimensions, duration, camera or artist.
+ */
+export type PictureJob = "small" | "large" | "tags";
+
+/**
+ * The jobs that read a document's content. Their results are never written to disk.
+ * - `text`: the document's text, as JSON for `parseDocumentText`.
+ * - `ocr`: the text that tesseract recognises in an image or on scanned pages, in the same form.
+ * - `contents`: the list of files in a zip, as JSON.
+ * - `pages`: the document converted to PDF by LibreOffice.
+ */
+export type DocumentJob = "text" | "ocr" | "contents" | "pages";
+
+/** The job that a caller requests for a file. */
+export type Wanted = PictureJob | DocumentJob;
+
+/** Whether a job reads a document's content. */
+export function isDocumentJob(wanted: Wanted): wanted is DocumentJob {
+  return wanted !== "small" && wanted !== "large" && wanted !== "tags";
+}
+
+/** Parses the result of a "text" or "ocr" job. Throws if it is not JSON. */
+export function parseDocumentText(bytes: Uint8Array): DocumentText {
+  return JSON.parse(new TextDecoder().decode(bytes)) as DocumentText;
+}
+
+/** The jobs that this machine can run. Any other job has the outcome "none". */
+export type Capabilities = Readonly<Record<DocumentJob, boolean>>;

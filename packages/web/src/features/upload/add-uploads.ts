@@ -1,0 +1,84 @@
+/** Reads dropped or selected files and folders, and adds them to the upload queue. */
+import { isLinkPage } from "../../lib/base-path.ts";
+import { t } from "../../lib/i18n.ts";
+import { delay } from "../../lib/time.ts";
+import type { UploadOffer } from "../../lib/upload-port.ts";
+import { showToast } from "../../ui/toast-store.ts";
+import { formatNames } from "../sharing/model/names.ts";
+import { droppedName } from "./model/batch-progress.ts";
+import { openBatches, type OpenBatch } from "./open-batches.ts";
+import { addFile, refreshView, runEffects, uploadQueue } from "./upload-engine.ts";
+import { BatchLog, takeOver, type BatchTarget, type SavedBatch, type SavedHandles } from "./saved-batches.ts";
+import { withoutSent } from "./sent-files.ts";
+import { checkFreeSpace } from "./free-space.ts";
+import { useUploads } from "./upload-view.ts";
+import { chunkFiles, walkEntries, walkHandles, type WalkChunk } from "./walk-drop.ts";
+
+/** Uploads dropped or selected files. Resolves when all of them are in the queue. */
+export async function takeOffer(
+  offer: UploadOffer,
+  { account, partSizeBytes }: { readonly account: string; readonly partSizeBytes: number },
+): Promise<void> {
+  const unreadable: string[] = [];
+  const chunks =
+    offer.entries === undefined
+      ? chunkFiles(offer.files ?? [])
+      : walkEntries(offer.entries, (name) => unreadable.push(name));
+  const target = { account, parentId: offer.parentId, folderName: offer.folderName };
+  const log = new BatchLog(target);
+  if (offer.handles !== undefined) log.keepHandles(offer.handles);
+  await queueFiles(
+    { ...target, chunks: isLinkPage ? withoutSent(chunks, account, log) : chunks, unreadable },
+    { log, earlierCount: 0, isCounted: false, replaced: offer.replaced },
+    partSizeBytes,
+  );
+}
+
+/** Continues an interrupted upload. */
+export async function resumeBatch(batch: SavedBatch, handles: SavedHandles, partSizeBytes: number): Promise<void> {
+  const { roots, donePaths } = handles;
+  const unreadable: string[] = [];
+  const chunks = walkHandles(roots, {
+    isDone: (path) => donePaths.has(path),
+    onUnreadable: (name) => unreadable.push(name),
+  });
+  const open = { log: new BatchLog(batch, batch), earlierCount: donePaths.size, isCounted: false };
+  await queueFiles({ ...batch, chunks, unreadable }, open, partSizeBytes);
+}
+
+async function queueFiles(
+  batch: BatchTarget & {
+    readonly chunks: AsyncIterable<WalkChunk> | Iterable<WalkChunk>;
+    readonly unreadable: readonly string[];
+  },
+  open: OpenBatch,
+  partSizeBytes: number,
+): Promise<void> {
+  const { account, parentId, chunks, unreadable } = batch;
+  const target = uploadQueue(partSizeBytes);
+  const batchId = target.openBatch(batch, open.replaced && "replace");
+  useUploads.setState({ account });
+  let found = 0;
+  for await (const chunk of chunks) {
+    for (const path of chunk.folders) target.addFolder(batchId, path);
+    const items = chunk.files.map(({ folderPath, file }) => addFile({ batchId, parentId, folderPath, file }));
+    openBatches.set(batchId, open);
+    takeOver(batch, new Set(items.map(droppedName)));
+    found += chunk.files.length;
+    useUploads.setState({ preparing: found });
+    runEffects();
+    await delay(0);
+  }
+  useUploads.setState({ preparing: undefined });
+  open.isCounted = true;
+  openBatches.set(batchId, open);
+  refreshView();
+  void checkFreeSpace(target.items.values(), parentId).then((warning) =>
+    useUploads.setState(({ summary }) => ({ spaceWarning: summary.moving > 0 ? warning : undefined })),
+  );
+  if (unreadable.length > 0)
+    showToast(t("Could not read {names}", { names: formatNames(unreadable.slice(0, 3), unreadable.length) }), {
+      detail: t("The other files are being uploaded."),
+      isError: true,
+    });
+}

@@ -1,0 +1,37 @@
+import { backOffMs, must } from "@holdfast/base";
+import { explainFailure, failureText, isRetryable } from "../../lib/failure.ts";
+import { t } from "../../lib/i18n.ts";
+import { randomFraction, randomHex } from "../../lib/random.ts";
+import { drive } from "../../lib/rpc.ts";
+import { delay } from "../../lib/time.ts";
+import type { UploadEffect } from "./model/upload-item.ts";
+import { retriesMax, retryPauses, type UploadQueue } from "./model/upload-queue.ts";
+
+/** Creates a folder of an upload, and reports the result to the queue. Temporary failures are retried. */
+export async function createFolder(
+  target: UploadQueue,
+  effect: Extract<UploadEffect, { kind: "makeFolder" }>,
+): Promise<void> {
+  const requestId = randomHex();
+  for (let attempt = 0; ; attempt++) {
+    try {
+      const parentId = BigInt(effect.parentId);
+      const answer = await drive.createFolder({ requestId, parentId, name: effect.name, keepExisting: true });
+      target.folderCreated(
+        effect.batchId,
+        effect.path,
+        Number(must(answer.entry, "createFolder returns the folder").entryId),
+      );
+      break;
+    } catch (thrown) {
+      if (attempt < retriesMax && isRetryable(thrown)) {
+        await delay(backOffMs(retryPauses, attempt, randomFraction()));
+        continue;
+      }
+      const reason = failureText(explainFailure(thrown));
+      const message = `${t("The folder “{name}” could not be created.", { name: effect.name })} ${reason}`;
+      target.folderRefused(effect.batchId, effect.path, message);
+      break;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+/** Tracks the batches that are still being uploaded, and saves their progress in case the page is closed. */
+import type { UploadOffer } from "../../lib/upload-port.ts";
+import { progressOf } from "./model/batch-progress.ts";
+import type { UploadQueue } from "./model/upload-queue.ts";
+import type { BatchLog } from "./saved-batches.ts";
+
+/** A batch that is not complete. */
+export interface OpenBatch {
+  readonly log: BatchLog;
+  /** The number of files that were uploaded before the page was reloaded. */
+  readonly earlierCount: number;
+  readonly replaced?: UploadOffer["replaced"];
+  /** Whether all files of the batch have been added to the queue. */
+  isCounted: boolean;
+}
+
+/** The incomplete batches, by batch id. */
+export const openBatches = new Map<number, OpenBatch>();
+
+/** Whether the user has left the page. */
+let isClosed = false;
+
+/** Records whether the user has left the page, and saves the batches with that state. */
+export function setClosed(queue: UploadQueue, isClosedNow: boolean): void {
+  isClosed = isClosedNow;
+  saveBatches(queue);
+}
+
+/** Saves the progress of open batches, and deletes the records of complete ones. */
+export function saveBatches(queue: UploadQueue): void {
+  if (openBatches.size === 0) return;
+  const itemsByBatch = Map.groupBy(queue.items.values(), (item) => item.batchId);
+  for (const [batchId, open] of openBatches) {
+    const progress = progressOf(itemsByBatch.get(batchId) ?? [], open);
+    if (progress !== undefined) open.log.save(progress, isClosed);
+    else {
+      open.log.end();
+      openBatches.delete(batchId);
+    }
+  }
+}
