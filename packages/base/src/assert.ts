@@ -3,7 +3,10 @@ export class AssertionError extends Error {
   override readonly name = "AssertionError";
 }
 
-/** Checks an invariant, also in production, so that a wrong state cannot spread. `truth` describes the invariant. */
+/**
+ * Checks an invariant. The check also runs in production, so that an invalid state cannot spread. `truth` describes the
+ * invariant.
+ */
 export function assert(condition: boolean, truth: string): asserts condition {
   if (!condition) throw new AssertionError(`invariant broken: ${truth}`);
 }

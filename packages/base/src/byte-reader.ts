@@ -50,7 +50,8 @@ export class ByteReader {
   /** Reads a safe integer, which must be in its shortest LEB128 form. */
   varint(): number {
     const bytes = this.#bytes;
-    // Two halves of 28 bits: arithmetic on larger numbers is slow, and every row has a dozen varints.
+    // The value is read in two 28-bit halves, because arithmetic on larger numbers is slow and every row has a dozen
+    // varints.
     let low = 0;
     let high = 0;
     for (let at = this.#offset, shift = 0; at < this.#end && shift < 56; shift += 7) {

@@ -60,7 +60,8 @@ export class ByteWriter {
   bigEndian(value: number, byteCount: number): void {
     assert(Number.isSafeInteger(value) && value >= 0, "a key integer is a safe integer >= 0");
     this.#reserve(byteCount);
-    // Two halves of 32 bits: arithmetic on larger numbers is slow, and every key has such a number.
+    // The value is written in two 32-bit halves, because arithmetic on larger numbers is slow and every key contains
+    // such a number.
     let low = value >>> 0;
     let high = value > 0xffff_ffff ? Math.floor(value / 0x1_0000_0000) : 0;
     for (let at = this.#length + byteCount - 1; at >= this.#length; at--) {
@@ -104,7 +105,7 @@ export class ByteWriter {
     return isSmall ? this.#bytes.slice(0, this.#length) : this.#bytes.subarray(0, this.#length);
   }
 
-  /** Returns a copy of the written bytes and starts anew with the same memory. */
+  /** Returns a copy of the written bytes, and resets the writer so that its memory can be reused. */
   take(): Uint8Array {
     const written = this.#bytes.slice(0, this.#length);
     this.#length = 0;

@@ -17,8 +17,8 @@ export function accountClient(userId: number | bigint): ClientId {
 }
 
 /**
- * Returns the client for a visitor of a link. All links that one account has created have a single share, which is
- * separate from the share of the account itself. `ip` is undefined if the visitor's address is unknown.
+ * Returns the client for a link's visitor. All links created by one account count as a single share, which is separate
+ * from the account's own share. `ip` is undefined if the visitor's address is unknown.
  */
 export function linkClient(sharerId: number | bigint, linkId: number | bigint, ip: string | undefined): ClientId {
   return `links ${sharerId}/${linkId}/${ip === undefined ? "unknown" : networkOf(ip)}` as ClientId;

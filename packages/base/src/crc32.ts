@@ -18,16 +18,16 @@ export function crc32OfSmall(bytes: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-/** CRC-32 and length of a piece: enough to compute the CRC-32 of joined pieces. */
+/** The CRC-32 and length of a piece of data. They are enough to compute the CRC-32 of several concatenated pieces. */
 export interface ChecksummedLength {
   readonly crc32: number;
   readonly lengthBytes: number;
 }
 
 /**
- * Computes the CRC-32 of joined pieces without their bytes. Appending a piece multiplies the previous CRC by a
- * polynomial that depends only on the piece's length, so it is reused for equal lengths. Source: crc32_combine of zlib
- * 1.2.12 and later.
+ * Computes the CRC-32 of concatenated pieces without reading their bytes. Appending a piece multiplies the previous CRC
+ * by a polynomial that depends only on the piece's length, so the polynomial is reused for pieces of equal length. The
+ * algorithm is from crc32_combine in zlib 1.2.12 and later.
  */
 export function combineCrc32(pieces: Iterable<ChecksummedLength>): number {
   let combined = 0;

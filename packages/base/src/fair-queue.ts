@@ -2,7 +2,7 @@ import type { ClientId } from "./client-id.ts";
 import { ClientTree } from "./client-tree.ts";
 
 export interface FairQueueLimits {
-  /** The most items that may wait for one top-level client, such as an account or all links of an account. */
+  /** The maximum number of waiting items for one top-level client, such as an account or all of an account's links. */
   readonly perClientMax: number;
   readonly totalMax: number;
 }
@@ -29,7 +29,7 @@ export class FairQueue<T> {
     return this.#tree.items();
   }
 
-  /** Returns the number of items that wait for a client's top level. */
+  /** Returns the number of waiting items that belong to the same top-level client as `client`. */
   countOf(client: ClientId): number {
     return this.#tree.weightsOf(client)[0] ?? 0;
   }

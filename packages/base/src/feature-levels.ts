@@ -1,4 +1,4 @@
-/** The oldest feature level that this build supports: that of version 0.1.0. */
+/** The oldest feature level that this build supports. It is the level of version 0.1.0. */
 export const oldestFeatureLevel = 9;
 
 /**

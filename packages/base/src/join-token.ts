@@ -44,8 +44,9 @@ const addressPattern = /^(?:\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9.-]{1,253}):([0-9]
 type UncheckedToken = { readonly [K in keyof JoinToken]: unknown };
 
 /**
- * Encodes a token as one word (docs/reference/formats/join-token.md): the prefix, a checksum of seven characters
- * against typing errors, and the fields in base64url. Throws RangeError for fields that `decodeJoinToken` would refuse.
+ * Encodes a token as one word (docs/reference/formats/join-token.md). It consists of the prefix, a seven-character
+ * checksum that detects typing errors, and the fields in base64url. Throws `RangeError` for fields that
+ * `decodeJoinToken` would refuse.
  */
 export function encodeJoinToken(token: JoinToken): string {
   const problem = checkFields(token);

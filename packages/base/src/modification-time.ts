@@ -8,9 +8,9 @@ export function checkModifiedAt(atMs: number): string | undefined {
 }
 
 /**
- * Converts a file's time on disk to a valid modification time. Times before 1970 become 1, because 0 means "unknown";
- * times after 9999 become the maximum. File systems store seconds with a fraction, which can be slightly below the
- * intended millisecond; the added 0.001 corrects that.
+ * Converts a file's time on disk to a valid modification time. Times before 1970 become 1, because 0 means "unknown".
+ * Times after the year 9999 become the maximum. File systems store fractional seconds, which can fall slightly below
+ * the intended millisecond, so 0.001 is added to compensate.
  */
 export function keptModifiedAtMs(atMs: number): number {
   return Math.min(Math.max(Math.floor(atMs + 0.001), 1), modifiedAtMsMax);

@@ -5,9 +5,9 @@ import { utf8Length } from "./utf8.ts";
 export const nameBytesMax = 255;
 
 /**
- * Describes what is wrong with the name of a file or folder; undefined if it is valid. Names must be in NFC, so that
- * equal-looking names are equal; have 1 to 255 bytes of UTF-8; contain no "/", NUL or other control characters; and not
- * be "." or "..".
+ * Describes what is wrong with a file or folder name, or returns undefined if it is valid. A name must be in NFC, so
+ * that names that look the same are equal. It must be 1 to 255 bytes long in UTF-8, must not contain "/", NUL or other
+ * control characters, and must not be "." or "..".
  */
 export function checkName(name: string): string | undefined {
   if (name.length === 0) return "a name can't be empty";

@@ -6,7 +6,10 @@ const units = [
   ["minute", minuteMs],
 ] as const;
 
-/** Formats a duration in its largest unit, such as "3 days". From 95 % of a unit on, it is rounded up to that unit. */
+/**
+ * Formats a duration in its largest unit, such as "3 days". A duration of at least 95% of a unit is rounded up to that
+ * unit.
+ */
 export function spanText(ms: number): string {
   const [unit, unitMs] = units.find(([, lengthMs]) => ms >= 0.95 * lengthMs) ?? ["second", secondMs];
   const count = Math.round(ms / unitMs);

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Hands over to the pinned Node, which runs the TypeScript directly; works from Node 20 on.
+// This script works on Node 20 or later. It hands over to the pinned Node version, which runs the TypeScript directly.
 import { realpathSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";

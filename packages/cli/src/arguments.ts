@@ -114,7 +114,10 @@ export function sortWords(
   return { options, positionals };
 }
 
-/** Returns the values of all arguments and options by their keys. Errors: `UsageError`, which ends with the usage. */
+/**
+ * Returns the values of all arguments and options by their keys. Invalid input throws a `UsageError` whose message ends
+ * with the usage line.
+ */
 export function parseWords(syntax: Syntax, words: readonly string[]): Readonly<Record<string, unknown>> {
   try {
     const { options, positionals } = sortWords(syntax, words);

@@ -80,7 +80,10 @@ export function exitCodeOf(thrown: unknown): number {
   return thrown instanceof HoldfastError ? exitCodeByKind[thrown.kind] : exitCodes.other;
 }
 
-/** Converts any error of a call. The gateway's error detail is preferred to the transport's code. */
+/**
+ * Converts any error from a call to a `HoldfastError`. The gateway's error detail takes precedence over the transport's
+ * code.
+ */
 export function toHoldfastError(thrown: unknown): HoldfastError {
   if (thrown instanceof HoldfastError) return thrown;
   if (isSystemError(thrown)) return localFailure(thrown, thrown.path ?? "A file on this machine", "read");
@@ -99,7 +102,8 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
     const message = `The server's certificate is not trusted: ${reason}. Nothing was sent. ${advice}`;
     return new HoldfastError("denied", message, { cause });
   }
-  // Connect gives some errors of the connection, such as EPIPE, the status `Internal`. The cause tells them apart.
+  // Connect reports some connection errors, such as EPIPE, with the status `Internal`. They are recognised by their
+  // cause.
   if (code.startsWith("E")) {
     return new HoldfastError(
       "unavailable",

@@ -4,7 +4,7 @@ import { HoldfastError, ignoringInstancesOf, isLoopbackUrl } from "@holdfast/bas
 
 const probeTimeoutMs = 2_000;
 const probeIntervalMs = 1_000;
-/** The body with which a gateway answers each probe when it passes. */
+/** The response body that a gateway sends for each successful probe. */
 const probeAnswers = { readyz: "ready\n", healthz: "ok\n" } as const;
 
 /** Monitors the current gateway while a command runs, and switches to another gateway if it is not ready within 2 s. */
@@ -16,8 +16,8 @@ export class Failover {
   #leaving = new AbortController();
 
   /**
-   * If `server` is reached by HTTPS or on loopback (which may be a tunnel), gateways with plain HTTP on a network are
-   * ignored, so that the token is never sent with less protection than the user chose.
+   * If `server` uses HTTPS or a loopback address (which may be a tunnel), gateways that use plain HTTP over a network
+   * are ignored. The token is therefore never sent with less protection than the user chose.
    */
   constructor(server: string, others: readonly string[], notify: (sentence: string) => void) {
     this.server = server;

@@ -73,8 +73,9 @@ export async function loadProfile(): Promise<Profile> {
 }
 
 /**
- * Checks and normalises the address of a server, which may include a path. Without a scheme, `http` is assumed if there is a
- * port, as `npm start` prints it, otherwise `https`. Errors: `invalidArgument`.
+ * Checks and normalises a server address, which may include a path. If the address has no scheme, `https` is assumed,
+ * unless it has a port, like the address that `npm start` prints. In that case, `http` is assumed. Throws
+ * `invalidArgument` for an invalid address.
  */
 export function serverAddress(server: string): string {
   const scheme = /^[^/]*:\d+(\/|$)/.test(server) ? "http" : "https";

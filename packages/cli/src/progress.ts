@@ -29,8 +29,8 @@ const plainIntervalMs = 30_000;
 const filesShownMax = 4;
 
 /**
- * Shows the progress of a transfer: a block with at most 8 updates a second on a terminal, a line every 30 s elsewhere,
- * JSON Lines with `--json`. All but the JSON goes to standard error.
+ * Shows a transfer's progress. On a terminal, a block of lines is updated up to 8 times a second. Otherwise, a line is
+ * printed every 30 s. With `--json`, the output is JSON Lines. All other output goes to standard error.
  */
 export class Progress {
   readonly counts: ProgressCounts = {
@@ -63,7 +63,7 @@ export class Progress {
     this.counts.bytesTotal = bytes;
   }
 
-  /** Registers a file. The caller reports its progress to the result, and calls `done` or `failed` once. */
+  /** Registers a file. The caller reports progress through the returned object, and calls `done` or `failed` once. */
   file(name: string, sizeBytes: number): FileProgress {
     const file: RunningFile = { name, sizeBytes, bytesDone: 0 };
     this.#running.add(file);

@@ -139,7 +139,10 @@ export async function withPasswordAgain<T>(profile: Target, attempt: () => Promi
   }
 }
 
-/** Asks for the password before a dangerous change. Errors: `passwordNeeded` without a terminal to ask on, `denied`. */
+/**
+ * Asks for the password before a dangerous change. Throws `passwordNeeded` if there is no terminal, and `denied` if the
+ * server rejects the password.
+ */
 async function givePasswordAgain(profile: Target, refusal: HoldfastError): Promise<void> {
   const terminal = createTerminal();
   if (!terminal.isInteractive) {

@@ -6,9 +6,9 @@ import { exitCodes, ExitSignal } from "./exit-code.ts";
 export interface Terminal {
   /** Whether both standard input and standard error are terminals. */
   readonly isInteractive: boolean;
-  /** Asks for a line of text. Errors: `cancelled` at Ctrl+C. */
+  /** Asks for a line of text. Throws `cancelled` if the user presses Ctrl+C. */
   ask(question: string): Promise<string>;
-  /** As `ask`, but the input is not shown. */
+  /** Like `ask`, but hides the input. */
   askSecret(question: string): Promise<string>;
   /** Overwrites the progress line; does nothing without a terminal. */
   progress(text: string): void;
@@ -25,7 +25,7 @@ export function createTerminal(): Terminal {
   };
 }
 
-/** Errors: `cancelled` at Ctrl+C. */
+/** Throws `cancelled` if the user presses Ctrl+C. */
 async function readLine(question: string, { isShown }: { readonly isShown: boolean }): Promise<string> {
   const unseen = new Writable({ write: (_text, _encoding, done) => done() });
   const output = isShown ? process.stderr : unseen;
@@ -47,7 +47,7 @@ export async function askYesOrNo(terminal: Terminal, question: string): Promise<
   return /^y(es)?$/i.test((await terminal.ask(`${question} [y/N] `)).trim());
 }
 
-/** Asks for confirmation. Errors: an `ExitSignal` unless the answer is yes. */
+/** Asks for confirmation, and throws an `ExitSignal` unless the answer is yes. */
 export async function confirm(terminal: Terminal, question: string): Promise<void> {
   if (!(await askYesOrNo(terminal, question))) throw new ExitSignal(exitCodes.other, "Nothing was changed.");
 }

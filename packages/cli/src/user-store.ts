@@ -21,7 +21,7 @@ interface StoredUser extends Omit<NewStoredUser, "password" | "isForced"> {
 
 const passwordMinLength = 8;
 const channelsKnown = ["email", "sms"];
-/** Minimum for argon2id by the OWASP Password Storage Cheat Sheet. */
+/** The minimum that the OWASP Password Storage Cheat Sheet recommends for argon2id. */
 const argon2MemoryKiB = 19_456;
 const argon2Passes = 2;
 

@@ -49,8 +49,8 @@ const allowedWithoutIdentity =
 
 /**
  * Creates or opens the data directory and locks it for this process. `prepare` runs under the lock, before the identity
- * is read. Errors: `precondition` if the directory is not writable, contains unrelated files, has an unsupported
- * format, has a different number of masters, or is in use.
+ * is read. Throws `precondition` if the directory is not writable, contains unrelated files, has an unsupported format,
+ * has a different number of masters, or is in use.
  */
 export async function claimDataDirectory(
   dataPath: string,
@@ -118,7 +118,8 @@ async function ensureWritable(dataPath: string): Promise<void> {
 }
 
 /**
- * Creates one level at a time: Node's recursive mkdir can hang on file systems that answer "not found" to new names.
+ * Creates folders one level at a time, because Node's recursive mkdir can hang on file systems that report "not found"
+ * when a folder is created.
  */
 async function makeFolders(folder: string): Promise<void> {
   try {
@@ -199,8 +200,8 @@ async function refuseOlder(dataPath: string): Promise<void> {
 }
 
 /**
- * Chooses the spare copy's content for a damaged identity file. Errors: `precondition` if a newer version wrote the
- * file, which must never be overwritten.
+ * Returns the spare copy's content as the replacement for a damaged identity file. Throws `precondition` if a newer
+ * version wrote the file, because such a file must never be overwritten.
  */
 export function reconcileIdentity(file: string, found: string, spare: string): string {
   refuseNewer(

@@ -2,7 +2,7 @@ import { minuteMs } from "@holdfast/base";
 
 const restartDelayMs = 1_000;
 const restartDelayMaxMs = 10_000;
-/** A process that ran for longer than this is restarted without a longer delay. */
+/** If a process ran for longer than this, its restart delay is not increased. */
 const healthyAfterMs = 10_000;
 /** After this many quick deaths in a row, each additional death adds `restartDelayMs` to the delay. */
 const quickDeathsAtFullSpeed = 4;

@@ -10,7 +10,8 @@ const exitPollMs = 20;
 
 /**
  * Kills the masters, nodes and gateway that outlived an earlier supervisor, and deletes their pid files. It holds the
- * lock meanwhile, so it never kills the processes of a running supervisor. Errors: those of `lockRunFolder`.
+ * lock while doing so, and therefore never kills a running supervisor's processes. Throws the errors of
+ * `lockRunFolder`.
  */
 export async function killLeftovers(dataPath: string, report: (line: string) => void): Promise<void> {
   const runPath = path.join(dataPath, "run");

@@ -8,7 +8,7 @@ export const logSizeMaxBytes = 16 * 1024 * 1024;
 
 const checkIntervalMs = minuteMs;
 
-/** Limits the size of the logs of running processes. Returns a function that stops it. */
+/** Periodically limits the log size of running processes. Returns a function that stops the checks. */
 export function keepLogsShort(runPath: string): () => void {
   const timer = setInterval(() => void shortenLogs(runPath), checkIntervalMs);
   timer.unref();

@@ -8,10 +8,13 @@ import { errorCodeOf, errorMessageOf, HoldfastError, ignoreMissingFile, ignoring
 
 /** The file in the built web app that contains the hash of its sources. */
 const stampName = "source.sha256";
-/** How much of the end of a failed build's output is shown. */
+/** The maximum length of the output that is shown for a failed build. The end of the output is kept. */
 const outputLengthMax = 8000;
 
-/** Hashes all source files of the web app. Every start reads these hundreds of files, which is faster synchronously. */
+/**
+ * Hashes all of the web app's source files. There are hundreds of them, and they are read at every start, so the faster
+ * synchronous calls are used.
+ */
 async function pageFingerprint(root: string): Promise<string> {
   const hash = createHash("sha256");
   const names = await readdir(path.join(root, "packages/web"));
@@ -48,8 +51,8 @@ async function filesIn(place: string): Promise<readonly string[]> {
 
 /**
  * Builds `packages/web/dist` if its sources have changed, and returns its path. The folder is replaced as a whole,
- * because other processes may build or read it at the same time. Errors: `internal`, with the output of the build; the
- * previous build is then kept.
+ * because other processes may build or read it at the same time. If the build fails, the previous build is kept, and an
+ * `internal` error with the build output is thrown.
  */
 export async function ensurePageBuilt(root: string, nodePath: string, report: (line: string) => void): Promise<string> {
   const web = path.join(root, "packages/web");

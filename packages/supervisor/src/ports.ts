@@ -16,7 +16,7 @@ async function probePort(port: number, host: string): Promise<{ readonly port: n
   });
 }
 
-/** Checks that the gateway's port is free. Errors: `precondition`, with advice for newcomers. */
+/** Checks that the gateway's port is free. If it is not, throws a `precondition` error with advice for new users. */
 export async function requirePort(port: number, host: string, flag = "--port"): Promise<void> {
   const probe = await probePort(port, host);
   if ("port" in probe) return;
@@ -33,7 +33,7 @@ export async function requirePort(port: number, host: string, flag = "--port"): 
 }
 
 /**
- * Returns the S3 port, or 0 if S3 is off or its default port is unavailable. Errors: `precondition` if an explicitly
+ * Returns the S3 port, or 0 if S3 is off or its default port is unavailable. Throws `precondition` if an explicitly
  * requested port is unavailable.
  */
 export async function chooseS3Port(
@@ -79,8 +79,8 @@ async function probeOnAll(port: number, hosts: readonly string[]): ReturnType<ty
 }
 
 /**
- * Random ports are chosen below the ranges that Linux, macOS and Windows use for outgoing connections, which could take
- * a port between two starts.
+ * Random ports are chosen below the ranges that Linux, macOS and Windows use for outgoing connections. Otherwise, such
+ * a connection could take one of the ports while Holdfast is stopped.
  */
 const randomPorts = { first: 20_000, end: 32_768 };
 const portMax = 65_535;
@@ -89,7 +89,7 @@ const portsAboveBase = 300;
 
 /**
  * Chooses a free port for each name. It prefers the previous port, and otherwise searches upwards from `basePort` or at
- * random. Errors: `precondition` if none is free.
+ * random. Throws `precondition` if no port is free.
  */
 export async function choosePorts(
   names: readonly string[],

@@ -21,8 +21,8 @@ const keyFiles: Readonly<Record<string, (text: string) => boolean>> = {
 type Report = (line: string) => void;
 
 /**
- * Repairs the small files of a data directory from their spare copies (ADR 37), before anything reads them. Errors:
- * `precondition` (the data is of a newer version), those of the file system.
+ * Repairs a data directory's small files from their spare copies (ADR 37), before anything reads them. Throws
+ * `precondition` if a newer version wrote the data. File system errors are passed on.
  */
 export function repairFiles(dataPath: string, report: Report): Promise<void> {
   return repair(dataPath, [...stateFiles, ...Object.keys(keyFiles)], report);

@@ -231,7 +231,7 @@ async function mastersIn(dataPath: string): Promise<readonly string[]> {
   return names.filter((_name, position) => areInUse[position]);
 }
 
-/** A folder that cannot be read is not known to be empty. */
+/** An unreadable folder is assumed to hold data. */
 async function mayHoldData(folder: string): Promise<boolean> {
   try {
     const names = (await readdir(folder).catch(ignoreMissingFile)) ?? [];

@@ -10,8 +10,8 @@ import { isOurProcess } from "./process-identity.ts";
 export const pidName = "supervisor.pid";
 
 /**
- * Takes an operating system lock. A pid file would not be enough: a pid means nothing in another container, and is
- * reused after a reboot. Errors: `precondition` if another supervisor holds the lock, those of the disk.
+ * Takes an operating system lock. A pid file would not be enough, because a pid means nothing in another container and
+ * is reused after a reboot. Throws `precondition` if another supervisor holds the lock. Disk errors are passed on.
  */
 export async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
   // The process's own umask is not restricted until the web app has been built, so restrict it temporarily.
@@ -38,8 +38,8 @@ export async function refuseRunning(dataPath: string): Promise<void> {
   try {
     await (await lockRunFolder(dataPath)).release();
   } catch (error) {
-    // Ignore other errors here. Space is freed on a full disk next, and claiming the directory reports whatever
-    // remains.
+    // Ignore other errors here. If the disk is full, the next step frees space. Any other problem is reported when the
+    // directory is claimed.
     if (isHoldfastError(error, "precondition")) throw error;
   }
 }

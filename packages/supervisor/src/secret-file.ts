@@ -8,8 +8,8 @@ const secretPattern = /^[0-9a-f]{64}$/;
 export const newSecret = (): string => randomBytes(32).toString("hex");
 
 /**
- * Returns the secret in a file, which is created at the first call: 64 random hex digits, readable only by this user.
- * Errors: precondition (the file has other content; it is not changed).
+ * Returns the secret in a file. The first call creates the file with 64 random hex digits, and makes it readable only
+ * by this user. If the file has any other content, it is left unchanged and `precondition` is thrown.
  */
 export async function saveSecretFile(file: string): Promise<string> {
   const text = await saveFile(file, () => `${newSecret()}\n`);

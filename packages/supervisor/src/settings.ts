@@ -2,7 +2,7 @@ import path from "node:path";
 import { presetChoices } from "@holdfast/base";
 import { defineSettings, flagOf, type SettingsOf, type SettingsTable } from "@holdfast/runtime/node";
 
-/** Settings that are passed to the gateway unchanged, and that it validates. */
+/** Settings that are passed to the gateway unchanged. The gateway validates them. */
 const gatewaySettings = {
   https: {
     heading: "HTTPS",

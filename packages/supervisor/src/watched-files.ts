@@ -27,8 +27,8 @@ export class WatchedFiles implements Disposable {
   }
 
   /**
-   * Returns the cached result of the work with this name, or runs `work` if a file or the JSON-serialisable `inputs`
-   * have changed. Errors: those of `work`, which are not cached.
+   * Returns the cached result for this name, or runs `work` if a file or the JSON-serialisable `inputs` have changed.
+   * Errors from `work` are passed on and are not cached.
    */
   async remember<T>(name: string, inputs: unknown, work: () => Promise<T>): Promise<T> {
     if (performance.now() - this.#watchedAtMs >= ageMsMax) this.#restartWatchers();
@@ -56,7 +56,9 @@ export class WatchedFiles implements Disposable {
     this.#watchedAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Recreates all watchers. Every change closes them, because it may have replaced a watched folder. */
+  /**
+   * Recreates all watchers. They are closed after every change, because the change may have replaced a watched folder.
+   */
   #restartWatchers(): void {
     const onChange = (): void => {
       this.#changeCount++;

@@ -15,8 +15,8 @@ export const seedAccount = ada;
 const distFolder = fileURLToPath(new URL("../dist", import.meta.url));
 
 /**
- * A real gateway with a real master and four real nodes, all in this process and in memory, with files to look at. It also
- * serves `dist/`, by default on a free port.
+ * Starts a real gateway, a real master and four real nodes, all in this process and in memory, and fills them with
+ * sample files. The gateway also serves `dist/`, by default on a free port.
  */
 export async function startPageCluster({
   port = 0,

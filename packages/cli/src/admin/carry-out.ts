@@ -14,10 +14,10 @@ import { isLossy, predictionText } from "./prediction.ts";
 /** A command for a node or the cluster, as the generated types accept it. */
 export type AdminCommand = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;
 
-/** Returns the question for a prediction of what a command would do. */
+/** Builds the request that predicts a command's effect. */
 export const askAbout = (command: AdminCommand) => ({ case: "command", value: { command } }) as const;
 
-/** What to predict and to ask before a command is executed. */
+/** The prediction to show and the question to ask before a command is executed. */
 export interface Consent {
   readonly question: NonNullable<MessageInitShape<typeof PredictRequestSchema>["question"]>;
   /** The action in words, such as "drain node-2". It completes the question "Do you want to ...?". */
@@ -27,9 +27,10 @@ export interface Consent {
 }
 
 /**
- * Prints the predicted effect to standard error and asks for confirmation on a terminal. Without a terminal the command
- * continues, unless it would lose data and `--yes` is missing. Errors: `precondition` (the cluster would refuse it),
- * `UsageError` (there is no terminal to ask on), `ExitSignal` (the answer was no).
+ * Prints the predicted effect to standard error, and asks for confirmation if there is a terminal. Without a terminal,
+ * the command continues unless it would lose data and `--yes` was not given. Throws `precondition` if the cluster would
+ * refuse the command, `UsageError` if confirmation is needed but there is no terminal, and `ExitSignal` if the user
+ * declines.
  */
 export async function requireConsent(
   session: Session,
@@ -51,7 +52,7 @@ export async function requireConsent(
   return prediction;
 }
 
-/** Executes a command exactly once, also if the connection breaks. Errors: those of the command. */
+/** Executes a command exactly once, even if the connection breaks. Throws if the command fails. */
 export function sendCommand(
   session: Session,
   command: AdminCommand,

@@ -11,8 +11,9 @@ const pollMs = 500;
 const noteIntervalMs = 10_000;
 
 /**
- * Prints the progress of a drain until the node can be switched off: one updated line on a terminal, a line every 10 s
- * elsewhere, JSON Lines with `--json`. Errors: `ExitSignal` after the timeout (7) or if the drain was cancelled (4).
+ * Prints a drain's progress until the node can be switched off. On a terminal, a single line is updated. Otherwise, a
+ * line is printed every 10 s. With `--json`, the output is JSON Lines. Throws `ExitSignal` with code 7 after the
+ * timeout, or with code 4 if the drain was cancelled.
  */
 export async function waitForDrain(
   session: Session,

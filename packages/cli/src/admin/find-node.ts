@@ -2,7 +2,7 @@ import { HoldfastError } from "@holdfast/base";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { Node } from "@holdfast/proto/model/v1/model";
 
-/** Finds a node by name or id. Errors: `notFound`, whose message lists the existing nodes. */
+/** Finds a node by name or id. If there is no such node, it throws a `notFound` error that lists the existing nodes. */
 export function findNode({ nodes }: GetClusterStatusResponse, word: string): Node {
   const node =
     nodes.find((candidate) => candidate.name === word) ?? nodes.find((candidate) => String(candidate.nodeId) === word);

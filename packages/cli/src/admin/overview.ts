@@ -67,8 +67,8 @@ export function roomForFilesSentence({ capacity }: GetOverviewResponse): string 
 }
 
 /**
- * Finds a machine by name. Errors: `notFound`; `precondition` if it has the id 0, which means that it has no supervisor
- * that could execute a command.
+ * Finds a machine by name. Throws `notFound` if there is no such machine, and `precondition` if its id is 0, which
+ * means that it has no supervisor to execute commands.
  */
 export function findMachine({ machines }: GetOverviewResponse, name: string): Machine {
   const machine = machines.find((each) => each.name === name);
@@ -107,7 +107,7 @@ export function problemLines({ problems }: GetOverviewResponse): readonly string
   return problems.map((problem) => `${problem.severity}: ${adviceText(problem)}`);
 }
 
-/** Translates the protocol's words for the state of a machine or of its master into those of the Admin pages. */
+/** Maps the protocol's names for machine and master states to the names that the Admin pages use. */
 const stateLabels: Readonly<Record<string, string>> = { live: "online", away: "offline" };
 
 /** Formats all machines as a table. */

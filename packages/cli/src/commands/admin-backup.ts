@@ -43,7 +43,7 @@ export const adminBackup = defineCommand({
     await locally(folder, "written", () => mkdir(folder, { recursive: true, mode: 0o700 }));
     try {
       await writeFile(unfinished, response, secretFile).catch((cause: unknown) => {
-        // Only the connection is read here, so every other system call belongs to the local file.
+        // This code only reads from the connection, so an error from any other system call concerns the local file.
         if (isSystemError(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
         throw new HoldfastError("unavailable", "The backup was interrupted and has been discarded. Try again.", {
           cause,

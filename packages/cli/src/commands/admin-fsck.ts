@@ -161,7 +161,7 @@ function free({ session, signal, includeAway }: FsckRun, { orphans }: Findings):
 }
 
 /**
- * Rewords the error of a request other than the first. The server's message says that nothing was changed, but the
+ * Rewords the error if any request after the first fails. The server's message says that nothing was changed, but the
  * earlier requests have already deleted items.
  */
 function asPartialFailure(error: unknown): unknown {

@@ -96,7 +96,10 @@ function hasSettledRoles({ masterRole, hasGateway, gatewayUrl }: Machine): boole
   return ["", "leader", "master", "standby"].includes(masterRole) && hasGateway === (gatewayUrl !== "");
 }
 
-/** Polls the overview until `isDone` accepts the machines, then prints it. Errors: `ExitSignal` after the timeout. */
+/**
+ * Polls the overview until `isDone` returns true for the machines, and then prints it. Throws `ExitSignal` after the
+ * timeout.
+ */
 async function untilDone(
   session: Session,
   timeoutMs: number,

@@ -18,7 +18,7 @@ import { remoteText } from "../values.ts";
 import { awaitCopy } from "./copy.ts";
 import { placementArguments, placements } from "./placements.ts";
 
-/** Creates a folder, with `withParents` also its missing parents. Returns its id. */
+/** Creates a folder and returns its id. With `withParents`, any missing parent folders are created too. */
 export async function makeFolder(session: Session, path: string, withParents: boolean): Promise<bigint> {
   if (path === "/") return (await entryAt(session, "/")).entryId;
   const { folder, name } = splitPath(path);
@@ -71,8 +71,8 @@ export const rm = defineCommand({
   examples: ["holdfast rm /draft.txt", "holdfast rm -r --forever /Old"],
   async run({ path: typed, recursive, forever }, { output }) {
     const paths = typed.map(remotePath);
-    // The shell expands * to the names of local files, which must not permanently delete remote files of the same
-    // names.
+    // The shell expands * to local file names. This must not lead to the permanent deletion of remote files with the
+    // same names.
     const relative = forever ? typed.find((word) => !word.startsWith("/")) : undefined;
     if (relative !== undefined)
       throw new UsageError(`To delete permanently, use an absolute path: /${relative}. Nothing was deleted.`);

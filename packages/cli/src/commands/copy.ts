@@ -15,7 +15,7 @@ const pollMs = 200;
 const pollsPerNote = 25;
 
 /**
- * Waits until the server has finished copying into the new folder `entryId` at the path `target`. Errors: the one that
+ * Waits until the server has finished copying into the new folder `entryId` at the path `target`. Throws the error that
  * stopped the copy, or `cancelled`.
  */
 export async function awaitCopy(

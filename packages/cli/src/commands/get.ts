@@ -105,7 +105,7 @@ export const cat = defineCommand({
   },
 });
 
-/** Downloads a single file. Unlike in a download of several files, any error ends the command. */
+/** Downloads a single file. Any error ends the command, which is not the case when several files are downloaded. */
 async function downloadOne(session: Session, file: Wanted, report: TransferReport, signal: AbortSignal): Promise<void> {
   const content = contentOf(file.entry);
   const progress = report.file(file.path, content.sizeBytes);

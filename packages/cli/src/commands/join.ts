@@ -39,8 +39,8 @@ export const join = defineCommand({
     "holdfast join --data /srv/holdfast  # every later start",
   ],
   async run({ data = process.env["HOLDFAST_DATA"] ?? "data" }, _context, words) {
-    // The parser cannot tell the token from the value of a setting that it does not know, so the token is recognised by
-    // its prefix or by being the first word.
+    // The parser cannot distinguish the token from the value of an unknown setting. A word is therefore taken as the
+    // token if it has the token prefix or comes first.
     const given = words.find((word, position) => word.startsWith("hfj_") || (position === 0 && !word.startsWith("-")));
     const token = given ?? process.env["HOLDFAST_JOIN"];
     const flags = words.filter((word) => word !== given);
@@ -50,7 +50,8 @@ export const join = defineCommand({
         `${path.resolve(data)} has not joined a cluster. Specify the correct data folder with --data, or get a join token from "Add a machine" on the Admin pages.`,
       );
     if (token) requireValidJoinToken(token);
-    // This process becomes the supervisor, so that signals reach it and no memory is spent on waiting for it.
+    // The supervisor replaces this process, so that it receives signals directly and no idle parent process uses
+    // memory.
     const { replaceProcess } = await import("@holdfast/runtime/node");
     replaceProcess(supervisorScript, flags, {
       ...process.env,

@@ -181,8 +181,8 @@ async function putMany(
   const found = (): ReturnType<typeof findAll> => findAll(what, place.isInto ? undefined : name);
   const report = new TransferReport(context);
   const { signal } = context;
-  // The totals are only needed for the percentage on a terminal, so do not wait for them. The upload walks the same
-  // files, and reports their errors.
+  // The totals are needed only for the percentage on a terminal, so do not wait for them. Errors are ignored here,
+  // because the upload visits the same files and reports them.
   if (process.stderr.isTTY) countAll(found(), report, signal).catch(handledElsewhere);
   try {
     const { comparesContent } = what;

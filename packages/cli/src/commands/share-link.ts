@@ -187,7 +187,7 @@ function visitRow(visit: LinkVisit): readonly string[] {
 }
 
 /**
- * Lists an entry's links, followed by the links of its parent folders. Errors: `denied` if the caller may not see them.
+ * Lists an entry's links, followed by the links of its parent folders. Throws `denied` if the caller may not see them.
  */
 export async function linksReaching(session: Session, entryId: bigint): Promise<readonly Link[]> {
   const { links, inheritedLinks } = await withRetries(() => session.links.listLinks({ entryId }));

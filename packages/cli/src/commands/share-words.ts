@@ -19,7 +19,10 @@ export function profileLabel(profile: Profile | undefined): string {
   return kind === ProfileKind.GROUP ? `${name} (group of ${memberCount})` : `${name} (team folder)`;
 }
 
-/** Finds an item by name, ignoring case. Errors: `notFound`, with a message that begins with `errorStart`. */
+/**
+ * Finds an item by name, ignoring case. If there is none, it throws `notFound` with a message that begins with
+ * `errorStart`.
+ */
 export function findNamed<T extends { readonly name: string }>(all: readonly T[], word: string, errorStart: string): T {
   const wanted = normaliseGranteeName(word).toLowerCase();
   const found = all.find(({ name }) => name.toLowerCase() === wanted);

@@ -167,7 +167,7 @@ async function sharedByMe(session: Session): Promise<readonly (SharedEntry & Loc
   for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {
     for (const one of page.entries) {
       const entry = must(one.entry, "a row has its entry");
-      // A row of the listing carries only the first few shares of its entry.
+      // Each row in the listing includes only the entry's first few shares.
       const isPart = one.shareCount > one.shares.length;
       const { shares } = isPart ? await withRetries(() => session.shares.listShares({ entryId: entry.entryId })) : one;
       const path = joinPath(one.folderPath, entry.name);

@@ -17,7 +17,7 @@ const kindNames: Readonly<Record<string, string>> = {
   account: "account",
 };
 
-/** A client that has never finished a run without errors has stored no data fingerprint, so it cannot notice a restore. */
+/** A client stores a data fingerprint only after a run without errors. Until then, it cannot detect a restore. */
 const syncWarning =
   "If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and add it again. " +
   "For a command-line client, delete .sync_*.db in the synced folder, and use a new app password.";

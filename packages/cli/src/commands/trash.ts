@@ -12,14 +12,14 @@ import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 interface Trashed {
   readonly entry: Entry;
-  /** The path before the deletion. If the folder it was deleted from no longer exists, the path has no leading "/". */
+  /** The entry's path before it was deleted. If its original folder no longer exists, the path has no leading "/". */
   readonly path: string;
   readonly isFolderThere: boolean;
   /** The ids of the trashed folders that contain the entry. */
   readonly folderIds: readonly bigint[];
   /** Undefined if the entry stays until the trash is emptied. */
   readonly expiresAtMs: number | undefined;
-  /** Who deleted the entry, unless it was its owner. */
+  /** The user who deleted the entry, or undefined if the owner deleted it. */
   readonly trashedBy: Profile | undefined;
   /** The owner, if the entry is in somebody else's trash. */
   readonly owner: Profile | undefined;

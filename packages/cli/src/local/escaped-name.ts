@@ -2,8 +2,9 @@ import { isUtf8 } from "node:buffer";
 import { HoldfastError, normaliseName } from "@holdfast/base";
 
 /**
- * File names on Unix are bytes; names in Holdfast are NFC text without control characters. Other bytes are escaped as
- * "‛" and two hex digits, as rclone does: "a\xff" becomes "a‛FF". Downloads restore them.
+ * The escape character. Unix file names are arbitrary bytes, whereas Holdfast names are NFC text without control
+ * characters. Bytes that are not allowed are escaped as "‛" and two hex digits, as in rclone: "a\xff" becomes "a‛FF".
+ * Downloads restore the original bytes.
  */
 const mark = "\u201b";
 const markPattern = /\u201b([0-9A-F]{2})/g;
@@ -27,10 +28,7 @@ export function escapeName(local: Uint8Array): string {
   return normaliseName(name);
 }
 
-/**
- * As `escapeName`, but escapes all bytes beyond ASCII. Used for names that only differ from another one in their
- * Unicode form.
- */
+/** Like `escapeName`, but escapes all non-ASCII bytes. It is used when two names differ only in their Unicode form. */
 export function escapeNameWhole(local: Uint8Array): string {
   let name = "";
   for (const byte of local) name += byte < 0x20 || byte >= 0x7f ? escapeBytes([byte]) : String.fromCharCode(byte);

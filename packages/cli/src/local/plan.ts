@@ -1,4 +1,4 @@
-/** What to do with symbolic links inside an uploaded folder. Links named on the command line are always followed. */
+/** How symbolic links inside an uploaded folder are handled. Links named on the command line are always followed. */
 export type LinkPolicy = "report" | "follow" | "skip";
 
 /** The type of an item in a local folder. If all fields are false, it is a device. */
@@ -10,7 +10,10 @@ export interface LocalInfo {
   readonly isSocket: boolean;
 }
 
-/** What an upload does with an item. "follow" means deciding again for the target of a symbolic link. */
+/**
+ * The action that an upload takes for an item. With "follow", the decision is made again for the symbolic link's
+ * target.
+ */
 export type LocalChoice =
   | { readonly kind: "folder" | "file" | "follow" | "ignore" }
   | { readonly kind: "leaveOut"; readonly reason: string };

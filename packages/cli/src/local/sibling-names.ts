@@ -17,7 +17,10 @@ export class SiblingNames {
   /** The claims so far, grouped by `nameCollisionKey`. */
   readonly #claims = new Map<string, readonly Claim[]>();
 
-  /** Reserves a name. Errors: `nameTaken` if the file system treats it as equal to an earlier name, or a disk error. */
+  /**
+   * Reserves a name. Throws `nameTaken` if the file system treats it as equal to an earlier name. Disk errors are
+   * passed on.
+   */
   async claim(claim: Claim): Promise<void> {
     const { localPath } = claim;
     const key = nameCollisionKey(nameOf(localPath).toString());

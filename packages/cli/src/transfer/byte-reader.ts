@@ -12,7 +12,7 @@ export interface ByteReader {
   unread(bytes: Uint8Array): void;
 }
 
-/** Reads a file of a known size. Errors: precondition if the file got shorter meanwhile. */
+/** Reads a file of a known size. Throws `precondition` if the file shrinks while it is being read. */
 export function readerOfFile(file: FileHandle, sizeBytes: number): ByteReader {
   let offsetBytes = 0;
   return {

@@ -1,8 +1,8 @@
 import { HoldfastError } from "@holdfast/base";
 
 /**
- * Runs `work` for all items, at most `concurrencyMax` at a time. After the first error, the signal of the others
- * aborts; when they have ended, the error is thrown.
+ * Runs `work` for all items, at most `concurrencyMax` at a time. After the first error, the other calls are aborted
+ * through their signal, and the error is thrown once they have ended.
  */
 export async function forEachConcurrently<T>(
   items: Iterable<T> | AsyncIterable<T>,
@@ -37,7 +37,7 @@ export async function forEachConcurrently<T>(
   if (failure !== undefined) throw failure.thrown;
 }
 
-/** Runs `work` as soon as a slot is free. Errors: `cancelled` if the signal has aborted by then. */
+/** Runs `work` as soon as a slot is free. Throws `cancelled` if the signal has aborted by then. */
 export type Limit = <T>(work: () => Promise<T>, signal: AbortSignal) => Promise<T>;
 
 /** Lets at most `concurrencyMax` pieces of work run at a time, in the order of their arrival. */

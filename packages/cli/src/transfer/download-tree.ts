@@ -33,8 +33,8 @@ export interface Wanted {
 }
 
 /**
- * Downloads files and folders. Files that exist unchanged are skipped. Errors of single files are
- * reported and the rest continues; see `TransferReport.failed` for those that end the command.
+ * Downloads files and folders, skipping files that already exist unchanged. If a file fails, its error is reported and
+ * the download continues. See `TransferReport.failed` for the errors that end the command.
  */
 export async function downloadTree(download: TreeDownload, wanted: readonly Wanted[]): Promise<void> {
   const options = { concurrencyMax: filesInFlightMax, signal: download.signal };

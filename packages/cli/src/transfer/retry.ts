@@ -6,7 +6,7 @@ import { backOffMs, HoldfastError, isHoldfastError } from "@holdfast/base";
 /** Long enough for a killed gateway or leader to be replaced. */
 const retryForMs = 120_000;
 const backOffLimits = { minMs: 250, maxMs: 8_000 };
-/** After this time, the user is told why the command waits. That happens only once in a process. */
+/** After this time, the user is told why the command is waiting. The message is shown only once per process. */
 const silenceMsMax = 2_000;
 let hasReportedWaiting = false;
 

@@ -19,7 +19,10 @@ export function hashedRange(bytes: Uint8Array): HashedRange {
   return { lengthBytes: bytes.length, sha256: hash("sha256", bytes, "buffer") };
 }
 
-/** Whether a file begins with these ranges. Errors: those of the disk; precondition if it gets shorter meanwhile. */
+/**
+ * Whether a file begins with these ranges. Throws a disk error if reading fails, or `precondition` if the file shrinks
+ * while it is being read.
+ */
 export async function beginsWith(file: FileHandle, ranges: readonly HashedRange[]): Promise<boolean> {
   const reader = readerOfFile(file, (await file.stat()).size);
   for (const { lengthBytes, sha256 } of ranges)
@@ -28,8 +31,8 @@ export async function beginsWith(file: FileHandle, ranges: readonly HashedRange[
 }
 
 /**
- * Whether a local file has the same content as a remote one. It compares hashes, so nothing is downloaded. Errors:
- * those of the disk and of the server.
+ * Whether a local file has the same content as a remote one. It compares hashes, so nothing is downloaded. Disk and
+ * server errors are passed on.
  */
 export async function hasSameContent(
   { session, signal }: { readonly session: Session; readonly signal: AbortSignal },

@@ -108,7 +108,7 @@ function hasRoomFor({ files, folders, sizeBytes }: Batch, addedBytes: number): b
 }
 
 /**
- * Reads a small file. Returns undefined if it is unreadable or has changed since `found` was taken. The read is
+ * Reads a small file. Returns undefined if the file is unreadable or no longer matches `found`. The read is
  * synchronous, because four trips through the thread pool would cost more than the read itself.
  */
 function readUnchanged(path: Buffer, found: Stats): Uint8Array | undefined {

@@ -26,7 +26,7 @@ export function unreadableError(reason: UnreadableReason): FinalError {
 
 /**
  * Throws `FinalError` if a file is lost, or if it is unavailable and the command has already waited `retryForMs` for
- * unavailable files. The first unavailable file of a session starts that time.
+ * unavailable files. The wait is measured from the first unavailable file in the session.
  */
 export function requireWorthTrying(session: Session, { unreadable }: Pick<ListedVersion, "unreadable">): void {
   const reason = unreadableReason(unreadable);
@@ -37,12 +37,12 @@ export function requireWorthTrying(session: Session, { unreadable }: Pick<Listed
 }
 
 /**
- * After a download has failed as `unavailable`, checks whether the file is at fault rather than the server. Errors:
- * those of `requireWorthTrying`.
+ * After a download has failed as `unavailable`, checks whether the file is at fault rather than the server. Throws the
+ * errors of `requireWorthTrying`.
  */
 export async function checkAfterFailure(session: Session, file: ListedVersion, error: unknown): Promise<void> {
   if (!isHoldfastError(error, "unavailable")) return;
-  // If the server does not answer this either, it is the problem, and the download is tried again.
+  // If this request fails too, the problem lies with the server, so the download is retried.
   const answer = await session.drive.listVersions({ entryId: file.entryId }).catch(ignoreHoldfastError);
   const version = answer?.versions.find(({ versionId }) => versionId === file.versionId);
   if (version !== undefined) requireWorthTrying(session, version);

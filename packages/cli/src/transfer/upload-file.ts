@@ -17,10 +17,10 @@ import { putInParts, requestIdFor, type Upload, type UploadTarget } from "./uplo
 const singleRequestMaxBytes = 8 * 1024 * 1024;
 
 /**
- * Uploads a local file: small ones in one request, others in parts, which survive the loss of a gateway or master.
- * If an upload in parts was interrupted (`isInterruption`), the next call for the same file sends only the missing parts.
- * Errors: those of the server, and `precondition` if the file was changed while it was read. It is then stored
- * only if it still begins with the bytes that were read, as a growing log does.
+ * Uploads a local file. A small file is sent in one request. A larger file is sent in parts, which survive the loss of
+ * a gateway or master. If such an upload is interrupted (see `isInterruption`), the next call for the same file sends
+ * only the missing parts. Throws the server's errors, or `precondition` if the file changes while it is being read. A
+ * changed file is stored only if it still begins with the bytes that were read, as a growing log does.
  */
 export async function uploadFile(
   session: Session,

@@ -90,7 +90,7 @@ async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
 }
 
 /**
- * Uploads a source in parts, resuming an earlier upload if there is one. Errors: those of the server, and
+ * Uploads a source in parts, resuming an earlier upload if there is one. Throws the server's errors, or
  * `BodyRefusedError`. If the first part is refused, the source can be read again from the same position.
  */
 export async function putInParts(work: Upload, source: ByteReader): Promise<void> {

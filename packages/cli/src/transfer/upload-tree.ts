@@ -56,9 +56,8 @@ export interface NamedFile {
 }
 
 /**
- * Uploads files and folders while they are being found. Files that exist unchanged are skipped.
- * Errors of single files are reported and the rest continues; see `TransferReport.failed` for those that end the
- * command.
+ * Uploads files and folders as they are found, skipping files that already exist unchanged. If a file fails, its error
+ * is reported and the upload continues. See `TransferReport.failed` for the errors that end the command.
  */
 export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found | NamedFile>): Promise<void> {
   const { session, report, into } = upload;

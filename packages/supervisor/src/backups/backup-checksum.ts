@@ -8,7 +8,7 @@ import { isSystemError } from "@holdfast/base";
 const backupFile = "metadata.age";
 const checksumFile = "SHA256SUMS";
 
-/** Writes the checksum into the folder of a backup, in the format of `sha256sum`. Errors: those of the file system. */
+/** Writes the checksum to a backup's folder, in `sha256sum` format. File system errors are passed on. */
 export async function writeBackupChecksum(folder: string): Promise<void> {
   await writeFile(path.join(folder, checksumFile), await checksumLineOf(folder), { flush: true });
 }

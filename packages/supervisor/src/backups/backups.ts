@@ -167,8 +167,8 @@ export class Backups {
   }
 
   /**
-   * Returns the times of all backups. Backups that a wrong clock dated in the future are ignored, so that they cannot
-   * prevent new backups.
+   * Returns the times of all backups. Backups with a future date, caused by an incorrect clock, are ignored so that
+   * they cannot prevent new backups.
    */
   async #readTimesMs(): Promise<readonly number[]> {
     // An unreadable folder has no usable backup. The health check then warns, and the next attempt reports the error.

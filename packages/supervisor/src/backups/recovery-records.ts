@@ -11,7 +11,7 @@ import { backupName } from "./plan.ts";
 /** A rewrite drops outdated records. The pause after it is `restFactor` times its duration, within these limits. */
 const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: dayMs };
 
-/** These errors accompany every change of leader, so they are not reported. */
+/** These errors occur during every leader change, so they are not reported. */
 const transientKinds: readonly ErrorKind[] = ["notLeader", "unavailable", "deadline", "cancelled", "tooBusy"];
 
 /** The position in the leader's records that is covered by the first `sizeBytes` of a records file. */

@@ -13,7 +13,10 @@ import type { MachineReport } from "../leader-link.ts";
 import type { WatchedFiles } from "../watched-files.ts";
 import type { Roles } from "./roles.ts";
 
-/** How often the key files' modes are checked without a change notification. The HTTPS key folders are not watched. */
+/**
+ * How often the key files' modes are checked if no change is reported. This is needed because the HTTPS key folders are
+ * not watched.
+ */
 const keyFilesCheckMs = 60_000;
 const certificateCheckMs = 10_000;
 

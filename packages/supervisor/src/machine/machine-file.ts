@@ -29,8 +29,8 @@ export interface MachineState {
 }
 
 /**
- * Adds a preset to the stored defaults. "auto" is stored as "demo" without `isPresetChosen`, as older versions stored
- * their default.
+ * Adds a preset to the stored defaults. "auto" is stored as "demo" without `isPresetChosen`, which is how older
+ * versions stored their default.
  */
 export function withPreset(
   defaults: MachineState["defaults"],
@@ -91,7 +91,8 @@ export class PendingMoves {
   }
 
   /**
-   * Replaces outdated addresses in a leader's response, and forgets each move that the response no longer contradicts.
+   * Replaces outdated addresses in the leader's response. A move is forgotten once the response no longer contains the
+   * old address.
    */
   applyTo(answered: ClusterAddresses["masters"]): ClusterAddresses["masters"] {
     return answered.map(({ id, address }) => {

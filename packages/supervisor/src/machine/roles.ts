@@ -60,7 +60,7 @@ export class Roles {
     return {
       ...fixed,
       masters: this.#addresses,
-      // No cluster begins with an even number of masters; that only occurs during a change of members.
+      // No cluster begins with an even number of masters. An even number occurs only during a membership change.
       isFounded: !this.isAlone || this.#addresses.length % 2 === 0,
       addressesFile: addressesFileOf(fixed.dataPath),
       joinSecretFile: pathIfExists("join.secret"),

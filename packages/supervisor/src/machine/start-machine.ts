@@ -37,7 +37,7 @@ export interface ClusterOptions {
   readonly environment: EnvironmentSettings;
   /** Called with messages for the user. */
   readonly report: (line: string) => void;
-  /** Aborts when the cluster has to stop, also during the start. */
+  /** Aborts when the cluster has to stop, even during startup. */
   readonly signal: AbortSignal;
 }
 
@@ -51,8 +51,8 @@ export interface RunningMachine {
 const littleMemoryUploadsHeldBytes = 64 * 1024 * 1024;
 
 /**
- * Starts the roles that this machine ran last, and then follows the leader's assignments. It registers the shutdown,
- * gateway first, with `cleanup`.
+ * Starts the roles that this machine last ran, and then follows the leader's assignments. The shutdown steps are
+ * registered with `cleanup`, so that the gateway stops first.
  */
 export async function startMachine(
   settings: ClusterSettings,
@@ -163,8 +163,8 @@ async function followLeader(
 }
 
 /**
- * Returns the key files that must exist because an earlier start stored them and the leader would not send them again.
- * `machine.json` is written after them, so it proves that they existed.
+ * Returns the key files that must exist. An earlier start stored them, and the leader does not send them again.
+ * `machine.json` is written after these files, so its presence proves that they once existed.
  */
 async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]> {
   const state = await readMachineState(dataPath);

@@ -4,9 +4,9 @@ import { t } from "./i18n.ts";
 /** An error message for the user. */
 export interface Failure {
   readonly kind: ErrorKind;
-  /** What happened. If this is the server's message, it also says what to do next. */
+  /** A description of what happened. If this is the server's message, it also says what to do next. */
   readonly title: string;
-  /** What to do next. It is empty if there is nothing to add to the title. */
+  /** Advice on what to do next. It is empty if there is nothing to add to the title. */
   readonly advice: string;
   /** The id under which the server logged the request. It is empty if the error has no id. */
   readonly requestId: string;

@@ -27,7 +27,8 @@ export async function signInWithPasskey({ isOffered }: { readonly isOffered: boo
   const { options, state } = await sessions.beginPasskeySignIn({});
   const optionsJSON = JSON.parse(options) as PublicKeyCredentialRequestOptionsJSON;
   const response = await startAuthentication({ optionsJSON, useBrowserAutofill: isOffered }).catch((cause: Error) => {
-    // The user did not ask for a suggestion, so a failed suggestion is treated as a cancellation and shows no message.
+    // Suggestions appear without the user asking for them, so a failure is treated as a cancellation and no message is
+    // shown.
     throw isOffered ? new DOMException(cause.message, "AbortError") : explained(cause);
   });
   await sessions.finishPasskeySignIn({ state, response: JSON.stringify(response), keepSignedIn: false });

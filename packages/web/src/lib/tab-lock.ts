@@ -5,7 +5,7 @@ import { delay, every, nowMs } from "./time.ts";
 
 const leaseMs = 5000;
 const renewMs = 1000;
-/** How long it can take until other tabs see a write to the local storage. */
+/** How long a write to local storage can take to become visible to other tabs. */
 const settleMs = 100;
 
 /** A tab posts null on this channel to ask which names are held, and each holder replies with its name. */

@@ -1,7 +1,9 @@
 import { useEffect, useRef, useState } from "react";
 import { after } from "../lib/time.ts";
 
-/** Returns `value`, but changes at most once per `everyMs`. With an interval of 0, it changes immediately. */
+/**
+ * Returns a copy of `value` that is updated at most once per `everyMs`. If `everyMs` is 0, it is updated immediately.
+ */
 export function useThrottled<Value>(value: Value, everyMs: number): Value {
   const [shown, setShown] = useState(value);
   const latest = useRef(value);

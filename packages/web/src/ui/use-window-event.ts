@@ -41,7 +41,9 @@ export function isComposing(event: { readonly which: number; readonly nativeEven
   return event.nativeEvent.isComposing || event.which === inputMethodKeyCode;
 }
 
-/** Matches form fields. The web app leaves keys, the clipboard and the context menu to the browser inside them. */
+/**
+ * Matches form fields. Inside a field, the web app lets the browser handle keys, the clipboard and the context menu.
+ */
 export const fields = "input, textarea, select";
 
 /** Matches dialogs and menus, which receive the keyboard input while they are open. */

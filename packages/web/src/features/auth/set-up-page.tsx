@@ -14,7 +14,7 @@ import { forgetSession, loadSession } from "./session.ts";
 
 /** `/setup?token=`: creates the first account with the one-time link. */
 export function SetUpPage(): ReactNode {
-  // The router's search parameters would convert a token of digits to a number.
+  // The token is read directly from the URL, because the router would convert an all-digit token to a number.
   const token = new URLSearchParams(location.search).get("token") ?? "";
   const navigate = useNavigate();
   const { mutate, error, isPending } = useMutation({

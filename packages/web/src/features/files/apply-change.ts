@@ -1,4 +1,4 @@
-/** Applies a change of one entry to the drive store, including the rows of the affected folders. */
+/** Applies a single entry's change to the drive store, including the rows of the affected folders. */
 import { useDrive } from "./drive-store.ts";
 import { compareEntries, isTrashed, noParentId, withNewerTotals, type DriveEntry } from "./model/entry.ts";
 import { withChangeAt, withInsertedId, withoutId } from "./model/folder-pages.ts";

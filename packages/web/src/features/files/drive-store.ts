@@ -14,9 +14,12 @@ interface DriveState {
   readonly folders: ReadonlyMap<number, FolderPages>;
   /** Ids from the root to the folder's parent, by folder id. */
   readonly ancestors: ReadonlyMap<number, readonly number[]>;
-  /** Errors of loading folders, by folder id. */
+  /** The errors that occurred while loading folders, by folder id. */
   readonly failures: ReadonlyMap<number, Failure>;
-  /** The numbers of the pages that failed to load, by folder id. A folder keeps its error until none is left. */
+  /**
+   * The numbers of the pages that failed to load, by folder id. A folder's error is cleared when it has no failed pages
+   * left.
+   */
   readonly failedPages: ReadonlyMap<number, readonly number[]>;
   readonly connection: Connection;
   /** Latest log index received on the change feed. */

@@ -41,7 +41,7 @@ async function loadTotals(folderId: number): Promise<void> {
     const { entry, ancestors } = await drive.getEntry({ entryId: BigInt(folderId) });
     storeTotals([...ancestors, entry ?? []].flat().map(entryFromWire));
   } catch (thrown) {
-    // A deleted folder needs no update, because its deletion is also a change of its parent.
+    // A deleted folder needs no update, because the deletion is also reported as a change to its parent.
     if (!isHoldfastError(thrown, "notFound")) outdateFolderRows();
   }
 }

@@ -22,7 +22,7 @@ export interface ListingPage<Cursor> {
   readonly rows: readonly (RowInfo & { readonly entry: Entry | undefined })[];
   /** Undefined on the last page. */
   readonly next?: Cursor | undefined;
-  /** The number of rows on all pages. The server may omit it, unless the request has a sort order. */
+  /** The total number of rows across all pages. The server may omit it if the request has no sort order. */
   readonly totalCount?: number | undefined;
   /** Whether more results may appear soon, in which case the request is repeated. */
   readonly isIncomplete?: boolean;

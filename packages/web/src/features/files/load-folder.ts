@@ -15,7 +15,9 @@ export const accessLost: Failure = {
   requestId: "",
 };
 
-/** The maximum number of parallel requests: for the visible rows, and for loading a range or a whole folder. */
+/**
+ * The maximum number of parallel requests. It applies to loading the visible rows, a range of rows, or a whole folder.
+ */
 const requestsMax = 3;
 const bulkRequestsMax = 4;
 let wanted: { readonly folderId: number; readonly page: number }[] = [];

@@ -66,8 +66,8 @@ async function trash(entry: DriveEntry): Promise<void> {
 }
 
 /**
- * Restores entries from the trash to their original paths, and tells the user if any got another location or name.
- * `isQuiet` suppresses the success message.
+ * Restores entries from the trash to their original paths, and tells the user if any were restored to a different
+ * location or under a different name. `isQuiet` suppresses the success message.
  */
 export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = false): Promise<void> {
   const relocated: DriveEntry[] = [];
@@ -171,8 +171,8 @@ export async function move(
 }
 
 /**
- * Stores the entry that the server returned for a change by this tab, without highlighting its row. Returns the entry's
- * id.
+ * Stores the entry that the server returned for a change made in this tab, without highlighting its row. Returns the
+ * entry's id.
  */
 export function adopt(wire: Parameters<typeof entryFromWire>[0] | undefined, sourceParentId: number): number {
   const entry = entryFromWire(must(wire, "the response has the entry"));

@@ -1,12 +1,12 @@
-/** The number of changes by this tab that have not yet arrived on the change feed, by entry id. */
+/** The number of changes made in this tab that have not yet arrived on the change feed, by entry id. */
 const pendingCounts = new Map<number, number>();
 
-/** Announces a change by this tab, so that it is not highlighted when it arrives on the change feed. */
+/** Registers a change made in this tab, so that it is not highlighted when it arrives on the change feed. */
 export function expectOwnChange(id: number): void {
   pendingCounts.set(id, (pendingCounts.get(id) ?? 0) + 1);
 }
 
-/** Returns whether this tab announced a change of the entry, and consumes that announcement. */
+/** Returns whether this tab has registered a change to the entry, and removes that registration. */
 export function takeOwnChange(id: number): boolean {
   const count = pendingCounts.get(id) ?? 0;
   if (count > 1) pendingCounts.set(id, count - 1);

@@ -18,7 +18,8 @@ export function may(action: Action, entryId: number): boolean {
     { entryId, role },
     { entryId: parentId, role: parentRole },
   ];
-  // The ids only need to differ, so that the user is not the owner and the shares alone decide.
+  // Any two different ids will do. They ensure that the user is not treated as the owner, so only the shares determine
+  // access.
   const [userId, ownerId] = [1, 0];
   const target = { entryId, ancestorIds: [], ownerId, isInTrash: false, shares };
   return judgeAccess(asAccount(userId), action, target) === "allowed";

@@ -33,8 +33,9 @@ interface Views {
 const useViews = create<Views>(() => ({ views: storedViews(), albums: new Map() }));
 
 /**
- * Returns the layout and the order of a list. If the user has not chosen a layout for a folder, it is a grid for mostly
- * images and videos, and otherwise the layout last chosen for any folder. The default is a list sorted by name.
+ * Returns a list's layout and sort order. If the user has not chosen a layout for a folder, a folder that contains
+ * mostly images and videos is shown as a grid. Other folders use the layout that was last chosen for any folder. The
+ * default is a list sorted by name.
  */
 export function useView(viewKey: ViewKey): View {
   return useViews(

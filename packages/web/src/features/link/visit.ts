@@ -23,8 +23,8 @@ export interface OpenLink {
   /** The expiry time, or undefined if the link never expires. */
   readonly expiresAtMs: number | undefined;
   /**
-   * How many more visitors the link admits. It is set only if there is a limit and this visitor is not counted yet,
-   * which happens with their first download or upload.
+   * How many more visitors the link admits. It is set only if the link has a limit and this visitor has not been
+   * counted yet. A visitor is counted at their first download or upload.
    */
   readonly placesLeft: number | undefined;
   readonly uploadBytesLeft: number;

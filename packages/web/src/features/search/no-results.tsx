@@ -24,7 +24,7 @@ interface NoResultsProps {
   readonly onClearFilters: () => void;
 }
 
-/** Says that a search found nothing, and offers the names that differ from it by a typo. */
+/** Says that a search found nothing, and suggests names that differ from the search text by one typo. */
 export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): ReactNode {
   const navigate = useNavigate();
   const filter = conditionsOf(chosen, nowMs());

@@ -1,6 +1,7 @@
 import { create } from "zustand";
 
 /**
- * A counter that increases when the change feed reports the use of an app password, or may have missed such a report.
+ * A counter that increases when the change feed reports that an app password was used, or when such a report may have
+ * been missed.
  */
 export const useAppPasswordUses = create(() => ({ count: 0 }));

@@ -8,7 +8,7 @@ import { Button } from "../../ui/button.tsx";
 import { Field } from "./field.tsx";
 import styles from "./profile-page.module.css";
 
-/** The API's value for a language that follows the browser. */
+/** The API value that means "use the browser's language". */
 const automatic = "";
 
 /** Lets the user choose the language of their account. */

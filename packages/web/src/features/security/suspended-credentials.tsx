@@ -55,7 +55,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   },
 };
 
-/** Only administrators need the client of the Admin pages, so it is loaded on demand. */
+/** Only administrators need the admin API client, so it is loaded on demand. */
 async function disableAccount({ granteeId }: SuspendedCredential): Promise<void> {
   const { admin } = await import("../admin/admin-client.ts");
   await admin.changeUser({ userId: granteeId, isDisabled: true });

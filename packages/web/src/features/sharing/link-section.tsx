@@ -110,8 +110,8 @@ function useLinks(entryId: number) {
 }
 
 /**
- * Creates a link that satisfies the policy. A required expiry date is chosen automatically, and `form` asks for a
- * required password.
+ * Creates a link that satisfies the policy. If the policy requires an expiry date, one is chosen automatically. If it
+ * requires a password, `form` asks for one.
  */
 function useNewLink(entry: Linked, policy: LinkPolicy) {
   const [asked, setAsked] = useState<{ readonly isUploadOnly: boolean; readonly opener: HTMLElement }>();

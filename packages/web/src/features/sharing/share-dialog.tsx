@@ -81,7 +81,10 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
   );
 }
 
-/** Returns the entry from the store, or loads it if it is missing, as the parent folder of a search result can be. */
+/**
+ * Returns the entry from the store, or loads it if it is missing. For example, a search result's parent folder may not
+ * be in the store.
+ */
 function useEntry(entryId: number): { readonly entry: DriveEntry | undefined; readonly error: Error | null } {
   const [known] = useState(() => entriesOf([entryId])[0]);
   const { data, error } = useQuery({
@@ -185,8 +188,8 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
 }
 
 /**
- * Changes or removes a share. `outcome` is the status line for the last change, with a focused Undo button after a
- * removal.
+ * Changes or removes a share. `outcome` is the status line for the last change. After a removal, it includes an Undo
+ * button, which receives the focus.
  */
 function useShareChange(entryId: number) {
   const [lastChange, setLastChange] = useState<{ readonly text: string; readonly removed?: Access }>({ text: "" });

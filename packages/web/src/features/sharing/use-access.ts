@@ -5,7 +5,7 @@ import { useThrottled } from "../../ui/use-throttled.ts";
 import { useDrive } from "../files/drive-store.ts";
 import { accessOf, type Access } from "./model/access.ts";
 
-/** Who has access to an entry. */
+/** Describes who has access to an entry. */
 export interface EntryAccess {
   readonly owner: Profile | undefined;
   readonly others: readonly Access[];
@@ -17,7 +17,7 @@ export interface EntryAccess {
 
 const reloadEveryMs = 300;
 
-/** Reloads the shares on screen. It reloads the links too, because a change of roles can stop them. */
+/** Reloads the shares on screen. It reloads the links too, because a role change can stop a link from working. */
 export function reloadAccess(): Promise<unknown> {
   return Promise.all(["access", "links"].map((key) => queryClient.invalidateQueries({ queryKey: [key] })));
 }

@@ -21,8 +21,9 @@ const groups: readonly (Omit<UsagePart, "bytes"> & { readonly kinds: readonly Fi
 ];
 
 /**
- * Divides the size of the current files by type, largest first, without empty parts. If `extensions` is outdated or
- * estimated and exceeds `filesBytes`, the parts are scaled down to fit. Without `extensions` there is a single part.
+ * Breaks down the size of the current files by type, largest first, and omits empty parts. The sizes in `extensions`
+ * can be outdated or estimated, so they are scaled down if their total exceeds `filesBytes`. Without `extensions`,
+ * there is a single part.
  */
 export function partsByType(
   filesBytes: number,

@@ -7,8 +7,8 @@ import { useChrome } from "../../ui/chrome-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 
 /**
- * Warns the user if someone else replaced a file after the version that the user saw. Call it after the user's
- * replacement is stored.
+ * Warns the user if someone else has replaced a file since the user last saw it. Call this function after the user's
+ * own replacement has been stored.
  */
 export async function warnIfAlsoReplaced(name: string, seen: FileVersion): Promise<void> {
   // A failure only skips the warning. Nothing is lost, because both versions are kept.

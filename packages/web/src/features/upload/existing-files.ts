@@ -25,8 +25,8 @@ interface LocalFile {
 const rangesAtOnce = 4;
 
 /**
- * Compares a local file with the stored file of the same name. Returns undefined if the name is free or belongs to a
- * folder. Errors: unavailable, cancelled, and those of `hashRange`.
+ * Compares a local file with the stored file of the same name. Returns undefined if the name is unused or belongs to a
+ * folder. Throws `unavailable`, `cancelled`, or an error from `hashRange`.
  */
 export async function findExisting(
   place: { readonly parentId: number; readonly name: string },

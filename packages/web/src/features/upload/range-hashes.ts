@@ -14,8 +14,8 @@ const rangesAtOnce = 4;
 const knownHashes = new WeakMap<File, Map<string, { readonly sum: number; readonly sha256: string }>>();
 
 /**
- * Returns the SHA-256 in hex of a range's current content. Errors: precondition if the browser can no longer read the
- * file.
+ * Returns the SHA-256 (in hex) of a range's current content. Throws `precondition` if the browser can no longer read
+ * the file.
  */
 export async function hashRange(file: File, { offsetBytes, lengthBytes }: FileRange): Promise<string> {
   const body = file.slice(offsetBytes, offsetBytes + lengthBytes);
@@ -39,7 +39,7 @@ export async function hashRange(file: File, { offsetBytes, lengthBytes }: FileRa
   }
 }
 
-/** Like `hashRange`, for several ranges. Errors: those of `hashRange`, and cancelled. */
+/** Like `hashRange`, but for several ranges. It can also throw `cancelled`. */
 export async function hashRanges(file: File, ranges: readonly FileRange[], signal?: AbortSignal): Promise<string[]> {
   const hashes: string[] = [];
   for (let first = 0; first < ranges.length; first += rangesAtOnce) {

@@ -31,7 +31,9 @@ export interface SavedBatch extends BatchTarget {
   readonly hasHandles: boolean;
 }
 
-/** The handles of the dropped items and the paths that are already uploaded, which suffice to resume a batch. */
+/**
+ * The data that is needed to resume a batch: the handles of the dropped items, and the paths that are already uploaded.
+ */
 export interface SavedHandles {
   readonly roots: readonly FileSystemHandle[];
   readonly donePaths: ReadonlySet<string>;

@@ -10,7 +10,7 @@ import { partRange } from "./model/upload-parts.ts";
 import { putBytes } from "./put-bytes.ts";
 import { hashRange, hashRanges, type FileRange } from "./range-hashes.ts";
 
-/** An upper bound for the size of a commit request per part, including the hash and all overhead. */
+/** An upper bound on the bytes that each part adds to a commit request, including its hash and all overhead. */
 const listedPartBytes = 64;
 
 export type ItemEffect = Exclude<UploadEffect, { kind: "makeFolder" | "abort" | "stop" }>;
@@ -29,7 +29,7 @@ export type RequestOutcome =
   | { readonly kind: "partStored"; readonly part: number }
   | { readonly kind: "started"; readonly partSizeBytes: number; readonly storedParts: readonly number[] };
 
-/** Sends a request of an upload. Fails with `HoldfastError`. */
+/** Sends one upload request. Throws a `HoldfastError` if it fails. */
 export async function sendRequest(effect: ItemEffect, context: RequestContext): Promise<RequestOutcome> {
   const { item } = effect;
   const { signal } = context;

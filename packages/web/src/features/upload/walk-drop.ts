@@ -64,7 +64,7 @@ async function* walk<Item extends { readonly name: string }>(
         if (file !== undefined) chunk.files.push({ folderPath, file });
       }
     } catch {
-      // The browser cannot read this item. The user is described, and the other items are still uploaded.
+      // The browser cannot read this item. The user is notified, and the other items are still uploaded.
       reader.onUnreadable(item.name);
     }
     if (chunk.files.length + chunk.folders.length >= chunkFilesMax) {

@@ -64,9 +64,9 @@ interface CommandFormProps extends Pick<FormFrameProps, "title" | "text"> {
   readonly isDangerous?: boolean;
   /** The command to predict and execute. */
   readonly command?: FleetCommand;
-  /** What to predict instead of `command`. If neither is given, the button is enabled immediately. */
+  /** A question to predict instead of `command`. If neither is given, the button is enabled immediately. */
   readonly question?: FleetQuestion;
-  /** What to execute instead of `command`. */
+  /** A function to run instead of `command`. */
   readonly perform?: () => Promise<unknown>;
   /** Set this if the command moves no replicas. The prediction is then shown only if the command would be refused. */
   readonly leavesReplicas?: boolean;

@@ -7,11 +7,11 @@ import { useAdmin } from "../use-admin.ts";
 
 /** While the user types, a prediction is requested at most this often. */
 const typingMs = 250;
-/** Uploads change the figures only slowly. A change of a node's state triggers a new request immediately. */
+/** Uploads change the figures only slowly. When a node's state changes, a new request is sent immediately. */
 const renewEveryMs = 30_000;
 
 export interface Answer {
-  /** The latest prediction; it can belong to an earlier question, see `isCurrent`. */
+  /** The latest prediction. It may answer an earlier question (see `isCurrent`). */
   readonly prediction: Prediction | undefined;
   readonly isCurrent: boolean;
   readonly failure: Failure | undefined;

@@ -105,7 +105,7 @@ function Strips({ history, series, marks, isCurrent }: StripsProps): ReactNode {
         className={styles["overlay"]}
         onPointerDown={point}
         onPointerMove={point}
-        // A touch pointer also leaves when the finger is lifted, and the values should stay visible then.
+        // This event also fires when a finger is lifted from a touch screen. In that case, the values stay visible.
         onPointerLeave={({ pointerType }) => pointerType === "mouse" && setPointedMs(undefined)}
         onPointerCancel={() => setPointedMs(undefined)}
       >
@@ -178,7 +178,8 @@ const CurrentValue = memo(function CurrentValue({
 });
 
 /**
- * Labels the marks. Each label may extend to the next mark, and the last one also over the column of current values.
+ * Labels the marks. Each label may extend to the next mark. The last label may extend over the column of current
+ * values.
  */
 function MarkLabels({ marks }: { readonly marks: readonly Mark[] }): ReactNode {
   return (

@@ -127,8 +127,8 @@ export function ticksOf({ range, fromMs, toMs }: History): readonly number[] {
   const { tickMs } = ranges[range];
   const offsetMs = new Date(toMs).getTimezoneOffset() * minuteMs;
   const firstMs = Math.floor((fromMs - offsetMs) / tickMs) * tickMs + offsetMs;
-  // Across a daylight saving change, ticks of up to an hour keep their distance, and longer ones keep their time of
-  // day.
+  // Across a daylight saving change, ticks that are up to an hour apart stay evenly spaced. Ticks that are further
+  // apart keep their time of day.
   const onLocalClock = (atMs: number): number =>
     new Date(new Date(atMs - offsetMs).toISOString().slice(0, -1)).getTime();
   return Array.from({ length: Math.ceil((toMs - firstMs) / tickMs) }, (_, position) => firstMs + position * tickMs)

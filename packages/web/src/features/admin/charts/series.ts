@@ -129,8 +129,8 @@ export const shortChunks: Series = {
 export const latency: Series = {
   title: "Latency (99th percentile)",
   topMin: scaleMin.tenthMs,
-  // Samples of earlier versions have only `latencyTenthMs`, a different percentile. A sample with neither had no
-  // requests.
+  // Samples from earlier versions have only `latencyTenthMs`, which is a different percentile. If a sample has neither
+  // field, there were no requests.
   isKnown: (sample) => sample.p99TenthMs !== undefined || sample.latencyTenthMs === undefined,
   ...spread((sample) => sample.p99TenthMs, formatLatency),
 };

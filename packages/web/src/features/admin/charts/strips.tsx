@@ -17,7 +17,7 @@ import styles from "./strips.module.css";
 const lineColors = ["var(--chart-1)", "var(--chart-2)"] as const;
 const margin = { top: 5, right: 0, bottom: 1, left: 0 };
 
-/** To the right of this position, the crosshair's value is written on its left side. */
+/** When the crosshair is to the right of this position, its value is shown to the left of the line. */
 const flipPercent = 55;
 /** Labels outside this part of the axis would be cut off, or overlap "now". */
 const labelledPercent = { from: 4, to: 88 };

@@ -12,7 +12,7 @@ import styles from "./data.module.css";
 const title = "Files with too few replicas";
 
 interface FilesAtRiskProps {
-  /** Called with the file's chunk that has the fewest replicas, when the user asks to look it up. */
+  /** Called when the user looks up a file. It receives the id of the file's chunk with the fewest replicas. */
   readonly onChunk: (chunkId: bigint) => void;
 }
 

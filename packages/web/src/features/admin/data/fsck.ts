@@ -29,7 +29,7 @@ export interface Unreadable {
 export interface Findings {
   readonly atMs: number;
   readonly status: GetFsckStatusResponse;
-  /** What `status.orphansKeptReason` would be if the offline nodes were treated as lost. */
+  /** The value that `status.orphansKeptReason` would have if the offline nodes were treated as lost. */
   readonly keptReasonWithoutAway: string;
   /** Lost items come before those that are only unavailable. */
   readonly unreadable: readonly Unreadable[];
@@ -41,7 +41,7 @@ export interface Findings {
   readonly unexplainedChunkCount: number;
 }
 
-/** Lists the unreadable files and the orphan chunks, without changing anything. Errors: those of `FsckService`. */
+/** Lists the unreadable files and the orphan chunks, without changing anything. Throws the errors of `FsckService`. */
 export async function runFsck(onProgress: (text: string) => void, signal: AbortSignal): Promise<Findings> {
   const untilMs = nowMs() + checkingWaitMs;
   let status = await fsck.getFsckStatus({}, { signal });
@@ -87,7 +87,8 @@ async function listUnreadable(signal: AbortSignal): Promise<readonly Unreadable[
 }
 
 /**
- * Permanently deletes the chosen items that are still unreadable, and returns their number. Errors: those of `GiveUp`.
+ * Permanently deletes the chosen items that are still unreadable, and returns how many were deleted. Throws the errors
+ * of `GiveUp`.
  */
 export async function giveUp(chosen: readonly Unreadable[], includeAway: boolean): Promise<number> {
   const idsOf = (wanted: Unreadable["kind"]) => chosen.filter(({ kind }) => kind === wanted).map(({ id }) => id);
@@ -96,7 +97,7 @@ export async function giveUp(chosen: readonly Unreadable[], includeAway: boolean
   return done.deletedFileCount + done.revertedFileCount + done.olderVersionCount + done.uploadCount;
 }
 
-/** Returns the number of replicas that were freed. Errors: those of `FreeOrphans`. */
+/** Returns the number of replicas that were freed. Throws the errors of `FreeOrphans`. */
 export function freeOrphans({ orphans }: Findings, includeAway: boolean): Promise<number> {
   return freeAllOrphans((request) => fsck.freeOrphans({ ...request, includeAway }), orphans);
 }

@@ -10,7 +10,7 @@ const surroundings = "section, [role=region]";
  * back.
  */
 export function useKeptFocus(): void {
-  /** The control that had the focus last, outside dialogs and menus, and its ancestors, the nearest first. */
+  /** The most recently focused control outside dialogs and menus, followed by its ancestors, nearest first. */
   const trail = useRef<readonly HTMLElement[]>([]);
   const standIn = useRef<HTMLElement>(undefined);
   useWindowEvent("focusin", (event) => {

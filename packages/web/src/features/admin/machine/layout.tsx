@@ -30,7 +30,8 @@ interface LayoutProps {
   readonly state: ReactNode;
   readonly roles: readonly Role[];
   /**
-   * Says whether the cluster would survive the loss of this machine or node. It is undefined while that is computed.
+   * Says whether the cluster would survive the loss of this machine or node. It is undefined until the answer has been
+   * computed.
    */
   readonly verdict: { readonly tone: Tone; readonly text: string } | undefined;
   readonly nodes: readonly ClusterNode[];

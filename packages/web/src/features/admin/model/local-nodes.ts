@@ -27,7 +27,8 @@ export function idleProcesses(
 ): readonly IdleProcess[] {
   return (processes ?? []).flatMap(({ name, state, nodeId }): readonly IdleProcess[] => {
     const node = nodes.find((candidate) => candidate.nodeId === nodeId);
-    // Ids increase. A higher one belongs to a node that has just joined and is not in the status yet.
+    // Node ids only increase, so an id above `lastNodeId` belongs to a node that has just joined and is not in the
+    // status yet.
     const isRemoved = node === undefined && nodeId > 0 && nodeId <= lastNodeId;
     if (state === "stopped") return isRemoved ? [] : [{ name, nodeName: node?.name ?? name, kind: "stopped" }];
     return isRemoved ? [{ name, nodeName: name, kind: "removed" }] : [];

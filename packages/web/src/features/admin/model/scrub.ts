@@ -3,12 +3,12 @@ import { formatDuration } from "../../../lib/format.ts";
 import type { ClusterNode } from "./cluster.ts";
 
 /**
- * The combined scrub progress of several nodes. Shares range from 0 to 1, and are weighted by how much each node
+ * The combined scrub progress of several nodes. Fractions range from 0 to 1, and are weighted by how much each node
  * stores.
  */
 export interface Scrub {
   readonly periodMs: number;
-  /** The share that was verified within the period. */
+  /** The fraction of the data that was verified within the scrub period. */
   readonly share: number;
   /** The progress of a pass that an administrator has requested. It is undefined unless one is running. */
   readonly requestedShare: number | undefined;

@@ -80,8 +80,9 @@ function rowsOf(snapshot: Snapshot, machine: Machine): readonly TableRow[] {
 }
 
 /**
- * Ranks a row for sorting: by state, then those with a note, then the fullest. Each weight exceeds the sum of the later
- * terms. Free space counts in tenths, so that rows do not swap places constantly.
+ * Ranks a row for sorting: first by state, then by whether it has a note, and then by how full its disks are. Each
+ * weight exceeds the sum of the later terms. Free space is measured in tenths, so that rows do not swap places
+ * constantly.
  */
 function rankOfRow({ state, node, fill }: TableRow): number {
   const freeTenths = fill === undefined ? 10 : Math.floor((10 * fill.freeBytes) / Math.max(1, fill.sizeBytes));

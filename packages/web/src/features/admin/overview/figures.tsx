@@ -39,9 +39,12 @@ const capacityParts = [
   { part: "free", label: "Free" },
 ] as const;
 
-/** The space that is gained when replicas may share a zone is mentioned only if it is larger by this factor. */
+/**
+ * Letting replicas share a zone can give more space. The page mentions this only if the space would grow by this
+ * factor.
+ */
 const notableRoomFactor = 1.1;
-/** Rows for fewer replicas than this are shown even when they are empty. */
+/** The rows for replica counts below this value are shown even when they are empty. */
 const alwaysShownBelow = 3;
 const numberWords = ["None", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
@@ -125,7 +128,7 @@ function Replicas(): ReactNode {
 }
 
 interface ReplicaRowsProps {
-  /** Element n is the number of chunks with n replicas. The last element is for the wanted number. */
+  /** Element n is the number of chunks with n replicas. The last element counts the chunks with the target number. */
   readonly byReplicas: readonly number[];
   /** Whether some chunks have more replicas than wanted. */
   readonly hasMore: boolean;

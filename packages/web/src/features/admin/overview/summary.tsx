@@ -33,7 +33,8 @@ export function Summary(): ReactNode {
       }
     : known;
   const isInTrouble = tone === "warn" || tone === "crit" || (view.fleet?.drills.length ?? 0) > 0;
-  // During trouble, `data-main-action` removes the highlight from the sidebar's "Add a machine" button.
+  // While the cluster has a problem, `data-main-action` removes the highlight from the sidebar's "Add a machine"
+  // button.
   return (
     <div className={styles["summary"]} data-main-action={isInTrouble || undefined}>
       <section className={styles["state"]} aria-label="State of the data">

@@ -14,8 +14,8 @@ import { usePollingQuery } from "../use-fleet.ts";
 const readEveryMs = 5000;
 
 /**
- * Lists the messages with codes and links that could not be sent, if there are any. Their texts are loaded only on
- * request, because the server may ask for the password first.
+ * Lists any messages that could not be sent, such as sign-in codes and links. Their texts are loaded only on request,
+ * because the server may ask for the password first.
  */
 export function OutboxSection(): ReactNode {
   const { data: messages, error } = usePollingQuery<readonly KeptMessage[]>({

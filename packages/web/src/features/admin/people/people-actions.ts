@@ -4,7 +4,10 @@ import { admin } from "../admin-client.ts";
 import { carryOut, invite, issuePasswordLink, openPeopleDialog } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
 
-/** Returns the menu for an account. Administrators are not offered actions that would lock themselves out. */
+/**
+ * Returns the menu for an account. Administrators are not offered actions that would lock them out of their own
+ * account.
+ */
 export function personActions(person: Person, isSelf: boolean): readonly MenuItem[] {
   const name = shownName(person);
   const userId = BigInt(person.userId);

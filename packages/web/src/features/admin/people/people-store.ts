@@ -64,7 +64,7 @@ function pageUrl(): string {
   return `${location.origin}${basePath}`;
 }
 
-/** Creates or renews an invitation, and shows its link. Errors: those of the server. */
+/** Creates or renews an invitation, and shows its link. Throws if the request fails. */
 export async function invite(invitation: Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes">): Promise<void> {
   const { email, name, isAdmin, quotaBytes } = invitation;
   const issued = await admin.inviteUser({ email, name, isAdmin, quotaBytes: BigInt(quotaBytes), pageUrl: pageUrl() });
@@ -72,7 +72,7 @@ export async function invite(invitation: Pick<Person, "email" | "name" | "isAdmi
   await reloadPeople();
 }
 
-/** Creates a password reset link and shows it. Errors: those of the server. */
+/** Creates a password reset link and shows it. Throws if the request fails. */
 export async function issuePasswordLink({ userId, email }: Pick<Person, "userId" | "email">): Promise<void> {
   const issued = await admin.createPasswordLink({ userId: BigInt(userId), pageUrl: pageUrl() });
   showLink({ ...issued, email, isInvitation: false, isSent: false });

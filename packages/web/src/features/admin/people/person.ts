@@ -26,7 +26,7 @@ export interface Person {
   /** Can be empty. */
   readonly phone: string;
   readonly hasAuthenticator: boolean;
-  /** 0 = there is no invitation that can be accepted. */
+  /** When the invitation expires, or 0 if the account has no open invitation. */
   readonly invitedUntilMs: number;
 }
 

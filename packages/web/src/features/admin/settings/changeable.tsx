@@ -126,7 +126,7 @@ function hundredGbTime(bytesPerSecond: number): string {
   return formatDuration((secondMs * 100e9) / bytesPerSecond);
 }
 
-/** Sets how long the trash keeps files. With 0 `days` it keeps them until it is emptied. */
+/** Sets how long files stay in the trash. If `days` is 0, they stay until the trash is emptied. */
 export function TrashSetting({ days }: { readonly days: number }): ReactNode {
   const [typed, setTyped] = useState<string>();
   const text = typed ?? formatAmount(days, 1);

@@ -50,7 +50,10 @@ export function NumberField({ label, text, hint, placeholder, isValid, onChange 
   );
 }
 
-/** A setting's form only appears below its fields once a value has changed, so the browser does not connect the two. */
+/**
+ * Submits a setting when the user presses Enter. The browser does not do this, because the fields are outside the form,
+ * which appears only after a value has changed.
+ */
 function submitOnEnter({ key, currentTarget }: KeyboardEvent<HTMLInputElement>): void {
   if (key === "Enter") currentTarget.closest("section")?.querySelector("form")?.requestSubmit();
 }

@@ -82,8 +82,8 @@ interface ChecksDialogProps {
   readonly title: string;
   readonly text: string;
   /**
-   * The choices and the ids that are checked at first. Each is undefined while it loads. A choice that is
-   * `isRemoveOnly` is listed only if it is checked.
+   * The choices and the ids that are initially checked. Both are undefined while loading. A choice with `isRemoveOnly`
+   * is listed only if it is checked.
    */
   readonly choices: readonly { id: bigint; label: string; note: string; isRemoveOnly: boolean }[] | undefined;
   readonly presentIds: readonly bigint[] | undefined;

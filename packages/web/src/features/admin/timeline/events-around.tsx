@@ -9,7 +9,10 @@ import styles from "./timeline.module.css";
 import { useDraft, useTimelineSearch } from "./use-timeline-search.ts";
 
 const eventsPerPage = 100;
-/** How many events are listed after the chosen moment, how many before it at first, and how many each click adds. */
+/**
+ * The number of events to list after the chosen moment, the initial number before it, and the number that each click
+ * adds.
+ */
 const listed = { later: 4, earlier: 12, step: 50 };
 
 const kindChoices = {
@@ -30,7 +33,8 @@ function kindOf({ kind, q }: ReturnType<typeof useTimelineSearch>["search"]): Ki
 }
 
 /**
- * Loads the newest events that match the URL. If they do not reach back to the chosen moment, it loads those before it.
+ * Loads the newest events that match the filters in the URL. If they are all later than the chosen moment, the events
+ * before that moment are loaded.
  */
 export function useEventsAround(): Events {
   const { search } = useTimelineSearch();
@@ -42,7 +46,7 @@ export function useEventsAround(): Events {
   return useEvents({ ...filter, untilMs: isBeyond ? atMs : undefined }, eventsPerPage);
 }
 
-/** Returns whether an event happened after the chosen time. If no time is chosen, the present is meant. */
+/** Returns whether an event happened after the chosen time, which defaults to the present. */
 export function isAfter(event: ClusterEvent, chosenMs: number | undefined): boolean {
   return chosenMs !== undefined && event.atMs > chosenMs;
 }

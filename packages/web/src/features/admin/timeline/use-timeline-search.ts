@@ -2,7 +2,10 @@ import { useNavigate, useSearch } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
 import { after } from "../../../lib/time.ts";
 
-/** Later times are rejected, because `Date` could not format all of them. This one is in the year 3084. */
+/**
+ * The latest accepted time, which is in the year 3084. There is a limit because `Date` cannot format arbitrarily large
+ * times.
+ */
 const timeMsMax = 2 ** 45;
 const textLengthMax = 200;
 const draftDelayMs = 250;

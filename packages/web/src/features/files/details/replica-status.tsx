@@ -19,7 +19,7 @@ const icons: Readonly<Record<ReplicaState, LucideIcon>> = {
   lost: ShieldX,
 };
 
-/** Delays the request, so that none is sent for files that the user only passes with the arrow keys. */
+/** The request is delayed, so that none is sent while the user moves quickly through files with the arrow keys. */
 const requestDelayMs = 100;
 const refreshMs = 4000;
 /** The masters read one row for each chunk, so the status of a large file is refreshed less often. */

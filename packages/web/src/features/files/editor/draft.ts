@@ -16,7 +16,10 @@ export interface Draft {
   readonly versionId: number;
   readonly format: TextFormat;
   readonly text: string;
-  /** The SHA-256 in hex of a save whose response was lost. A version with this content is not a conflict. */
+  /**
+   * If the response to a save was lost, this is the SHA-256 (in hex) of the content that was sent. A version with this
+   * content is not a conflict.
+   */
   readonly sentSha256?: string | undefined;
 }
 

@@ -55,8 +55,8 @@ export async function openDraft(entryId: number, encoding: Encoding): Promise<Dr
 
 /**
  * Saves a draft as a new version of its file, even if the file was moved or renamed. Reports a conflict if the file's
- * content has changed since the draft was opened. Before the upload, `onSending` receives the draft to keep in case the
- * response is lost. Throws the errors of `putFile`.
+ * content has changed since the draft was opened. Before the upload, `onSending` is called with a draft that the caller
+ * should keep in case the response is lost. Throws the errors of `putFile`.
  */
 export async function saveDraft(draft: Draft, onSending: (draft: Draft) => void): Promise<SaveOutcome> {
   const bytes = formatText(draft.text, draft.format);

@@ -22,7 +22,8 @@ export function parseText(
   encoding: Encoding,
 ): { readonly text: string; readonly format: TextFormat } | undefined {
   const decoded = createDecoder(encoding, { ignoreBOM: true }).decode(bytes);
-  // The decoder replaces invalid bytes with U+FFFD. A file may also contain that character, so a round trip decides.
+  // The decoder replaces invalid bytes with U+FFFD. A valid file may contain that character too, so the text is encoded
+  // again and compared with the original bytes.
   if (decoded.includes("\ufffd") && !equalBytes(encodeText(decoded, encoding) ?? new Uint8Array(), bytes))
     return undefined;
   const hasBom = decoded.startsWith("\ufeff");

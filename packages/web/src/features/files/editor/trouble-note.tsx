@@ -10,7 +10,9 @@ import { textFieldSelector, type Editing, type Trouble } from "./use-editing.ts"
 
 const Comparison = lazy(() => import("./comparison.tsx").then((module) => ({ default: module.Comparison })));
 
-/** Explains why the text was not saved and offers alternatives. Without a problem, it shows notes about the draft. */
+/**
+ * Explains why the text was not saved, and offers alternatives. If there is no problem, it shows notes about the draft.
+ */
 export function TroubleNote(props: { readonly editing: Editing; readonly isResumed: boolean }): ReactNode {
   const { draft, trouble, isChanged, save } = props.editing;
   const [isComparing, setComparing] = useState(false);

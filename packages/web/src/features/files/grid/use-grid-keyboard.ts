@@ -164,7 +164,7 @@ function latinKeyOf({ key, code }: KeyboardEvent): string {
   return /^[^\p{ASCII}\p{Script=Latin}]/u.test(key) ? code.replace("Key", "") : key.toUpperCase();
 }
 
-/** Opens the menu of the selected entries, or that of the folder if nothing is selected. */
+/** Opens the menu for the selected entries, or the folder's menu if nothing is selected. */
 function openMenuByKey({ list, count }: GridKeyboard): void {
   const returnTo = focusTarget();
   const { left = 0, top = 0, bottom = 0 } = returnTo?.getBoundingClientRect() ?? {};

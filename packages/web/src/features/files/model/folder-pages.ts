@@ -81,7 +81,7 @@ export function withAllStale(folder: FolderPages): FolderPages {
   return { ...folder, pages };
 }
 
-/** Marks pages as stale that were loaded before `index`, where the change feed starts. */
+/** Marks the pages that were loaded before `index` as stale. The change feed starts at that index. */
 export function withFeedFrom(folder: FolderPages, index: number): FolderPages {
   const pages = new Map<number, FolderPage>();
   for (const [number, page] of folder.pages)

@@ -1,7 +1,9 @@
 import { formatList } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 
-/** The values for a message that names a single item but only counts several, such as "Moved 3 items". */
+/**
+ * The values for a message about items. The message shows the name of a single item, or a count as in "Moved 3 items".
+ */
 export type Subject = Readonly<{ count: number; name: string }>;
 
 export function subjectOf(items: readonly { readonly name: string }[]): Subject {

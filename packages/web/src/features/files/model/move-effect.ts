@@ -60,7 +60,7 @@ function copyText({ newOwner, formerOwner, isPartlyCopied }: MoveEffect, ownEmai
   ].join(" ");
 }
 
-/** Returns the values with which a message chooses how to refer to an owner. */
+/** Returns the message values that determine how an owner is referred to. */
 function partyOf(profile: Profile | undefined, ownEmail: string): { kind: "you" | "team" | "other"; name: string } {
   const name = nameOf(profile);
   if (profile?.email === ownEmail) return { kind: "you", name };

@@ -51,7 +51,7 @@ export async function entriesAround(file: DriveEntry, signal: AbortSignal): Prom
   };
   const first = await list(0, pageRows);
   if (first.totalCount <= pageRows) return first.entries;
-  // The server cannot list from a name, so a binary search finds the file's approximate offset.
+  // The server cannot start a listing at a given name, so a binary search finds the file's approximate offset.
   let [low, high] = [0, first.totalCount];
   while (high - low > pageRows / 2) {
     const middle = Math.floor((low + high) / 2);

@@ -21,7 +21,10 @@ function decoded(text: string): string {
   }
 }
 
-/** Resolves `path` against a folder, given by its names from the root. Returns undefined if it leads above the root. */
+/**
+ * Resolves `path` against a folder. `folderNames` lists the names from the root down to that folder. Returns undefined
+ * if the path leads above the root.
+ */
 export function resolvePath(folderNames: readonly string[], path: string): string | undefined {
   const names = path.startsWith("/") ? [] : [...folderNames];
   for (const name of path.split("/")) {
@@ -32,8 +35,8 @@ export function resolvePath(folderNames: readonly string[], path: string): strin
 }
 
 /**
- * Returns the anchors of headings as GitHub creates them: "What's new?" becomes "whats-new", and a repetition
- * "whats-new-1".
+ * Returns the anchors for headings, following GitHub's rules. "What's new?" becomes "whats-new", and a second heading
+ * with the same text becomes "whats-new-1".
  */
 export function headingAnchors(headings: readonly string[]): string[] {
   const counts = new Map<string, number>();

@@ -6,7 +6,7 @@ import { fitted, movedBy, zoomedBy, type Fit, type Zoom } from "./zoom.ts";
 export const zoomStep = 1.5;
 const wheelStep = 1.2;
 const arrowStepPx = 120;
-/** An image that is this many times taller than wide, such as a long screenshot, is enlarged from its top. */
+/** An image whose height is this many times its width, such as a long screenshot, is enlarged from the top. */
 const tallRatio = 3;
 /** If the actual size is at most this much larger than the fitted size, `toggle` zooms by `closeUpFactor` instead. */
 const nearlyActualScale = 1.1;

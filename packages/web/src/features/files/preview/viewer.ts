@@ -61,8 +61,8 @@ export function drawnFormatOf(name: string): Format | undefined {
 }
 
 /**
- * Whether a file is only shown as text. E-books and e-mails cannot be converted to pages, and asking for that would
- * wait in the queue behind other users' conversions.
+ * Whether a file is shown only as text. E-books and e-mails cannot be converted to pages, and a request to convert them
+ * would wait needlessly behind other users' conversions.
  */
 export function hasOnlyText(name: string): boolean {
   return ["epub", "eml", "msg", "mht", "mhtml"].includes(extensionOf(name));

@@ -13,11 +13,11 @@ import type { DriveEntry } from "../model/entry.ts";
 interface TrashChoiceProps {
   readonly managed: readonly TeamFolder[];
   readonly team: TeamFolder | undefined;
-  /** The error with which loading the team folders failed, if any. */
+  /** The error that occurred while loading the team folders, if any. */
   readonly error: Error | null;
 }
 
-/** Switches between the user's own trash and those of the team folders that they manage. */
+/** Switches between the user's own trash and the trash of each team folder that the user manages. */
 export function TrashChoice({ managed, team, error }: TrashChoiceProps): ReactNode {
   const navigate = useNavigate();
   if (error !== null && managed.length === 0) return <span role="alert">{t("Team folders could not be loaded.")}</span>;

@@ -32,7 +32,7 @@ export function pageOf(page: ListTrashResponse, isOfTeam: boolean): ListingPage<
   };
 }
 
-/** Says how long an item stays in the trash. The server sends 0 for an item that a pinned version keeps from expiring. */
+/** Says how long an item stays in the trash. The server sends 0 if a pinned version prevents the item from expiring. */
 function expiryText(expiresAtMs: number): string {
   if (expiresAtMs === 0) return t("kept because it has a pinned version");
   const days = Math.round((expiresAtMs - nowMs()) / dayMs);

@@ -19,8 +19,8 @@ export function answersFor(files: readonly Stored[]): readonly { readonly value:
 }
 
 /**
- * Returns the effective answer for a file. `chosen` may not apply to it, because the user can choose for all files at
- * once, or before the file was compared.
+ * Returns the effective answer for a file. It can differ from `chosen`, because the user may have chosen one answer for
+ * all files, or answered before this file was compared.
  */
 export function answerFor(file: Stored, chosen: Answer | undefined): Answer {
   const wanted = chosen ?? (file?.isLost === true ? "replace" : "keepBoth");

@@ -1,4 +1,6 @@
-/** What to do if a file with the same name exists. "ask" uploads nothing until the user has decided. */
+/**
+ * The action to take if a file with the same name exists. With "ask", nothing is uploaded until the user has decided.
+ */
 export type ConflictChoice = "ask" | "keepBoth" | "replace" | "skip";
 
 /**
@@ -110,8 +112,8 @@ export function makeItem(
 }
 
 /**
- * An action that the caller of the queue must perform. The caller reports exactly one result for each, unless it was
- * stopped.
+ * An action that the queue's caller must perform. The caller reports exactly one result for each action, unless the
+ * action was stopped.
  */
 export type UploadEffect =
   | {

@@ -13,8 +13,8 @@ export interface UploadSummary {
   /** The number of items that are running or will run without any action by the user. */
   readonly moving: number;
   /**
-   * The number of moving items that have a name conflict and have not been compared yet. They may still need a
-   * decision.
+   * The number of items in `moving` that have a name conflict and have not been compared yet. The user may still have
+   * to make a decision about them.
    */
   readonly comparing: number;
   /** The size of all files except the identical ones. */

@@ -14,7 +14,7 @@ import { zoomKeys, type Format, type PageMessage, type Position, type Problem } 
 interface Props {
   readonly entry: DriveEntry;
   readonly format: Format;
-  /** The file to draw. Later changes of this prop are ignored. */
+  /** The file to render. Later changes to this prop are ignored. */
   readonly source: DocumentSource;
   readonly onProblem: (problem: Problem) => void;
   /** Switches to the text view. If this is omitted, there is no button for that view. */
@@ -48,7 +48,8 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
       case "incomplete":
         return setIncomplete(true);
       case "link":
-        // The first link stays, so that a document cannot swap the URL just before the user clicks it.
+        // A link that is already shown is not replaced, so that a document cannot swap the URL just before the user
+        // clicks it.
         return setLink((shown) => shown ?? event.url);
       case "key":
         return pressInPage(frame.current, event.key);

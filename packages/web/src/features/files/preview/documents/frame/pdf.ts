@@ -70,7 +70,7 @@ onStart(
   },
 );
 
-/** Opens the PDF so that only the ranges of viewed pages are read. */
+/** Opens the PDF. Only the byte ranges for the pages that the user views are read. */
 async function openPdf(page: Page): Promise<PDFDocumentProxy> {
   const range = new PDFDataRangeTransport(page.sizeBytes, null);
   range.requestDataRange = (startByte, endByte) =>

@@ -3,7 +3,7 @@ const endBytes = 22;
 const commentLengthOffset = 20;
 /** Every zip begins with "PK". */
 const startSignature = 0x504b;
-/** The search allows for a comment of 64 KiB and as many trailing bytes. */
+/** The search allows for a 64 KiB comment, followed by another 64 KiB of trailing bytes. */
 const searchedBytesMax = 2 * 65_536;
 
 /**
