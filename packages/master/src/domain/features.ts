@@ -66,7 +66,7 @@ import { grant } from "./kernel/resources.ts";
 import { journalling, recordedRowsFeature } from "./recorded-rows.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
 
-/** The features of the master. A new one is a folder with a `feature.ts`, and a line here. */
+/** The master's features. To add a feature, create a folder with a `feature.ts` and add a line here. */
 const features = [
   ...setupFeature,
   ...chunksFeature,
@@ -176,7 +176,10 @@ export function decide(
   return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, context.atMs, changesAccess)) : judged;
 }
 
-/** Computes the answer to a principal's query, in slices. Errors: those of its resources and of its `answer`. */
+/**
+ * Computes the answer to a principal's query, in slices. Errors from the query's resources and from its `answer`
+ * function are passed on.
+ */
 export function* answerQuery(
   tables: TableReader,
   { method, request }: { readonly method: string; readonly request: object },
@@ -207,8 +210,8 @@ function checkSince(tables: TableReader, since: Since): Refused | undefined {
 }
 
 /**
- * Applies the rules that hold for events, whichever request led to them. It refuses events above the cluster's feature
- * level, and handles running copies of the folders that an entry leaves.
+ * Applies the rules that hold for all events, regardless of the request that produced them. It refuses events above the
+ * cluster's feature level. If an entry leaves a folder, it also handles any running copies of that folder.
  */
 export function applyEventRules(tables: TableReader, decision: Decision): DecideResult {
   const endedCopies = new Map<number, DomainEvent>();

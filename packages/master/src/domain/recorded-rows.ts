@@ -41,7 +41,10 @@ import { parseTableKey, tableKey, type Table, type Tables } from "./store/tables
 
 type AnyTable = Table<readonly unknown[], unknown>;
 
-/** A restore replaces these tables with the recorded ones. No row outside them and `copiedFamilies` may count their rows. */
+/**
+ * A restore replaces these tables with their recorded contents. A count of their rows may therefore be stored only in
+ * these tables or in `copiedFamilies`.
+ */
 const copiedTables = [
   sessionTable,
   providerSessionTable,

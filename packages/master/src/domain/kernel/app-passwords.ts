@@ -62,7 +62,7 @@ export function appPasswordsSet(userId: number): OrderedSet {
   return { family: orderedFamily.appPasswords, group: userId };
 }
 
-/** The additional fields of an S3 key. The key is the same as that of its row in `appPasswordTable`. */
+/** The additional fields of each S3 key. Rows have the same table key as in `appPasswordTable`. */
 export const s3KeyTable = defineTable({
   name: "s3Key",
   tag: 0x4f,

@@ -19,7 +19,8 @@ export const dedupAgeMsMax = dayMs;
  */
 export const dedupOutcomesMin = 10_000;
 /**
- * The most outcomes that are deleted for each new outcome. It is greater than 1, so that an oversized table shrinks.
+ * The maximum number of old outcomes that are deleted for each new outcome. It is greater than 1, so that an oversized
+ * table shrinks.
  */
 const prunedMax = 4;
 
@@ -75,7 +76,8 @@ export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveCo
 }
 
 /**
- * Deletes about `countMax` of the oldest outcomes, if they are too old or too many. `next` is the next sequence number.
+ * Deletes about `countMax` of the oldest outcomes, if they have expired or the table is too large. `next` is the next
+ * sequence number.
  */
 function prune(tables: Tables, next: number, atMs: number, countMax: number): void {
   const first = readCounter(tables, "dedup:first");

@@ -13,7 +13,8 @@ import type { EvolveContext } from "./evolve-context.ts";
 import type { NotificationRule } from "./notifications.ts";
 
 /**
- * The first feature level that supports a command or event (ADR 26). "first" means that every supported release does.
+ * The first feature level that supports a command or event (ADR 26). The value "first" means that it is available in
+ * every supported release.
  */
 export type Since = "first" | keyof typeof featureLevels;
 

@@ -1,4 +1,7 @@
-/** The types with which an event declares whom it notifies. `files/notifications` stores and sends them (ADR 49). */
+/**
+ * The types that an event uses to declare its notifications. `files/notifications` stores and sends the notifications
+ * (ADR 49).
+ */
 import { type Phrase } from "@holdfast/base";
 import type { TableReader } from "../store/tables.ts";
 

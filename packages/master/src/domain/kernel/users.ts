@@ -147,8 +147,8 @@ export function isEnabledPerson(tables: TableReader, userId: number): boolean {
 }
 
 /**
- * Whether an account is suspended after a restore. Administrators never are, because they have to confirm the other
- * accounts.
+ * Whether an account is suspended after a restore. Administrators are never suspended, because they have to confirm the
+ * other accounts.
  */
 export function isAccountSuspended(tables: TableReader, user: UserRecord): boolean {
   return !user.isAdmin && isSuspended(tables, user);

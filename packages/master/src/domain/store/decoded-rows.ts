@@ -51,7 +51,10 @@ export class DecodedRows implements Tables {
     return this.#changed.size;
   }
 
-  /** Writes the changed rows below, in the order of their first change, on which the state hash depends. */
+  /**
+   * Writes the changed rows to the underlying tables, in the order in which they were first changed. The state hash
+   * depends on this order.
+   */
   flush(): void {
     for (const { table, key, value } of this.#changed) {
       if (value === undefined) this.#below.delete(table, key);
@@ -78,7 +81,10 @@ export class DecodedRows implements Tables {
   }
 }
 
-/** Reads and decodes each row once. It keeps them all, and the tables must not change meanwhile, so use it briefly. */
+/**
+ * Returns a reader that reads and decodes each row only once. Use it only briefly, because it keeps every row in memory
+ * and the tables must not change while it is in use.
+ */
 export function decodingOnce(tables: TableReader): TableReader {
   return new DecodedRows(readOnly(tables));
 }

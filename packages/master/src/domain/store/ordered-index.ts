@@ -31,11 +31,12 @@ import {
 } from "./tables.ts";
 
 /**
- * An ordered set of byte keys, stored as a counted B+ tree in rows that are read one by one, because `evolve` can't
- * read ranges. Any page of a set, by offset or after a key, needs one read per level (three levels for 100,000 keys). A
- * set is identified by (family, group), such as (children, folder id) or (trash, owner id). Its root is node 0; an
- * empty set has no nodes. Empty nodes are removed, but nodes are never merged, so a set that shrank may have sparse
- * nodes; its height stays balanced. Deterministic: the same changes in the same order give the same nodes.
+ * An ordered set of byte keys, stored as a counted B+ tree. The tree's rows are read individually, because `evolve`
+ * cannot read ranges. Reading a page by offset or after a key takes one read per level, and 100,000 keys need three
+ * levels. A set is identified by (family, group), such as (children, folder id) or (trash, owner id). The root is node
+ * 0, and an empty set has no nodes. Empty nodes are removed, but nodes are never merged. A set that has shrunk may
+ * therefore have sparse nodes, although the tree stays balanced. The same changes in the same order always produce the
+ * same nodes.
  */
 export interface OrderedSet {
   readonly family: number;

@@ -95,7 +95,8 @@ export function isKeyAt(node: NodeBytes, position: number, key: Uint8Array): boo
 }
 
 /**
- * Position of the child whose range contains the key: the last one whose lowest key is not greater, or the first one.
+ * Returns the position of the child whose range contains `key`. This is the last child whose lowest key is at most
+ * `key`, or the first child if there is no such child.
  */
 export function childFor(node: NodeBytes, key: Uint8Array): number {
   let low = 1;
@@ -174,7 +175,8 @@ export function withItemOrSplit(node: NodeBytes, position: number, item: Uint8Ar
   }
   const grown = withItem(node, position, item);
   if (count < nodeItemsMax) return { left: grown };
-  // Keys are often added in ascending order. Then the full node stays full, and the new one begins with the new item.
+  // Keys are often added in ascending order. In that case the full node stays full, and the new node starts with the
+  // new item.
   return splitNode(grown, position === count ? position : Math.floor((count + 1) / 2));
 }
 

@@ -27,13 +27,13 @@ export interface Table<K extends readonly unknown[], V> {
   readonly value: ValueCodec<V>;
 }
 
-/** Tables from here to 0x43 contain rows derived from others, which masters don't compare. */
+/** Tables with a tag from this value up to 0x43 contain derived rows, which masters do not compare. */
 export const firstDerivedTag = 0x40;
 const lastDerivedTag = 0x43;
 
 /**
- * Whether a row is derived from others. Keys of ordered sets have their family after the tag; families from
- * the same range are derived.
+ * Whether a row is derived from other rows. In the key of an ordered set, the family follows the tag. The set is
+ * derived if its family is in the same range as the derived tags.
  */
 export function isDerivedKey(key: Uint8Array): boolean {
   const [tag = 0, family = 0] = key;
@@ -60,7 +60,7 @@ export function defineTable<const K extends readonly unknown[], V>(table: Table<
 // All keys are written in one reused buffer, because millions of them are created.
 const keyWriter = new ByteWriter(1024);
 
-/** The key of a row. With fewer parts, the common prefix of all matching rows. */
+/** Returns the key of a row. If only the first parts are given, it returns the prefix that all matching rows share. */
 export function tableKey<K extends readonly unknown[], V>(table: Table<K, V>, parts: Partial<K>): Uint8Array {
   keyWriter.restart();
   keyWriter.byte(table.tag);

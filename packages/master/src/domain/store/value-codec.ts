@@ -127,8 +127,9 @@ const idList = listOf(uint);
 const recordWriter = new ByteWriter(4096);
 
 /**
- * Encodes a record as its field values in the listed order, without names. New fields may only be added at the end;
- * older, shorter records are read with the default of `absent`. Deterministic: equal values give equal bytes.
+ * Encodes a record as its field values in the listed order, without names. New fields may be added only at the end.
+ * When an older, shorter record is read, each missing field gets its `absent` value. Equal values always produce equal
+ * bytes.
  */
 export function record<V extends object>(fields: FieldsOf<V>): ValueCodec<V> {
   let compiled: CompiledRecord<V> | undefined;
@@ -149,15 +150,16 @@ export function record<V extends object>(fields: FieldsOf<V>): ValueCodec<V> {
   };
 }
 
-/** A record inside a record. Unlike the outer one it can't get new fields. */
+/** Encodes a record inside another record. Unlike the outer record, a nested record cannot gain new fields later. */
 export function nested<V extends object>(fields: FieldsOf<V>): Field<V> {
   const absent = (Object.keys(fields) as (keyof V)[]).map((name) => [name, fields[name].absent]);
   return { ...compileNested(fields), absent: Object.fromEntries(absent) as V };
 }
 
 /**
- * A codec that remembers the decoded value of a byte array as long as the array exists. For a few rows that are read
- * all the time: the store's cache returns the same array until the row changes. Readers must not modify the value.
+ * Wraps a codec so that it caches the decoded value of a byte array for as long as the array exists. Use it for the few
+ * rows that are read constantly. It works because the store's cache returns the same array until the row changes.
+ * Readers must not modify the value.
  */
 export function remembered<V extends object>(codec: ValueCodec<V>): ValueCodec<V> {
   const known = new WeakMap<Uint8Array, V>();

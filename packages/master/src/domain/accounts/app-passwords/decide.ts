@@ -40,7 +40,10 @@ export function decideCreateAppPassword(
   return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ ...event, bypassesTrash });
 }
 
-/** Creates an S3 key, which is an app password that signs S3 requests. Errors: as `decideCreateAppPassword`. */
+/**
+ * Creates an S3 key, which is an app password that signs S3 requests. It fails with the same errors as
+ * `decideCreateAppPassword`.
+ */
 export function decideCreateS3Key(
   tables: TableReader,
   command: CommandOf<"createS3Key">,

@@ -21,7 +21,7 @@ import {
 } from "./decide.ts";
 import { decideRecordFirstSync, evolveFirstSyncRecorded } from "./first-sync.ts";
 
-/** App passwords and S3 keys, with which apps sign in instead of using the account's password. */
+/** App passwords and S3 keys. Apps use them to sign in without the account's password. */
 export const appPasswordsFeature = [
   defineCommand("createAppPassword", {
     ...accountCommand,

@@ -50,7 +50,8 @@ export function getAppPassword(
   const user = found === undefined ? undefined : tables.get(usersTable, [found.userId]);
   if (found === undefined || user?.isDisabled !== false || !isAppPasswordValid(tables, tokenSha256, read.nowMs))
     throw absent("appPassword");
-  // The kind is not "unauthenticated", because sync apps would discard a password that will work again.
+  // The error kind is not "unauthenticated", because sync apps would then discard a password that is only temporarily
+  // blocked.
   if (isSuspended(tables, found))
     throw new HoldfastError(
       "denied",

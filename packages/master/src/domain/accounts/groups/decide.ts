@@ -141,7 +141,7 @@ function managedByProvider({ name }: GroupRecord): Refused {
   return refuse("precondition", `The group "${name}" is managed by the single sign-on provider. Change it there.`);
 }
 
-/** Returns the normalised name if it is valid and no group other than `ownId` has it. */
+/** Returns the normalised name if it is valid and is not used by any group other than `ownId`. */
 function chooseGroupName(tables: TableReader, wanted: string, ownId?: number): Result<string, Refusal> {
   const name = normaliseGranteeName(wanted);
   const problem = checkGroupName(name);

@@ -6,7 +6,9 @@ import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 
-/** Updates the two indexes of membership together: the members of each group, and the groups of each person. */
+/**
+ * Keeps the two membership indexes in step. One lists each group's members, and the other lists each person's groups.
+ */
 
 /** Adds and removes members. This takes effect immediately, because access checks read these rows. */
 export function evolveGroupMembersChanged(

@@ -35,7 +35,7 @@ export function decideBeginSignIn(
   const client = cutText(command.client, clientBytesMax);
   if (!isSha256(ticketSha256)) return invalid("The SHA-256 of a ticket must be 32 bytes long.");
   if (tables.get(signInTable, [ticketSha256]) !== undefined) return invalid("The ticket is already in use.");
-  // Someone who cannot start a session is refused now rather than after entering the code.
+  // If the user is not allowed to start a session, refuse now instead of after they have entered the code.
   const session = { ...command, kind: "startSession", tokenSha256: ticketSha256 } as const;
   const started = decideStartSession(tables, { ...session, successfulAttempts: [], address: "" }, context);
   if (!started.ok) return started;

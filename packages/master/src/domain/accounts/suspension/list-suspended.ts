@@ -117,8 +117,8 @@ function detailFields(detail: Phrase): Item {
   return { detail: englishOf(detail), detailPhraseJson: encodePhrase(detail) };
 }
 /**
- * Checks all shares. Administrators also see other users' shares, but not the file names. This includes shares of items
- * in the trash, because an owner who restored such an item would pause the grantee's app passwords.
+ * Checks all shares. Administrators see other users' shares as well as their own, but without the file names. Shares of
+ * items in the trash are included, because restoring such an item would pause the grantee's app passwords.
  */
 function* checkShares(tables: TableReader, account: AccountPrincipal, { isAdmin }: { isAdmin: boolean }): Checked {
   const describe = (entryId: number, granteeId: number): Item | undefined => {

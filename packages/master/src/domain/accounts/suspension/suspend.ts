@@ -23,14 +23,14 @@ export interface LogPosition {
 }
 
 interface Ancestry {
-  /** The positions from which recoveries have continued, oldest first. */
+  /** The log positions from which past recoveries continued, oldest first. */
   readonly positions: readonly LogPosition[];
   /**
    * The hashed secrets of the machines that ran a master (see `RecoveryNoted`). The list is emptied as soon as any
    * machine reports recovery records that are newer than the recovery.
    */
   readonly witnesses: readonly Uint8Array[];
-  /** The witnesses that have reported recovery records that are not newer than the recovery. */
+  /** The witnesses that have reported having no recovery records newer than the recovery. */
   readonly agreeing: readonly Uint8Array[];
 }
 
@@ -78,9 +78,9 @@ export function revokeJoinTokens(tables: TableReader): readonly DomainEvent[] {
 }
 
 /**
- * Compares the position that a machine had recorded before the last recovery with the position of that recovery, and
- * returns the resulting events. Every change requires a majority of the masters. So if a majority of their machines
- * recorded nothing newer, no change was lost, and the suspension is lifted.
+ * Compares the log position that a machine had recorded before the last recovery with the position from which that
+ * recovery continued, and returns the resulting events. Every change requires a majority of the masters. If a majority
+ * of the master machines recorded nothing newer, no change can have been lost, so the suspension is lifted.
  */
 export function compareRecords(
   tables: TableReader,

@@ -107,8 +107,8 @@ function addManager(
 }
 
 /**
- * Deletes a team folder but not its files. Unless the team folder is empty, it becomes a folder of the manager with the
- * address `heirEmail`.
+ * Deletes a team folder but keeps its files. If there are any files, the folder passes to the manager whose e-mail
+ * address is `heirEmail`.
  */
 export function decideRemoveTeamFolder(
   tables: TableReader,
@@ -138,7 +138,7 @@ export function decideRemoveTeamFolder(
   return ok({ events, outcome: { name: folderName.value } });
 }
 
-/** Returns the normalised name if it is valid and no team folder other than `ownId` has it. */
+/** Returns the normalised name if it is valid and is not used by any team folder other than `ownId`. */
 function chooseTeamName(tables: TableReader, wanted: string, ownId?: number): Result<string, Refusal> {
   const name = normaliseGranteeName(wanted);
   const problem = checkGroupName(name);

@@ -79,7 +79,10 @@ export function decideEndAccountShares(
   return ok(nextEndings(tables, accountId));
 }
 
-/** Returns the next batch of revocations, with their number as `purgedCount`. It has no events if nothing is left. */
+/**
+ * Returns the next batch of revocations, and reports their number in `purgedCount`. The decision has no events if
+ * nothing is left to revoke.
+ */
 export function nextEndings(tables: TableReader, userId: number): Decision {
   const events: DomainEvent[] = [];
   let purgedCount = 0;

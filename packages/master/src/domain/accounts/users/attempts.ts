@@ -72,8 +72,8 @@ const limits: Readonly<Record<string, Limit | undefined>> = {
   address: { code: 3, countMax: 10, perMs: minuteMs },
   // Limits the sign-in codes and password reset links that are sent to a user.
   message: { code: 4, countMax: 5, perMs: hourMs },
-  // This limit is strict because three of a million codes are valid at any time. Only someone who knows the password
-  // can trigger it.
+  // This limit is strict because three of the million possible codes are valid at any time. Only someone who knows the
+  // password can trigger the limit.
   authenticator: { code: 5, freeCount: 5, waits: { minMs: 2000, maxMs: 4 * hourMs } },
   // Limits guesses at the password of a public link.
   link: { ...accountLimit, code: 6 },
@@ -88,8 +88,8 @@ const keysMax = 4;
  */
 export const attemptRowsMax = 100_000;
 /**
- * The most rows that are deleted for each counted key. It is greater than 1, so that an oversized table shrinks.
- * `evolve` depends on this value, so it must never change.
+ * The maximum number of rows that are deleted each time a key is counted. It is greater than 1, so that an oversized
+ * table shrinks. `evolve` depends on this value, so it must never change.
  */
 const prunedMax = 4;
 
@@ -220,8 +220,8 @@ function prune(tables: Tables, atMs: number): void {
 }
 
 /**
- * Returns the hash with its first byte replaced by the limit's code, so that equal values of two kinds count
- * separately.
+ * Returns the hash with its first byte replaced by the limit's code, so that the same value is counted separately for
+ * each kind of key.
  */
 function rowKey({ code }: Limit, { valueSha256 }: AttemptKey): Uint8Array {
   const row = valueSha256.slice();

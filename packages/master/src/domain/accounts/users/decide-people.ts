@@ -14,8 +14,8 @@ import { endSessions } from "./decide-sessions.ts";
 import { checkLink } from "./links.ts";
 
 /**
- * Creates an account without a password, and an invitation link with which its user sets one. If the account has an
- * unused invitation, it renews that invitation. Errors: `invalidArgument`, `nameTaken`, `unavailable`.
+ * Creates an account without a password, and an invitation link that lets the user set a password. If the account
+ * already has an unused invitation, that invitation is renewed. Errors: `invalidArgument`, `nameTaken`, `unavailable`.
  */
 export function decideInviteUser(
   tables: TableReader,

@@ -90,7 +90,7 @@ export function decideChangePassword(tables: TableReader, command: CommandOf<"ch
 
 const setupLifetimeMsMax = 30 * dayMs;
 
-/** Issues the link with which the first account is created. It replaces the previous link. */
+/** Issues the setup link, which is used to create the first account. Any previous setup link is replaced. */
 export function decideIssueSetupToken(
   tables: TableReader,
   command: CommandOf<"issueSetupToken">,

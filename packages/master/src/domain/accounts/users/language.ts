@@ -28,6 +28,7 @@ export function evolveLanguageSet(tables: Tables, event: EventOf<"languageSet">)
 
 /** Deletes the languages of an account that is being deleted. */
 export function forgetLanguages(tables: Tables, userId: number): void {
-  // Deleting a row that does not exist would change the state hash of events from before feature level 10.
+  // Deleting a row that does not exist would change the state hash when events from before feature level 10 are
+  // replayed.
   if (tables.get(languageTable, [userId]) !== undefined) tables.delete(languageTable, [userId]);
 }

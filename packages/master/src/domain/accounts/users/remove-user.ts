@@ -45,8 +45,8 @@ const folderNameBytesMax = 200;
 
 /**
  * Deletes an account. A single small event transfers all its files to the new owner, and `decideAdoptTrash` later
- * transfers its trash in batches. With `endsShares`, each call revokes one batch of shares instead, until none are
- * left.
+ * transfers its trash in batches. If `endsShares` is set, each call only revokes one batch of shares until no shares
+ * are left.
  */
 export function decideRemoveUser(tables: TableReader, command: CommandOf<"removeUser">): DecideResult {
   const { userId, heirId } = command;

@@ -21,7 +21,10 @@ export interface SessionRecord extends Credential {
    */
   readonly issuer: string;
   readonly providerSessionId: string;
-  /** The last recorded use. The fields are 0 and empty if there has been none since the sign-in. */
+  /**
+   * The time and address of the last recorded use. They are 0 and an empty string if no use has been recorded since the
+   * sign-in.
+   */
   readonly lastUsedAtMs: number;
   readonly lastAddress: string;
 }

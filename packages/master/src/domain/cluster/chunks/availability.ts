@@ -7,7 +7,10 @@ import type { EventOf } from "../../kernel/events.ts";
 import type { CountedSet } from "./counted-set.ts";
 import { chunkTable, type ChunkRow } from "./tables.ts";
 
-/** A chunk is "away" if only nodes that are down or declared failed may have it, and "lost" if no node can have it. */
+/**
+ * A chunk is "away" if its only possible replicas are on nodes that are down or declared failed. It is "lost" if no
+ * node can have a replica.
+ */
 export type Availability = "readable" | "away" | "lost";
 
 const searchedCounter = "recovery:searchedFloor";
@@ -24,12 +27,12 @@ export function chunkAvailability(tables: TableReader, chunkId: number, row: Chu
   return isSearchPending(tables) && chunkId <= readCounter(tables, idFloorCounter) ? "away" : "lost";
 }
 
-/** The worst availability among chunks. Yields after each one, so that the caller can pause. */
+/** Returns the worst availability among the given chunks. It yields after each chunk, so that the caller can pause. */
 export function* worstAvailability(tables: TableReader, chunkIds: readonly number[]): Slices<Availability> {
   let worst: Availability = "readable";
   for (const chunkId of chunkIds) {
     const row = tables.get(chunkTable, [chunkId]);
-    // A row is gone if its file was deleted during a pause.
+    // The row is missing if the chunk's file was deleted while the generator was paused.
     const availability = row === undefined ? "readable" : chunkAvailability(tables, chunkId, row);
     if (availability === "lost") return availability;
     if (availability === "away") worst = availability;
@@ -38,7 +41,7 @@ export function* worstAvailability(tables: TableReader, chunkIds: readonly numbe
   return worst;
 }
 
-/** Whether a node is a member whose replicas don't count: it is down, or declared failed. */
+/** Whether a node is still in the cluster but is down or declared failed, so that its replicas do not count. */
 export function isAway(node: NodeRow): boolean {
   return !replicasCount(node) && node.intent !== nodeIntent.removed;
 }

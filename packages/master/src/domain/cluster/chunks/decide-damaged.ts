@@ -6,8 +6,8 @@ import { reliableReplicas, trimOf } from "./decide-replicas.ts";
 import { chunkTable, isHeld, isTrimPending } from "./tables.ts";
 
 /**
- * Trims the damaged replicas of chunks that have enough replicas on other nodes. As for every trim of a needed chunk,
- * only reliable replicas count. Idempotent.
+ * Trims the damaged replicas of chunks that have enough replicas on other nodes. Only reliable replicas are counted, as
+ * they are whenever a needed chunk is trimmed. The decision is idempotent.
  */
 export function decideDropDamaged(
   tables: TableReader,

@@ -3,7 +3,7 @@ import { nodeIntent, nodeTable } from "../nodes/tables.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { chunkTable, isHeld, isTrimPending } from "./tables.ts";
 
-/** What the tables still expect from a node. */
+/** The replicas and trim commands that the tables still list for a node. */
 export interface ExpectedOfNode {
   readonly nodeId: number;
   /** Chunks with a trim command for the node. */
@@ -13,8 +13,8 @@ export interface ExpectedOfNode {
 }
 
 /**
- * Cleans up after a removed node: its trim commands count as carried out, its needed replicas as lost, and its other
- * replicas as trimmed. Otherwise garbage would wait for the node forever.
+ * Cleans up after a node is removed. Its trim commands are recorded as carried out, its needed replicas as lost, and
+ * its other replicas as trimmed. Otherwise garbage collection would wait for the node forever.
  */
 export function decideForgetReplicas(tables: TableReader, expected: ExpectedOfNode): readonly DomainEvent[] {
   const { nodeId, trimChunkIds, confirmedChunkIds } = expected;

@@ -7,7 +7,10 @@ import { reliableReplicas } from "./decide-replicas.ts";
 import { decidePlaceReplicas, type WantedReplica } from "./decide-placed.ts";
 import { chunkTable, isHeld, moveTable } from "./tables.ts";
 
-/** Begins balancing moves by adding places, for chunks that have all their replicas and no move in progress. */
+/**
+ * Starts balancing moves by assigning each chunk to an additional node. A chunk is moved only if it has all its
+ * replicas and is not already being moved.
+ */
 export function decideBeginMoves(tables: TableReader, wanted: readonly WantedReplica[]): readonly DomainEvent[] {
   const replication = replicationOf(tables);
   const { stays } = standingsIn(tables);
@@ -20,8 +23,9 @@ export function decideBeginMoves(tables: TableReader, wanted: readonly WantedRep
 }
 
 /**
- * Cancels moves whose target has no replica, by removing its place. Does nothing if the replica arrived meanwhile, or if the
- * chunk lacks replicas, because repair can use the place then.
+ * Cancels moves whose target node has no replica yet, by removing that node from the chunk's places. A move is left
+ * alone if the replica has arrived in the meantime. It is also left alone if the chunk is short of replicas, because a
+ * repair can then use the target node.
  */
 export function decideCancelMoves(
   tables: TableReader,

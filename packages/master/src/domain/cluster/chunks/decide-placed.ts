@@ -10,8 +10,9 @@ export interface WantedReplica {
 }
 
 /**
- * Adds places for new replicas, with one event per node. Skips what the current tables don't allow: chunks that are not
- * needed any more, nodes that are down or not active, places that exist, and replicas with a trim command for that node.
+ * Assigns new replicas to nodes, with one event per node. A replica is skipped if its chunk is no longer needed, if the
+ * node is down or not active, if the chunk is already assigned to the node, or if the node has a pending trim command
+ * for the chunk.
  */
 export function decidePlaceReplicas(
   tables: TableReader,

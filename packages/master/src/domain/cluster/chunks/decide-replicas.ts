@@ -25,14 +25,14 @@ export interface ReplicaReport {
   readonly trimmed: readonly HeldReplica[];
   /** Replicas in a full listing. This proves that they exist, but not that they were verified again. */
   readonly listed: readonly HeldReplica[];
-  /** Chunks that the log expects on the node, but that a full listing lacks. */
+  /** Chunks that the log expects on the node, but that are missing from the node's full listing. */
   readonly missingChunkIds: readonly number[];
 }
 
 /**
- * Returns the events for whatever in a node's report differs from the tables, so a repeated report has no events.
- * Replicas of chunks that the log never issued are left alone, and those of deleted chunks are trimmed. A replica with
- * a pending trim command does not count again. The reports of a removed node are ignored.
+ * Returns events for the differences between a node's report and the tables, so a repeated report produces no events.
+ * Replicas of deleted chunks are trimmed, but replicas with a chunk id that the log never issued are left alone. A
+ * replica with a pending trim command is not counted again. Reports from a removed node are ignored.
  */
 export function decideReplicaReport(
   tables: TableReader,
@@ -79,9 +79,10 @@ export function decideReplicaReport(
 }
 
 /**
- * Whether a replica without a chunk row arrived after its chunk was deleted. This happens if its bytes were delayed
- * while the chunk was committed on other nodes, purged and trimmed. Ids are never reused, so nobody can need it. An id
- * that this log did not issue proves nothing, because the log itself may be out of date.
+ * Whether a replica that has no chunk row arrived after its chunk was deleted. This happens if a write to one node is
+ * delayed while the chunk is committed on other nodes, purged and trimmed. Chunk ids are never reused, so such a
+ * replica cannot be needed. The same does not hold for an id that this log did not issue, because the log itself may be
+ * out of date.
  */
 function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boolean {
   if (chunkId > readCounter(tables, "id:chunk") || chunkId <= readCounter(tables, idFloorCounter)) return false;
@@ -90,8 +91,8 @@ function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boole
 }
 
 /**
- * Returns `replicaLost` events for damaged replicas. Those that a drill damaged get a separate event that names the
- * drill.
+ * Returns `replicaLost` events for damaged replicas. Replicas that were damaged by a drill get a separate event, which
+ * names the drill.
  */
 export function damagedReplicas(
   tables: TableReader,
@@ -166,7 +167,8 @@ export function decideTrimExtra(
 }
 
 /**
- * Returns the nodes whose replica is sufficient to trim another one: they are up and active in the log, and live now.
+ * Returns the nodes whose replicas can be relied on when another replica is trimmed. The log must list these nodes as
+ * up and active, and they must currently be live.
  */
 export function reliableReplicas(tables: TableReader, row: ChunkRow, context: DecideContext): readonly number[] {
   const { isSolid } = standingsIn(tables);

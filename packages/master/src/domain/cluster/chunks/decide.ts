@@ -49,8 +49,9 @@ export function decideChunksWritten(
 }
 
 /**
- * Grants chunk ids and the nodes to write them to. Errors: `invalidArgument` (count); `noSpace` or `unavailable`, which
- * name the nodes that cannot take a replica; `precondition` if the pack to replace cannot be compacted.
+ * Grants chunk ids, and chooses the nodes to write the chunks to. Refuses with `invalidArgument` if the count is out of
+ * range, and with `precondition` if the pack to be replaced cannot be compacted. A `noSpace` or `unavailable` refusal
+ * names the nodes that cannot take a replica.
  */
 export function decideGrantChunks(
   tables: TableReader,
@@ -97,7 +98,8 @@ export function decideGrantChunks(
 }
 
 /**
- * A compacted pack goes to the nodes of the pack that it replaces, so that each of them ends up with more free space.
+ * A compacted pack is written to the same nodes as the pack that it replaces, so that each of these nodes gains free
+ * space.
  */
 function placesOfPack(
   tables: TableReader,
@@ -129,8 +131,9 @@ export function decideReleaseChunks(
 }
 
 /**
- * Handles a reader's report of a missing or damaged replica. The report is ignored if the replica is not confirmed, or
- * if it is the last one that counts: only its own node can give that one up. Errors: `notFound`, `invalidArgument`.
+ * Handles a reader's report of a missing or damaged replica. The report is ignored if the replica is not confirmed. It
+ * is also ignored for a chunk's last usable replica, because only the node that stores that replica may declare it
+ * lost. Errors: `notFound`, `invalidArgument`.
  */
 export function decideReportBadReplica(
   tables: TableReader,
@@ -150,7 +153,7 @@ export function decideReportBadReplica(
   return decided({ kind: "replicaLost", chunkIds: [chunkId], nodeId, reason, drillId });
 }
 
-/** Returns how many durable replicas a write needs, which is never more than the cluster keeps. */
+/** Returns how many durable replicas a write needs. This never exceeds the cluster's replication factor. */
 export function replicasNeeded(cluster: ClusterRecord, context: Pick<DecideContext, "writeCopiesMin">): number {
   return Math.max(1, Math.min(context.writeCopiesMin, cluster.replication));
 }
@@ -172,7 +175,7 @@ function checkChunk(tables: TableReader, chunk: WrittenChunk, { chunkSizeBytes }
 function checkDurability(tables: TableReader, chunk: WrittenChunk, replicasMin: number): Refused | undefined {
   // A replica does not count if its node was declared failed or removed during the write.
   const confirmed = new Set(chunk.confirmedNodeIds.filter((nodeId) => isTrusted(tables, nodeId)));
-  // A grant has fewer places if it was made before the number of replicas was raised.
+  // A grant lists fewer nodes if it was issued before the replication factor was raised.
   const placeCount = tables.get(grantedTable, [chunk.chunkId])?.nodeIds.length ?? replicasMin;
   const needed = Math.max(1, Math.min(replicasMin, placeCount));
   if (confirmed.size >= needed) return undefined;

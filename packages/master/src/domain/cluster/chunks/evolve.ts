@@ -48,8 +48,8 @@ export function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
 }
 
 /**
- * Adds a place to a chunk. Garbage is skipped, because its replicas are being trimmed and the new place would be
- * missed.
+ * Assigns a chunk to an additional node. Garbage chunks are skipped, because their replicas are already being trimmed
+ * and the new replica would be left behind.
  */
 export function onReplicaPlaced(
   tables: Tables,
@@ -87,7 +87,7 @@ export function onLost(tables: Tables, replica: { chunkId: number; nodeId: numbe
   if (row === undefined) return;
   tables.delete(moveTable, [replica.chunkId]);
   const isDamaged = replica.reason === "corrupt";
-  // A removed node also stops being a place of the chunk.
+  // If the node was removed, the chunk is no longer assigned to it either.
   const isRemoved = replica.reason === "removed";
   changeChunk(tables, replica.chunkId, {
     ...row,
@@ -126,7 +126,7 @@ export function onTrimmed(tables: Tables, event: EventOf<"replicaTrimmed">): voi
   if (isGone) tables.delete(garbageTable, [event.chunkId]);
 }
 
-/** Forgets that a chunk was granted. Its replicas stay. */
+/** Deletes the record of a chunk's grant. The chunk's replicas are not affected. */
 export function endGrant(tables: Tables, chunkId: number): void {
   const granted = tables.get(grantedTable, [chunkId]);
   if (granted === undefined) return;

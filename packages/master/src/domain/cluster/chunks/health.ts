@@ -12,7 +12,7 @@ export interface ChunkHealthCounts {
 /** A copy set with its number of needed chunks. */
 export interface CountedCopySet {
   readonly key: string;
-  /** The nodes of the key, if the caller has already parsed it. */
+  /** The node ids in the key, if the caller has already parsed the key. */
   readonly nodeIds?: readonly number[];
   readonly heldCount: number;
 }
@@ -31,8 +31,9 @@ function countUp(nodeIds: readonly number[], isUp: (nodeId: number) => boolean):
 }
 
 /**
- * Counts the chunks of the cluster by state. Element n of `byReplicas` is the number of chunks with n replicas; the last
- * is for the wanted number or more. Cost: proportional to the number of copy sets, not chunks.
+ * Counts the cluster's chunks by state. Element n of `byReplicas` is the number of chunks with n replicas, and the last
+ * element counts the chunks that have at least the configured number. The cost depends on the number of copy sets, not
+ * on the number of chunks.
  */
 export function countHealth(
   sets: Iterable<CountedCopySet>,

@@ -19,9 +19,9 @@ export function subtractDigest(sum: number, digest: number): number {
 }
 
 /**
- * The first 48 bits of SHA-256(chunk id u64, generation u32, length u32, big-endian); see
- * docs/reference/formats/chunk-file.md. Implemented here because `evolve` computes it and may not use host APIs. The
- * input fits into one block, so this is one compression (FIPS 180-4, section 6.2.2).
+ * Returns the first 48 bits of SHA-256(chunk id u64, generation u32, length u32, big-endian). See
+ * docs/reference/formats/chunk-file.md. The hash is implemented here because `evolve` needs it and may not use host
+ * APIs. The input fits into one block, so the compression function runs only once (FIPS 180-4, section 6.2.2).
  */
 export function replicaDigest(replica: {
   readonly chunkId: number;

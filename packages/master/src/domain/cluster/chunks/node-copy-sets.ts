@@ -18,7 +18,10 @@ export interface NodeCopySet {
   readonly heldCount: number;
 }
 
-/** The copy sets that contain a node. Uses only single reads, so decisions also see changes in flight. */
+/**
+ * Returns the copy sets that contain a node. It reads rows individually instead of by range, so decisions see changes
+ * that have not been applied yet.
+ */
 export function copySetsOfNode(tables: TableReader, nodeId: number): readonly NodeCopySet[] {
   return orderedPage(tables, copySetKeysOf(nodeId), { offset: 0, limit: Infinity }).map((bytes) => {
     const key = String.fromCharCode(...bytes);

@@ -1,6 +1,6 @@
 /**
- * One number per node, stored in an array by node id. Used for sums over tens of thousands of copy sets, where a map
- * would be ten times slower. Ids are issued from 1 upwards; other ids return 0.
+ * Stores one number per node in an array that is indexed by node id. It is used to add up tens of thousands of copy
+ * sets, where a map would be ten times slower. Node ids start at 1, and reading an unknown id returns 0.
  */
 export class NodeSums {
   readonly #sums: Float64Array;
@@ -15,7 +15,7 @@ export class NodeSums {
     return this.#sums[nodeId] ?? 0;
   }
 
-  /** Ignores ids beyond those of the nodes. */
+  /** Adds to a node's sum. Ids that are out of range are ignored. */
   add(nodeId: number, amount: number): void {
     if (nodeId < this.#sums.length) this.#sums[nodeId] = (this.#sums[nodeId] ?? 0) + amount;
   }

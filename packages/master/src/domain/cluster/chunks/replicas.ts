@@ -34,12 +34,12 @@ export function changeChunk(tables: Tables, chunkId: number, after: ChunkRow | u
   else tables.set(chunkTable, [chunkId], after);
 }
 
-/** The ids with this node, in ascending order. */
+/** Returns the ids with this node's id added, in ascending order. */
 export function withNode(nodeIds: readonly number[], nodeId: number): readonly number[] {
   return nodeIds.includes(nodeId) ? nodeIds : [...nodeIds, nodeId].sort((left, right) => left - right);
 }
 
-/** The ids without this node. */
+/** Returns the ids with this node's id removed. */
 export function withoutNode(nodeIds: readonly number[], nodeId: number): readonly number[] {
   return nodeIds.includes(nodeId) ? nodeIds.filter((other) => other !== nodeId) : nodeIds;
 }
@@ -83,7 +83,7 @@ function addToSet(
   const row = present ?? { chunkCount: 0, heldCount: 0, heldBytes: 0 };
   const chunkCount = row.chunkCount + change.chunkCount;
   const heldCount = row.heldCount + change.heldCount;
-  // Rows written by an earlier version lack the bytes, so the sum may be too low. It is only used for estimates.
+  // Rows written by an earlier release have no byte count, so the sum may be too low. It is used only for estimates.
   const heldBytes = Math.max(0, row.heldBytes + change.heldCount * change.lengthBytes);
   assert(heldCount >= 0 && heldCount <= chunkCount, "a copy set counts its chunks");
   if (chunkCount === 0) {

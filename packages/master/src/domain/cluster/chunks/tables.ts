@@ -3,9 +3,9 @@ import { blob, later, listOf, optionalIds, optionalUint, record, text, uint } fr
 import { defineTable, type TableReader } from "../../store/tables.ts";
 
 /**
- * A committed chunk. Replicas in `confirmedNodeIds` count if the node is not down; `placedNodeIds` are the nodes that
- * should have a replica. A chunk that no upload or file needs is garbage, and its row is removed after all replicas were
- * trimmed.
+ * A committed chunk. `placedNodeIds` lists the nodes that should have a replica. The replicas in `confirmedNodeIds`
+ * count as long as their nodes are not down. A chunk that no upload or file needs is garbage, and its row is removed
+ * once all its replicas have been trimmed.
  */
 export interface ChunkRow {
   readonly generation: number;
@@ -15,7 +15,7 @@ export interface ChunkRow {
   readonly placedNodeIds: readonly number[];
   /** In ascending order. */
   readonly confirmedNodeIds: readonly number[];
-  /** Nodes whose replica is damaged and was not replaced yet, in ascending order. */
+  /** The nodes whose replica is damaged and has not been replaced yet, in ascending order. */
   readonly corruptNodeIds: readonly number[];
   /** The upload that needs the chunk; empty if there is none. */
   readonly holderUploadId: string;
@@ -24,7 +24,7 @@ export interface ChunkRow {
   /** One of the versions that need the chunk; 0 if there is none. `holdersOf` lists all of them. */
   readonly holderVersionId: number;
   readonly crc32?: number | undefined;
-  /** Only for a pack: the sum of its holders' sizes, and of its index if it has one. */
+  /** For a pack, the total size of its holders, plus the size of its index if it has one. */
   readonly packedBytes?: number | undefined;
   /** Only for a pack that was made by compaction: its key in `compactedTable`. */
   readonly compactionId?: number | undefined;
@@ -59,15 +59,15 @@ export const chunkTable = defineTable({
   }),
 });
 
-/** A chunk id that was issued to a gateway and not committed yet. */
+/** A chunk id that has been issued to a gateway but has not been committed yet. */
 export interface GrantedRow {
   readonly grantId: number;
   readonly nodeIds: readonly number[];
-  /** After this leader time it can't be committed any more. */
+  /** The leader time after which the chunk can no longer be committed. */
   readonly expiresAtMs: number;
 }
 
-/** Granted chunks that were not committed yet, by id. */
+/** Granted chunks that have not been committed yet, by id. */
 export const grantedTable = defineTable({
   name: "granted",
   tag: 0x21,
@@ -84,9 +84,9 @@ export const grantExpiryTable = defineTable({
 });
 
 /**
- * A copy set: chunks counted by the exact set of nodes with a confirmed replica. The key lists the nodes in ascending
- * order ("1,2,3"; "" = none). The health of the whole cluster can be computed from these few rows and the states of the
- * nodes, however many chunks there are.
+ * A copy set counts the chunks whose confirmed replicas are on exactly the same nodes. The key lists these nodes in
+ * ascending order, such as "1,2,3", and is empty if there are none. The health of the whole cluster can be computed
+ * from these few rows and the nodes' states, however many chunks there are.
  */
 export interface CopySetRow {
   /** All chunks with this set, including garbage. */
@@ -105,7 +105,7 @@ export const copySetTable = defineTable({
   value: record<CopySetRow>({ chunkCount: uint, heldCount: uint, heldBytes: uint }),
 });
 
-/** The properties of a chunk that a listing of its copy set needs. */
+/** The chunk properties that are needed to list a copy set. */
 export interface CopySetChunkRow {
   readonly generation: number;
   readonly lengthBytes: number;
@@ -137,7 +137,7 @@ export const nodeBucketTable = defineTable({
   value: record<NodeBucketRow>({ digest: uint, chunkCount: uint }),
 });
 
-/** A command to delete a replica. The replica stopped counting when this was committed. */
+/** A command to delete a replica. The replica stops counting as soon as the command is committed. */
 export interface TrimRow {
   readonly generation: number;
   readonly term: number;
@@ -145,7 +145,7 @@ export interface TrimRow {
   readonly orderedAtMs: number;
 }
 
-/** Trim commands that were not carried out yet: [node, chunk id]. */
+/** Trim commands that have not been carried out yet; key: node id, chunk id. */
 export const trimTable = defineTable({
   name: "trim",
   tag: 0x26,
@@ -166,7 +166,7 @@ export const garbageTable = defineTable({
   value: record<{ readonly reason: string; readonly sinceMs: number }>({ reason: text, sinceMs: uint }),
 });
 
-/** Needed chunks with a damaged replica that was not replaced yet. */
+/** Needed chunks with a damaged replica that has not been replaced yet. */
 export const corruptTable = defineTable({
   name: "corrupt",
   tag: 0x28,
@@ -174,7 +174,10 @@ export const corruptTable = defineTable({
   value: record<object>({}),
 });
 
-/** A replica that is being moved for balancing. When the target has its replica, another one is removed. */
+/**
+ * A replica that is being moved for balancing. Once the target node has its replica, a replica on another node is
+ * removed.
+ */
 export interface MoveRow {
   readonly targetNodeId: number;
   /** Leader time at which the move began. */
@@ -209,8 +212,8 @@ export function parseCopySetKey(key: string): readonly number[] {
 }
 
 /**
- * The bytes of a held pack that no version needs any more; 0 for other chunks. Too low when files in the pack were
- * copied, because each replica counts as held bytes.
+ * Returns the number of bytes in a held pack that no version needs any more, or 0 for any other chunk. The result is
+ * too low if files in the pack have been copied, because each copy is counted in the held bytes.
  */
 export function deadBytesOf(row: ChunkRow): number {
   return isHeld(row) && row.packedBytes !== undefined ? Math.max(0, row.lengthBytes - row.packedBytes) : 0;

@@ -54,14 +54,14 @@ export function decideRemoveMachine(
   });
 }
 
-/** Returns the machine before and after a change of its roles. Refuses to remove the last master or gateway. */
+/** Returns the machine's row before and after a role change. Refuses to remove the last master or gateway. */
 function withRoles(
   tables: TableReader,
   { machineId, master, gateway }: AdminCommandOf<"setRoles">,
 ): Result<{ readonly before: MachineRow; readonly after: MachineRow }, Refusal> {
   const before = listMachines(tables).find((row) => row.machineId === machineId);
   if (before === undefined) return refuse("notFound", `There is no machine ${machineId}.`);
-  // A machine whose nodes are all down is most likely off, and could not take a role over.
+  // A machine whose nodes are all down is probably switched off, so it could not take over a role.
   const isUp = ({ nodeIds }: MachineRow): boolean =>
     nodeIds.length === 0 || nodeIds.some((nodeId) => tables.get(nodeTable, [nodeId])?.isDown === false);
   const others = listMachines(tables).filter((row) => row.machineId !== machineId && isUp(row));
@@ -81,14 +81,14 @@ function withRoles(
   });
 }
 
-/** The leader's steps that change which masters a machine runs. */
+/** The steps by which the leader changes which masters a machine runs. */
 export type MasterAssignment =
   | { readonly kind: "assign"; readonly machineId: number }
   | { readonly kind: "retire" | "release"; readonly machineId: number; readonly masterId: number };
 
 /**
- * Records a step of the leader. It is never refused; a step that a command has made obsolete has no event. `memberIds`
- * are the members of the Raft group.
+ * Records one of the leader's assignment steps. It is never refused, but produces no event if a command has made the
+ * step obsolete. `memberIds` lists the members of the Raft group.
  */
 export function decideAssignment(
   tables: TableReader,

@@ -20,7 +20,7 @@ import {
   type MachineRow,
 } from "./state.ts";
 
-/** With this many machines in a role, any one of them can fail. */
+/** The number of machines that each role needs in order to survive the failure of any one machine. */
 export const machinesWanted = { master: 3, gateway: 2 } as const;
 
 export interface ReportContext {
@@ -39,8 +39,8 @@ export function findMachine(tables: TableReader, secretSha256: Uint8Array): Mach
 }
 
 /**
- * Lets a new machine join, or records what changed on a known one; most reports lead to no event. Errors: `denied`,
- * `invalidArgument`, `unavailable`.
+ * Lets a new machine join, or records the changes that a known machine reports. Most reports produce no event. Errors:
+ * `denied`, `invalidArgument`, `unavailable`.
  */
 export function decideReport(tables: TableReader, report: ReportRequest, context: ReportContext): DecideResult {
   const cluster = tables.get(clusterTable, []);
@@ -96,7 +96,7 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const present = listMachines(tables).filter(({ machineId }) => !isAway(machineId));
   const lacksMaster = present.filter((row) => row.wantsMaster).length < machinesWanted.master;
   const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
-  // After a restore, a machine that the backup does not know keeps the roles that it has.
+  // After a restore, a machine that is missing from the backup keeps its current roles.
   const hasRun = report.condition !== undefined;
   const machineId = nextId(tables, "machine");
   return ok({
@@ -141,7 +141,7 @@ function withReport(tables: TableReader, row: MachineRow, report: ReportRequest,
   const newNodeIds = nodeIdsOf(tables, report).filter(
     (nodeId) => !machines.some(({ nodeIds }) => nodeIds.includes(nodeId)),
   );
-  // Whichever machine founds or restores the cluster has all roles.
+  // The machine that founds or restores the cluster gets all roles.
   const roles =
     founders.length > 0
       ? { ...row, wantsMaster: true, hasGateway: true, isRemoved: false }

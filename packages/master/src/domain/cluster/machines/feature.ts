@@ -2,7 +2,10 @@ import { aboutCluster, defineEvent, unannounced } from "../../kernel/feature.ts"
 import { noteId } from "../../kernel/state.ts";
 import { backupKeyTable, listAllMachines, machinesTable } from "./state.ts";
 
-/** Machines and their roles. Their reports are decided by `decideReport`, administrators' commands by `decideFleet`. */
+/**
+ * Machines and their roles. `decideReport` handles the machines' reports, and `decideFleet` handles administrators'
+ * commands.
+ */
 export const machinesFeature = [
   defineEvent("machineChanged", {
     ...aboutCluster,

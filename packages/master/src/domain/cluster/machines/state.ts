@@ -60,7 +60,7 @@ export function isReachableUrl(url: string): boolean {
   return url !== "" && !/^https?:\/\/(127\.|localhost[:/]|\[::1\])/.test(url);
 }
 
-/** The machine that runs a node; for a node that was started by hand, the one with its address. */
+/** Returns the machine that runs a node. A node that was started manually is matched to a machine by its address. */
 export function machineOfNode(
   machines: readonly MachineRow[],
   { nodeId, address }: { readonly nodeId: number; readonly address: string },

@@ -5,7 +5,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { findJoinToken, joinTokenState, type JoinTokenRow } from "./join-tokens.ts";
 import { nodeName } from "./tables.ts";
 
-/** What a node presents in order to join, after the join gate has checked it. */
+/** The credentials that a node presents in order to join, after the join gate has checked them. */
 export interface JoinProof {
   /** Whether the node presented the join secret, or the cluster accepts every node. */
   readonly isAdmitted: boolean;
@@ -19,7 +19,7 @@ export interface JoinProof {
 export interface NodeIntroduction {
   /** The 32 hex digits from the node's identity file. */
   readonly nodeUuid: string;
-  /** The cluster recorded in the node's data folder; empty before it joined. */
+  /** The cluster id recorded in the node's data folder. It is empty until the node has joined. */
   readonly clusterId: string;
   readonly name: string;
   readonly address: string;
@@ -32,7 +32,10 @@ export interface NodeIntroduction {
 
 const howToJoin = "Create a join token with `holdfast admin machine add` or on the Admin pages.";
 
-/** Finds the join token with which a new node may join. Errors: `denied`, with the reason and what to do. */
+/**
+ * Finds the join token that allows a new node to join. If there is no valid token, it returns a `denied` refusal that
+ * explains why and what to do.
+ */
 export function admitByToken(
   tables: TableReader,
   { clusterId }: Pick<NodeIntroduction, "clusterId">,

@@ -16,9 +16,10 @@ export interface CertificateInput {
 }
 
 /**
- * Decides whether a node or gateway gets a certificate. Whoever has one can renew it. The join secret is sufficient for
- * all but removed nodes. A join token is sufficient only for nodes that are not in the cluster yet, so that nobody can
- * impersonate an existing node with it. Errors: `invalidArgument`, `denied`, `precondition` (removed).
+ * Decides whether a node or gateway gets a certificate. A caller that already has a certificate can renew it. The join
+ * secret is accepted from any caller except a removed node. A join token is accepted only from nodes that are not in
+ * the cluster yet, so that a token cannot be used to impersonate an existing node. Errors: `invalidArgument`, `denied`,
+ * `precondition` (the node was removed).
  */
 export function decideCertificate(
   tables: TableReader,

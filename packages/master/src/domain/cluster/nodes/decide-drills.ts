@@ -31,8 +31,9 @@ export interface WantedDrill extends StartDrill {
 }
 
 /**
- * Starts a drill. Errors: `notFound`, `invalidArgument`; `precondition` if another drill runs on the node or has cut
- * off another node, if chunks would have no live replica, if writes would stop, or if no replica can be damaged safely.
+ * Starts a drill. Refuses with `precondition` if another drill is running on the node or has cut off another node, if
+ * chunks would have no live replica, if writes would stop, or if no replica can be damaged safely. Other errors:
+ * `notFound`, `invalidArgument`.
  */
 export function decideStartDrill(tables: TableReader, wanted: WantedDrill, context: DecideContext): DecideResult {
   const { nodeId, durationMs, delayMs } = wanted;
@@ -63,7 +64,10 @@ export function decideStartDrill(tables: TableReader, wanted: WantedDrill, conte
   });
 }
 
-/** Ends the drill with `drillId`. If that is 0, it ends the drills of `nodeId`, and if both are 0, all drills. */
+/**
+ * Ends the drill with the id `drillId`. If `drillId` is 0, it ends all drills on the node `nodeId`. If both ids are 0,
+ * it ends every drill.
+ */
 export function decideStopDrill(
   tables: TableReader,
   request: { readonly drillId: number; readonly nodeId: number },

@@ -12,8 +12,8 @@ import { decideHousekeeping, decideLabel, decideReplication } from "./decide-set
 import { decideTuning } from "./tuning.ts";
 
 /**
- * Decides an administrator's command. Repeating a command changes nothing. Errors: documented at each command in the proto
- * file.
+ * Decides an administrator's command. Repeating a command changes nothing. The proto file documents each command's
+ * errors.
  */
 export function decideFleet(tables: TableReader, command: FleetCommand, context: DecideContext): DecideResult {
   const { request } = command;

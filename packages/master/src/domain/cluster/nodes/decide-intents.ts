@@ -63,8 +63,8 @@ function activationReason(formerIntent: number): string {
 }
 
 /**
- * Starts maintenance of a node. Errors: `notFound`, `invalidArgument`, `precondition` (removed, declared failed, or
- * chunks would be unreadable meanwhile).
+ * Puts a node into maintenance. Refuses with `precondition` if the node was removed or declared failed, or if chunks
+ * would be unreadable during the maintenance. Other errors: `notFound`, `invalidArgument`.
  */
 export function decideMaintenance(
   tables: TableReader,
@@ -117,8 +117,9 @@ export function decideFail(tables: TableReader, request: AdminCommandOf<"failNod
 }
 
 /**
- * Removes a node. Errors: `notFound`, `precondition` (it has needed replicas; with `isForced` only if one is the last
- * replica). Removing a removed node changes nothing.
+ * Removes a node. Refuses with `notFound` if the node is unknown, and with `precondition` if it still stores needed
+ * replicas. With `isForced`, it refuses only if the node has a chunk's last replica. Removing a node for a second time
+ * changes nothing.
  */
 export function decideRemove(tables: TableReader, request: AdminCommandOf<"removeNode">): DecideResult {
   const found = findNode(tables, request.nodeId);
@@ -144,7 +145,7 @@ export function decideRemove(tables: TableReader, request: AdminCommandOf<"remov
   return decided({ kind: "nodeRemoved", nodeId: row.nodeId, copiesLeft: losses.replicasCount });
 }
 
-/** What to do about a node or machine that can't be removed because it has the last replicas of some chunks. */
+/** Returns advice for a node or machine that cannot be removed because it has the last replicas of some chunks. */
 export function lastReplicasAdvice(name: string, isAway: boolean): string {
   return isAway
     ? `Bring ${name} back online. If it is lost permanently, \`holdfast admin fsck\` lists the files with their owners, and \`holdfast admin fsck --give-up --include-offline\` deletes them permanently.`

@@ -40,8 +40,9 @@ export function revokeTokensFor(tables: TableReader, nodeId: number): readonly D
 }
 
 /**
- * Handles a node that joins with a token for replacing another one: returns its name and labels, and the events that
- * retire the old node. If the old node was removed meanwhile, the new one still gets its name and labels.
+ * Handles a node that joins with a replacement token. Returns the new node's name and labels, and the events that
+ * retire the old node. The new node inherits the old node's name and labels even if the old node has been removed in
+ * the meantime.
  */
 export function takePlace(
   tables: TableReader,
@@ -60,8 +61,8 @@ export function takePlace(
 }
 
 /**
- * Removes replaced nodes that are not needed any more. Called by a controller. A node that is up is removed when it is
- * drained. One that is down is removed when all its chunks have enough replicas without it.
+ * Removes replaced nodes that are no longer needed. A controller calls this function. If a node is up, it is removed
+ * once it has been drained. If it is down, it is removed once all its chunks have enough replicas on other nodes.
  */
 export function decideRetire(tables: TableReader): Decision {
   const events = listNodes(tables)

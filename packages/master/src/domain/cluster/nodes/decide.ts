@@ -21,15 +21,16 @@ import {
 } from "./tables.ts";
 
 /**
- * Smaller relative changes of the capacity cause no event. The stored capacity is only shown while the leader has no
- * heartbeat from the node, and it changes constantly on a disk that other software also uses.
+ * A capacity change that is smaller than this fraction produces no event. The capacity changes constantly on a disk
+ * that other software also uses, and the stored value is shown only while the leader has no heartbeat from the node.
  */
 const capacityChangeShareMin = 0.25;
 
 /**
- * Lets a new node join, or records changed properties of a known one. Idempotent: without changes there are no events.
- * Errors: `denied` (a new node without a valid secret or token; the message says why), `wrongCluster`, `nameTaken`,
- * `precondition` (the node was removed), `invalidArgument`, `unavailable` (the log has no cluster yet).
+ * Lets a new node join, or records changes to a known node's properties. There are no events if nothing has changed.
+ * Refuses with `denied` if a new node has no valid secret or token, with `precondition` if the node was removed, and
+ * with `unavailable` if the cluster has not been initialised. Other errors: `wrongCluster`, `nameTaken`,
+ * `invalidArgument`.
  */
 export function decideIntroduction(
   tables: TableReader,
@@ -78,7 +79,8 @@ function decideJoin(
 ): DecideResult {
   const { clusterId, ...own } = introduction;
   const isReturning = clusterId !== "" && proof.hasCertificate === true && mayNodesReturn(tables, atMs);
-  // If this node replaced another one after the backup, the restored tables still give its name to that one.
+  // If this node replaced another node after the backup was made, the restored tables still assign its name to the old
+  // node.
   if (isReturning && tables.get(nodeByNameTable, [own.name]) !== undefined)
     own.name = `${own.name.slice(0, 56)}.${own.nodeUuid.slice(0, 6)}`;
   const admission = proof.isAdmitted || isReturning ? ok(0) : admitByToken(tables, introduction, { proof, atMs });

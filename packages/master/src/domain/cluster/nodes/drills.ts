@@ -2,7 +2,9 @@ import { idPart } from "../../store/key-codec.ts";
 import { listOf, record, text, uint } from "../../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 
-/** A drill: a failure that an administrator lets Holdfast inject. Ended drills are kept for a while. */
+/**
+ * A drill is a failure that Holdfast injects at an administrator's request. Drills are kept for a while after they end.
+ */
 export interface DrillRow {
   readonly drillId: number;
   readonly nodeId: number;
@@ -18,9 +20,12 @@ export interface DrillRow {
   readonly endedAtMs: number;
 }
 
-/** This many ended drills are kept, because their effects may show later. */
+/** The number of finished drills that are kept, because their effects may appear later. */
 const drillsEndedMax = 100;
-/** A failure this long after the end of a drill is still attributed to it, because a node needs time to come back. */
+/**
+ * A failure within this time after a drill ends is still attributed to the drill, because a node needs time to come
+ * back online.
+ */
 const aftermathMs = 15_000;
 
 /** Drills by id. */

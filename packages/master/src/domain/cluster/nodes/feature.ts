@@ -103,8 +103,9 @@ const aboutNode = {
 };
 
 /**
- * Nodes, and what administrators tell them to do. No event here changes a chunk: whether a replica counts is derived
- * from its node's row (`standing.ts`), so the failure of a node changes one row, however much it stores.
+ * Nodes and the administrators' commands for them. None of these events changes a chunk. Whether a replica counts is
+ * derived from its node's row (see `standing.ts`), so a node failure changes only one row, however much data the node
+ * stores.
  */
 export const nodesFeature = [
   defineCommand("fleet", {

@@ -20,13 +20,19 @@ export const flapTable = defineTable({
   value: record<FlapRow>({ downCount: uint, lastDownMs: uint }),
 });
 
-/** After this time without a failure the count restarts. Not a setting, because all masters must count the same. */
+/**
+ * The failure count restarts after this long without a failure. The value is not configurable, because all masters must
+ * arrive at the same count.
+ */
 const windowMs = 10 * minuteMs;
-/** When a flapping node gets no new replicas, and for how long. */
+/** The limits that determine when a flapping node stops getting new replicas, and for how long. */
 export interface FlapLimits {
   /** A node is flapping after this many failures, each within ten minutes of the previous one. */
   readonly flapsMin: number;
-  /** How long it is avoided after it is up again. Each further failure doubles this, up to `flapHoldMsMax`. */
+  /**
+   * How long a flapping node is avoided after it comes back up. Each additional failure doubles this time, up to
+   * `flapHoldMsMax`.
+   */
   readonly flapHoldMsMin: number;
   readonly flapHoldMsMax: number;
 }

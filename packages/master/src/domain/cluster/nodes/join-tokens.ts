@@ -9,7 +9,7 @@ export const joinTokenState = { out: 1, used: 2, revoked: 3, expired: 4 } as con
 /** A single-use token with which a new node may join. */
 export interface JoinTokenRow {
   readonly joinTokenId: number;
-  /** Hash of the token, which itself is never stored. */
+  /** The hash of the token. The token itself is never stored. */
   readonly tokenSha256: Uint8Array;
   readonly label: string;
   readonly issuedAtMs: number;
@@ -27,7 +27,10 @@ export interface JoinTokenRow {
 
 /** Maximum number of valid tokens. */
 export const joinTokensOutMax = 100;
-/** This many ended tokens are kept, so that a node that presents one gets an explanation. */
+/**
+ * The number of used, revoked and expired tokens that are kept, so that a node that presents such a token can be told
+ * why it is refused.
+ */
 const joinTokensEndedMax = 200;
 
 /** Join tokens by id. */

@@ -1,15 +1,20 @@
 import { copySetsOfNode } from "../chunks/node-copy-sets.ts";
 import type { TableReader } from "../../store/tables.ts";
 
-/** What the loss of a node would mean for its chunks, counted by copy sets. */
+/** The effect that losing a node would have on its chunks. The counts are computed from copy sets. */
 export interface NodeLosses {
   /** Needed chunks with a confirmed replica on the node. */
   readonly replicasCount: number;
   /** How many of those chunks have no other replica on a node that `isLeft` accepts. */
   readonly lastReplicasCount: number;
-  /** How many of those chunks have fewer such replicas than wanted. */
+  /**
+   * How many of those chunks would have fewer than the configured number of replicas on the nodes that `isLeft`
+   * accepts.
+   */
   readonly shortCount: number;
-  /** Nodes with other replicas of the chunks in `lastReplicasCount`, which `isLeft` did not accept; in ascending order. */
+  /**
+   * The nodes that `isLeft` rejected but that have replicas of the chunks in `lastReplicasCount`, in ascending order.
+   */
   readonly unusableNodeIds: readonly number[];
 }
 

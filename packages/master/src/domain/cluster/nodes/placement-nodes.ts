@@ -3,7 +3,7 @@ import { listMachines, machineOfNode } from "../machines/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
-/** A node with what placement needs to know: its committed row combined with its observed state. */
+/** The information about a node that placement needs. It combines the node's committed row with its observed state. */
 export interface PlacementNode {
   readonly nodeId: number;
   readonly name: string;
@@ -13,7 +13,7 @@ export interface PlacementNode {
   readonly rack: string;
   /** Undefined on a host without a supervisor. */
   readonly machineId?: number | undefined;
-  /** Equal for nodes on the same disk, which would be lost together. */
+  /** Nodes on the same disk have the same value, because they would be lost together. */
   readonly diskGroup: number;
   readonly isActive: boolean;
   readonly liveness: "unknown" | "live" | "suspect" | "dead";

@@ -35,7 +35,7 @@ function groupDigits(count: number): string {
 
 const reasonLengthMax = 200;
 
-/** Describes what is wrong with a text from an administrator; undefined if it is valid. */
+/** Returns an error message if text that an administrator entered is invalid, or undefined if it is valid. */
 export function flawOfText(text: string, what: string): string | undefined {
   if (text.length > reasonLengthMax) return `${what} can have at most ${reasonLengthMax} characters.`;
   // eslint-disable-next-line no-control-regex -- control characters are what is looked for

@@ -19,7 +19,10 @@ export const replacementTable = defineTable({
   value: record<ReplacementRow>({ byNodeId: uint, replacedAtMs: uint }),
 });
 
-/** The node to be replaced by whichever node joins with a token, by token id. Other tokens have no row. */
+/**
+ * Maps a token id to the node that will be replaced when a new node joins with that token. Ordinary join tokens have no
+ * row.
+ */
 export const tokenReplacesTable = defineTable({
   name: "tokenReplaces",
   tag: 0x3b,
@@ -28,9 +31,9 @@ export const tokenReplacesTable = defineTable({
 });
 
 /**
- * The node that gets the replicas of a replaced node: its replacement, or if that was replaced too, the last one of the
- * chain. Undefined when the node was not replaced, or when the last one was removed. The loop ends because a
- * replacement always has a higher id.
+ * Returns the node that receives a replaced node's replicas. If the replacement has itself been replaced, this is the
+ * last node in the chain. Returns undefined if the node was not replaced, or if the last node in the chain was removed.
+ * The loop always ends, because a replacement has a higher id than the node it replaces.
  */
 export function successorOf(tables: TableReader, nodeId: number): NodeRow | undefined {
   let next = tables.get(replacementTable, [nodeId])?.byNodeId;
@@ -42,7 +45,7 @@ export function successorOf(tables: TableReader, nodeId: number): NodeRow | unde
   return successor === undefined || successor.intent === nodeIntent.removed ? undefined : successor;
 }
 
-/** Why a removed node is refused, and what to do; ends with a full stop. */
+/** Explains why a removed node is refused, and what to do about it. The text ends with a full stop. */
 export function explainRemoval(tables: TableReader, row: NodeRow): string {
   const replacement = tables.get(replacementTable, [row.nodeId]);
   if (replacement === undefined)

@@ -16,7 +16,10 @@ export function replicasAreReliable(row: NodeRow): boolean {
   return !row.isDown && row.intent === nodeIntent.active;
 }
 
-/** Whether the node is down for maintenance, so that its replicas are not replaced while enough others are left. */
+/**
+ * Whether the node is down for maintenance. Its replicas are then not replaced, as long as enough other replicas
+ * remain.
+ */
 export function isExcused(row: NodeRow): boolean {
   return row.isDown && row.intent === nodeIntent.maintenance;
 }

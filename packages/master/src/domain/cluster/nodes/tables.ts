@@ -3,7 +3,7 @@ import { flag, record, remembered, text, uint } from "../../store/value-codec.ts
 import { readCounter } from "../../kernel/state.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 
-/** What an administrator wants a node to do; the numbers of `holdfast.model.v1.Intent`. */
+/** The states that an administrator can request for a node. The numbers match `holdfast.model.v1.Intent`. */
 export const nodeIntent = { active: 1, draining: 2, drained: 3, maintenance: 4, removed: 5, failed: 6 } as const;
 
 /** Matches the valid names of nodes, machines and gateways. */
@@ -102,15 +102,18 @@ export function listAllNodes(tables: TableReader): readonly NodeRow[] {
   return rows;
 }
 
-/** Why and since when a node has its intent. Exists while the intent is not `active`. */
+/**
+ * The reason for a node's intent, and the time at which it was set. The row exists only while the intent is not
+ * `active`.
+ */
 export interface IntentDetailsRow {
   /** The reason in the administrator's own words. */
   readonly reason: string;
   /** Leader time. */
   readonly sinceMs: number;
-  /** For maintenance, in leader time; otherwise 0. */
+  /** The leader time at which maintenance ends, or 0 if the node is not in maintenance. */
   readonly endsAtMs: number;
-  /** For a drain: number of replicas when it began. */
+  /** For a drain, the number of replicas that the node had when the drain began. */
   readonly copiesTotal: number;
   readonly actor: string;
 }

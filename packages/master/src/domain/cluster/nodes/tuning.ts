@@ -45,7 +45,7 @@ export function decideTuning(tables: TableReader, wanted: Tuning): DecideResult 
   return decided({ kind: "tuningChanged", repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond });
 }
 
-/** Describes a change of the tuning for the event log. */
+/** Describes a tuning change for the event log. */
 export function describeTuning({ repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond }: Tuning): string {
   const parts = [
     repairDelayMs > 0 && `repair waits ${Math.round(repairDelayMs / 1000)} s`,

@@ -18,8 +18,8 @@ const counters = {
 } as const;
 
 /**
- * A slow node can make every upload need a repair. Unless a node has failed, at most one repair is recorded in this
- * time.
+ * Unless a node has failed, at most one repair is recorded in this period, because a slow node can cause a repair after
+ * every upload.
  */
 const repairPauseMs = 10 * minuteMs;
 /** If a crash is reported later than this, the timeline says when it happened. */
@@ -84,7 +84,7 @@ export const operationsFeature = [
   }),
 ];
 
-/** Records that a master leads, once in its term. Never refused. */
+/** Records a master's election as leader, once per term. It is never refused. */
 export function decideLeaderElected(
   tables: TableReader,
   election: Omit<EventOf<"leaderElected">, "kind">,
@@ -100,7 +100,10 @@ export function isRepairAnnounced(tables: TableReader): boolean {
   return readCounter(tables, counters.repairBeganAtMs) !== 0;
 }
 
-/** Records that chunks are being repaired, unless that is known or too soon after the last repair. Never refused. */
+/**
+ * Records that a repair has begun, unless this is already recorded or the previous repair was too recent. It is never
+ * refused.
+ */
 export function decideRepairBegan(tables: TableReader, chunkCount: number, atMs: number): DecideResult {
   if (isRepairAnnounced(tables)) return unchanged;
   const endedAtMs = readCounter(tables, counters.repairEndedAtMs);
@@ -120,7 +123,7 @@ export function decideRepairEnded(tables: TableReader, missingCount: number, atM
 
 type Crash = Omit<EventOf<"processCrashed">, "kind" | "machineId">;
 
-/** The events for the crashes in a machine's report. A report that is sent again leads to none. */
+/** Returns the events for the crashes in a machine's report. A repeated report produces no events. */
 export function eventsOfCrashes(
   tables: TableReader,
   machineId: number,
@@ -139,7 +142,10 @@ export function eventsOfCrashes(
     }));
 }
 
-/** The name of a master for people: "master-2", and among several machines "master-2 on attic". */
+/**
+ * Returns a master's display name, such as "master-2". In a cluster with several machines, it includes the machine:
+ * "master-2 on attic".
+ */
 export function masterName(tables: TableReader, masterId: number): string {
   const name = `master-${masterId}`;
   return `${name}${onMachine(tables, machineOfMaster(tables, masterId), name)}`;

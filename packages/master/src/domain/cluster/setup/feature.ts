@@ -8,7 +8,7 @@ import { evolveRetentionLimitChanged } from "./retention-limit.ts";
 import { describeRollback, evolveRollbackNoted } from "./rollback.ts";
 import { evolveTrashRetention } from "./trash-retention.ts";
 
-/** The beginning of a cluster, its recovery, its feature level, and how long the trash keeps files. */
+/** Cluster initialisation and recovery, the feature level, and the trash retention period. */
 export const setupFeature = [
   defineEvent("clusterInitialised", {
     ...unannounced,
@@ -65,7 +65,8 @@ export const setupFeature = [
     since: "first",
     evolve: evolveFeatureLevelRaised,
     describe: () => "New features were enabled (feature level raised)",
-    // The upgrade reviews all links, because earlier releases did not stop them.
+    // The upgrade triggers a review of all links, because earlier releases did not stop a link when its creator lost
+    // access.
     changesAccess: true,
   }),
 ];

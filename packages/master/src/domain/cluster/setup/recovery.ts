@@ -13,10 +13,10 @@ const skippedIdKinds = ["entry", "version", "user", "chunk"] as const;
 export const knownVersionCounter = "recovery:knownVersionId";
 
 /**
- * Returns a term and a log index that are higher than any the lost masters can have reached. The index is also the
- * floor of new ids. Both are derived from the time, so they also exceed those of an earlier recovery that this state
- * does not know about. This holds as long as a cluster averages less than one election and 100,000 entries or ids per
- * second (ADR 18).
+ * Returns a term and a log index that are higher than any that the lost masters can have reached. The index also serves
+ * as the floor for new ids. Both values are derived from the current time, so they exceed the values of any earlier
+ * recovery, even if this state has no record of it. This holds as long as the cluster averages less than one election
+ * per second, and fewer than 100,000 entries or ids per second (ADR 18).
  */
 export function recoveryPosition(
   known: { readonly term: number; readonly index: number },
@@ -29,15 +29,18 @@ export function recoveryPosition(
   };
 }
 
-/** Returns the floor of ids for an epoch that begins in a running log. Unlike a recovery, it is not a log index. */
+/**
+ * Returns the id floor for an epoch that begins in a running log. Unlike the floor for a recovery, this value is not a
+ * log index.
+ */
 export function nextIdFloor(tables: TableReader, nowMs: number): number {
   const lastId = Math.max(...skippedIdKinds.map((kind) => readCounter(tables, `id:${kind}`)));
   return recoveryPosition({ term: 0, index: lastId }, nowMs).index;
 }
 
 /**
- * Whether nodes that only the lost masters knew may rejoin with their certificate. They may for a week after a
- * recovery, whose time is derived from the id floor.
+ * Whether nodes that were known only to the lost masters may rejoin with their certificates. This is allowed for a week
+ * after a recovery. The time of the recovery is derived from the id floor.
  */
 export function mayNodesReturn(tables: TableReader, atMs: number): boolean {
   const idFloor = readCounter(tables, idFloorCounter);

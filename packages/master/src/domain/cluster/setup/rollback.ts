@@ -1,4 +1,4 @@
-/** What the cluster records when its masters' data was rolled back, for example to a snapshot (ADR 81). */
+/** Records that the masters' data was rolled back, for example to a snapshot (ADR 81). */
 import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -24,8 +24,9 @@ export const rollbackTable = defineTable({
 });
 
 /**
- * Returns whether the evidence proves a rollback. A copied folder may be up to date, and a node is not trusted enough to
- * have everyone's access suspended.
+ * Returns whether the evidence proves a rollback. A copied data folder is not proof, because the copy may be up to
+ * date. A node's report is not proof either, because nodes are not trusted enough to trigger a suspension of everyone's
+ * access.
  */
 export function isCertain(evidence: number): boolean {
   return evidence !== RollbackEvidence.COPIED_FOLDER && evidence !== RollbackEvidence.NODE_AHEAD;

@@ -35,8 +35,8 @@ export const trashRetentionTable = defineTable({
 });
 
 /**
- * Returns the retention that applies at `nowMs`. The period restarts after a recovery, and after a gap in which the
- * cluster did not see time pass, because the clock may be wrong.
+ * Returns the retention that applies at `nowMs`. The retention period restarts after a recovery and after a gap in the
+ * cluster's recorded time, because the clock may be wrong in both cases.
  */
 export function readTrashRetention(tables: TableReader, nowMs: number): TrashRetention {
   const row = tables.get(trashRetentionTable, []);

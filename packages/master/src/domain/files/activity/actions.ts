@@ -1,4 +1,4 @@
-/** Building blocks with which features declare the `activity` of their events. */
+/** Helpers that features use to declare the `activity` of their events. */
 import { phrase, type Phrase } from "@holdfast/base";
 import { quoted, type Action, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
 import type { TableReader } from "../../store/tables.ts";

@@ -20,9 +20,9 @@ import {
   type OwnerActivity,
 } from "./state.ts";
 
-/** If an owner has more items than this, the actor who has the most loses their oldest row. */
+/** If an owner has more activity items than this, the oldest row of the actor with the most items is deleted. */
 export const ownerItemsMax = 3000;
-/** A row accepts more actions until there is a pause this long, or until it is `rowSpanMs` old. */
+/** A row accepts more actions until there is a pause of this length, or until the row is `rowSpanMs` old. */
 const pauseMs = 5 * minuteMs;
 const rowSpanMs = hourMs;
 /** Sync apps mix several kinds of action, so this many of an actor's latest rows stay open for additional actions. */

@@ -6,8 +6,8 @@ import { defineTable, type TableReader } from "../../store/tables.ts";
 import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
 /**
- * One item of a row. It describes the actions on one entry or the files added to one folder, or counts actions in a
- * full row.
+ * One item in an activity row. An item describes either the actions on one entry or the files added to one folder. Once
+ * the row is full, an item may only count actions.
  */
 export interface ActivityItem {
   /** For added files, this is the first file. For an item that only counts actions, it is 0. */

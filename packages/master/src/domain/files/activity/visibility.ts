@@ -14,7 +14,7 @@ import { visitorActorId } from "./actors.ts";
 import type { SeenItem } from "./sentences.ts";
 import type { ActivityItem } from "./state.ts";
 
-/** The account that asks, and the entry whose activity it wants. */
+/** The requesting account, and the entry whose activity is requested. */
 export interface Asking {
   readonly account: AccountPrincipal;
   readonly view: View;

@@ -14,8 +14,8 @@ import { folderSumsTable } from "../tree/usage.ts";
 export const folderDepthMax = 255;
 
 /**
- * The greatest depth that a folder can get when an administrator removes its owner, which puts everything one level
- * deeper. Without this reserve, people could prevent the removal of their accounts by using the whole limit.
+ * The greatest depth that a folder can reach when an administrator removes its owner, which moves everything one level
+ * deeper. Without this margin, users could prevent the removal of their accounts by nesting folders up to the limit.
  */
 export const inheritedDepthMax = folderDepthMax + 8;
 
@@ -37,9 +37,9 @@ export function checkDepth(target: Target, levelCount: number): Refused | undefi
 }
 
 /**
- * Returns a refusal unless an entry and everything in it can be moved or restored into `target`. It reads a few rows,
- * however large the entry is. A move that makes nothing deeper is always allowed, so that a tree which is too deep can be
- * taken apart.
+ * Returns a refusal unless an entry and everything in it can be moved or restored into `target`. It reads only a few
+ * rows, however large the entry is. A move that does not increase the depth is always allowed, so that users can break
+ * up a tree that is already too deep.
  */
 export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: Target): Refused | undefined {
   // An entry that was put into the trash has no ancestors. It may always return to a root folder.

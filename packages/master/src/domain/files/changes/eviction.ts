@@ -49,7 +49,7 @@ export const evictingSet: OrderedSet = { family: orderedFamily.evicting, group: 
 
 /**
  * Returns the events that free enough of the quota for `moreBytes`. Put them after the events that store the data. If
- * one batch cannot delete all the versions, `decideContinueEviction` deletes the rest. Errors: `quotaExceeded`, if
+ * one batch cannot delete all the versions, `decideContinueEviction` deletes the rest. Refuses with `quotaExceeded` if
  * deleting every evictable version would not be enough.
  */
 export function decideRoom(
@@ -139,8 +139,8 @@ function* candidates(tables: TableReader, request: RoomRequest): Generator<Candi
 }
 
 /**
- * Yields versions in eviction order: those within an hour, then daily versions that are no longer protected, then
- * hourly ones.
+ * Yields versions in eviction order. Versions that were replaced within the same hour come first, followed by daily
+ * versions that are no longer protected, and then hourly versions.
  */
 function* evictable(tables: TableReader, request: RoomRequest): Generator<Version, void, undefined> {
   const { appPasswordId } = request.writer;

@@ -247,8 +247,8 @@ export function evolveVersionPurged(
 }
 
 /**
- * Makes an older version current. The version that it replaces counts as an older version until the caller subtracts
- * it.
+ * Makes an older version current. The previously current version is counted among the older versions until the caller
+ * subtracts it from the totals.
  */
 function makeCurrent(tables: Tables, version: Version, context: EvolveContext): void {
   const { entryId, versionId, sizeBytes, sha256, modifiedAtMs, clientChecksums } = version;

@@ -82,8 +82,8 @@ export function releaseForVersions(tables: Tables, holdings: readonly Holding[],
 }
 
 /**
- * Removes a holder from a chunk, and returns the fields of the row that change. The next holder replaces a removed
- * first one.
+ * Removes a holder from a chunk, and returns the row fields that change. If the first holder is removed, the next
+ * holder takes its place.
  */
 function removeHolder(
   tables: Tables,
@@ -113,7 +113,7 @@ export function changeHolders(tables: Tables, chunkId: number, before: ChunkRow,
   (isSparse(after) ? orderedInsert : orderedRemove)(tables, sparsePacksSet, idKey(chunkId));
 }
 
-/** Returns whether a chunk is a pack that is still in use, but for less than half of its bytes. */
+/** Returns whether a chunk is a pack that is still needed, but in which less than half of the bytes are in use. */
 export function isSparse(row: ChunkRow): boolean {
   return isHeld(row) && row.packedBytes !== undefined && 2 * row.packedBytes < row.lengthBytes;
 }

@@ -13,8 +13,8 @@ import { entryTable } from "../tree/entries.ts";
 import { ownerOf } from "../tree/new-owners.ts";
 
 /**
- * An upper bound for the metadata that one decision other than a transfer adds. If an account has more than this left,
- * the events are not evaluated.
+ * An upper bound on the metadata that a single decision can add, except for a transfer. The check is skipped if the
+ * account is further than this from its limit.
  */
 const decisionBytesMax = 32_000_000;
 

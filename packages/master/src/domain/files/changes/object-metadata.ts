@@ -12,7 +12,7 @@ import { readVersion } from "../tree/versions.ts";
 
 /** The MD5 hash of empty content. */
 const emptyEtag = "d41d8cd98f00b204e9800998ecf8427e";
-/** Enough for 10,000 parts with their checksums. */
+/** The size limit for an object's metadata. It is large enough for 10,000 parts with their checksums. */
 const metadataBytesMax = 2 ** 20;
 const noBytes = new Uint8Array(0);
 

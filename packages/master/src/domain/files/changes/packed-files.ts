@@ -8,8 +8,9 @@ import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 /**
- * Checks a file that is stored in a pack. The first accepted file of a pack also records the pack's chunk. Errors:
- * those of `decideChunksWritten`, which also refuses a pack that has become garbage in the meantime.
+ * Checks a file that is stored in a pack. The pack's chunk is recorded together with the first file that is accepted.
+ * It fails with the same errors as `decideChunksWritten`, which includes refusing a pack that has become garbage in the
+ * meantime.
  */
 export function decidePacked(
   tables: TableReader,

@@ -8,8 +8,8 @@ import { unfinishedTable } from "../tree/upload-tables.ts";
 import { folderSumsTable, trashSumsTable, type SumsRecord, type Writer } from "../tree/usage.ts";
 
 /**
- * Returns the bytes that an account's files, older versions and trash use. It takes a few reads, regardless of their
- * number.
+ * Returns the number of bytes used by an account's files, older versions and trash. It takes only a few reads, however
+ * many files there are.
  */
 export function usedBytes(tables: TableReader, userId: number): number {
   const { bytes, oldBytes } = accountSums(tables, userId);
@@ -120,9 +120,9 @@ function versionsAdvice(size: string | undefined, writer: Writer | undefined): P
 }
 
 /**
- * Returns a refusal if an account's other unfinished uploads exceed both its own quota and that of the folder's owner.
- * `exceptBytes` is the size of the upload that is being checked. Unfinished uploads do not count as used space, so that an
- * abandoned attempt does not block the next one.
+ * Returns a refusal if an account's other unfinished uploads exceed both the account's quota and the folder owner's
+ * quota. `exceptBytes` is the size of the upload that is being checked. Unfinished uploads do not count as used space,
+ * so that an abandoned upload does not block the next attempt.
  */
 export function checkUnfinishedUploads(
   tables: TableReader,

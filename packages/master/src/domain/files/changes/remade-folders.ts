@@ -49,7 +49,10 @@ export interface Merge {
   readonly name: string;
   /** Renames the recreated folder to free its name. */
   readonly before: DomainEvent;
-  /** Move the contents of the recreated folder into the restored folder, and delete the recreated folder. */
+  /**
+   * The events that move the recreated folder's contents into the restored folder, and then delete the recreated
+   * folder.
+   */
   readonly after: readonly DomainEvent[];
 }
 

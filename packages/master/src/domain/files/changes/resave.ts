@@ -32,7 +32,8 @@ export function decideResave(
   const { modifiedAtMs, clientChecksums } = incoming;
   // The event is written even if nothing differs. Otherwise no outcome is stored, and a late retry could undo a newer save.
   const resaved = { kind: "versionResaved", entryId, modifiedAtMs, clientChecksums } as const;
-  // A restricted app password may delete its own versions, so the owner takes over a version by saving it too.
+  // A restricted app password may delete the versions that it wrote. If the owner saves the same content, the version
+  // therefore becomes the owner's.
   const isTakenOver = current.appPasswordId !== undefined && context.writer.appPasswordId === undefined;
   return {
     events: isTakenOver ? [{ ...resaved, isTakenOver }, ...purgesAfterTakeover(tables, entry)] : [resaved],

@@ -36,8 +36,8 @@ interface Place {
 }
 
 /**
- * Returns the events that move an entry to the trash. A transient entry is deleted permanently if that loses nothing
- * else.
+ * Returns the events that move an entry to the trash. A transient entry is deleted permanently instead, provided that
+ * nothing else would be lost with it.
  */
 export function removalOf(tables: TableReader, found: LocatedEntry, step: Step): readonly DomainEvent[] {
   const { entryId, entry } = found;
@@ -55,7 +55,10 @@ function hasNoHistory(entry: EntryRecord): boolean {
   return entry.versionCount <= 1 && !hasSharesOrLinks(entry);
 }
 
-/** Returns the event that records that a file has left its name, in case the same client is about to save it again. */
+/**
+ * Returns the event that records that a file has vacated its name, in case the same client is about to save a file
+ * under that name.
+ */
 export function vacating({ entryId, entry }: LocatedEntry, step: Step): readonly DomainEvent[] {
   const { clientId = 0, writer } = step;
   if (entry.kind !== entryKind.file || entry.isTransient === true || !isSaving(step)) return [];
@@ -77,8 +80,8 @@ function isFreshlyWritten(entry: EntryRecord, atMs: number): boolean {
 }
 
 /**
- * Returns the file that has just left a name, if new content under that name should become its next version. `sourceId`
- * is the file that the content is moved or copied from.
+ * Returns the file that has just vacated a name, if new content under that name should become the file's next version.
+ * `sourceId` is the file that the content is moved or copied from.
  */
 export function continuedFile(
   tables: TableReader,
@@ -148,9 +151,9 @@ function outOfBackup(
 }
 
 /**
- * Returns the event that deletes the version which a save replaces, if that version has no value. This applies to
- * transient files, and to the empty placeholder with which the same writer has just created the file. Pass the writer
- * that `withWriterIn` returns.
+ * Returns the event that deletes the version replaced by a save, if that version is not worth keeping. This applies to
+ * transient files, and to an empty placeholder that the same writer has just created. Pass the writer that
+ * `withWriterIn` returns.
  */
 export function dropReplaced(tables: TableReader, entry: EntryRecord, step: Step): readonly DomainEvent[] {
   if ((entry.sizeBytes > 0 && entry.isTransient !== true) || !isSaving(step)) return [];

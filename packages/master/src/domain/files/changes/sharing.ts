@@ -56,7 +56,10 @@ export function checkShareable(tables: TableReader, { entry, ownerId }: LocatedE
   return invalid(phrase("You can't share all of “My files”. Share a folder instead."));
 }
 
-/** Gives a role to all the grantees, or refuses for all. Errors: `invalidArgument`, `notFound`, `denied`, `precondition`. */
+/**
+ * Gives a role to all the grantees. If any grantee is refused, the whole request is refused. Errors: `invalidArgument`,
+ * `notFound`, `denied`, `precondition`.
+ */
 export function decideSetShares(tables: TableReader, request: ShareRequest, sharing: Sharing): DecideResult {
   const problem = checkShareRequest(tables, request, sharing);
   if (problem !== undefined) return problem;
@@ -227,7 +230,7 @@ export function findGrantee(tables: TableReader, idOrName: number | string): Res
   );
 }
 
-/** Hides a received share for one person, or shows it again. */
+/** Hides a received share from one person's "Shared with me", or shows it again. */
 export function decideSetShareHidden(
   tables: TableReader,
   isHidden: boolean,

@@ -83,7 +83,7 @@ export function planStagedPack(tables: TableReader): readonly StagedFile[] {
 
 /**
  * Points staged versions to the pack that was written from `files`. Versions that were deleted in the meantime are
- * skipped. Errors: those of `decideChunksWritten`.
+ * skipped. It fails with the same errors as `decideChunksWritten`.
  */
 export function decideStagedPacked(
   tables: TableReader,

@@ -4,8 +4,8 @@ import { defineTable, type TableReader } from "../../store/tables.ts";
 import { listOf, record, uint } from "../../store/value-codec.ts";
 
 /**
- * The entries that an account has starred, newest star first; key: user id. Deleting an entry does not update this table.
- * Its id is removed only when the account reaches its limit of stars.
+ * The entries that an account has starred, newest star first; key: user id. Deleting an entry does not update this
+ * table. A deleted entry's id is removed only when the account reaches its star limit.
  */
 export const starsTable = defineTable({
   name: "stars",

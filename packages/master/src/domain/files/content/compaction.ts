@@ -31,7 +31,10 @@ export interface HeldExtent extends Extent {
   readonly oldestVersionId: number;
 }
 
-/** Returns the distinct extents in use in the next sparse packs, for as many packs as fit into one new chunk. */
+/**
+ * Returns the distinct extents that are still in use in the next sparse packs. It includes as many packs as fit into
+ * one new chunk.
+ */
 export function planCompaction(tables: TableReader, afterChunkId: number): readonly HeldExtent[] {
   const planned: HeldExtent[] = [];
   let leftBytes = tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;

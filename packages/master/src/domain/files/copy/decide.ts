@@ -160,8 +160,9 @@ function failureOf({ kind }: Refusal): CopyFailure {
 }
 
 /**
- * Handles the copies that are reading an entry which is about to be moved or deleted, since they would silently miss it. A
- * guest's copy is stopped, so that no viewer can block the owner. If the owner is copying, the change is refused instead.
+ * Handles running copies whose source includes an entry that is about to be moved or deleted, because these copies
+ * would silently skip the entry. A guest's copy is stopped, so that a viewer can never block the owner. If the owner
+ * started the copy, the move or deletion is refused instead.
  */
 export function decideLeaving(tables: TableReader, entryId: number): Result<readonly EventOf<"copyEnded">[], Refusal> {
   const affected = runningCopies(tables).filter(

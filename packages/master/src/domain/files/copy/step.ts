@@ -49,7 +49,7 @@ export function decideCopyOne(
 }
 
 /**
- * Gives a file that was moved by copying the ETag of its original. Sync clients expect a moved file to keep its ETag.
+ * Makes a file that was moved by copying keep the original's ETag. Sync clients expect a moved file to keep its ETag.
  * Otherwise they download it again, and turn any local changes that they have not uploaded yet into a conflicted copy.
  */
 export function keepingEtag(tables: TableReader, copied: Decision, original: EntryRecord): Decision {

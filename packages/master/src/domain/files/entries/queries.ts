@@ -27,7 +27,7 @@ const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
 /** A query yields to other work after this many entries. */
 export const sliceEntries = 1000;
 
-/** The result of `listedEntry`, and the view of the principal who asks. */
+/** The result of `listedEntry`, and the requesting principal's view. */
 export interface Listed {
   readonly found: LocatedEntry | AccountPrincipal;
   readonly view: View;

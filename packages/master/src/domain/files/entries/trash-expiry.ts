@@ -73,8 +73,8 @@ function trashedAtMsOf(tables: TableReader, ownerId: number, offset: number): nu
 }
 
 /**
- * Yields batches of ids for `decideExpireTrash`, which may be empty. Each expired entry follows the files inside it
- * that have pinned versions. The tables may change between batches.
+ * Yields batches of ids for `decideExpireTrash`. A batch may be empty. If an expired folder contains files with pinned
+ * versions, these files are listed before the folder. The tables may change between batches.
  */
 export function* findExpired(tables: TableReader, ownerId: number, nowMs: number): Generator<readonly number[]> {
   const retention = readTrashRetention(tables, nowMs);

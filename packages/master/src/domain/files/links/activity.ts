@@ -12,8 +12,8 @@ import { linkTable } from "../tree/links.ts";
 import { locate } from "../tree/locate.ts";
 
 /**
- * Returns the activity rule for a change to a link. Only the entry's managers see it, because only they may know its
- * links.
+ * Returns the activity rule for a change to a link. Only the entry's managers see this activity, because nobody else
+ * may know about the entry's links.
  */
 export function linkActivity(name: string, sentence: ActivityKind["sentence"]): ActivityRule<{ entryId: number }> {
   return {
@@ -76,7 +76,10 @@ export const uploadNotification: NotificationRule<EventOf<"linkUploaded">> = {
   },
 };
 
-/** Returns who is notified of uploads through a link: its creator, and the folder's owner if that is a person. */
+/**
+ * Returns the people who are notified of uploads through a link. They are the link's creator and, unless it is a team
+ * folder, the folder's owner.
+ */
 export function uploadRecipients(tables: TableReader, linkId: number): readonly number[] {
   const link = tables.get(linkTable, [linkId]);
   const userIds = link === undefined ? [] : [locate(tables, link.entryId)?.ownerId ?? 0, link.userId];

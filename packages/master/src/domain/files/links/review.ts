@@ -1,6 +1,7 @@
 /**
- * A link stops working as soon as its creator may no longer share, because `stateOf` checks that on every request. The
- * review then records the stop, so that the owner is notified and the link does not start again if the access returns.
+ * A link stops working as soon as its creator may no longer share the entry, because `stateOf` checks this on every
+ * request. The review then records that the link has stopped, so that the owner is notified and the link stays stopped
+ * even if the creator regains access.
  */
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";

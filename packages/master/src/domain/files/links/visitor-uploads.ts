@@ -104,9 +104,9 @@ function makeRoom(others: readonly HeldUpload[], growing: HeldUpload, pool: Pool
 }
 
 /**
- * Returns the least recently active upload of the visitor or link that uses the most, provided that it uses more than
- * twice as much as the requester would. The margin keeps two visitors with similar uploads from cancelling each
- * other's.
+ * Finds the visitor or link that uses the largest part of the pool, and returns its least recently active upload. It
+ * does so only if that part is more than twice the requester's. This margin prevents two visitors with similar usage
+ * from cancelling each other's uploads.
  */
 function ofLargestHolder(
   uploads: readonly HeldUpload[],

@@ -48,7 +48,7 @@ const linkIsFull = refuseVerbatim(
   phrase("The file was not stored because this link has reached its size limit. Ask the person who sent you the link."),
 );
 
-/** The most files and folders that a link accepts. It also accepts no more than half of its owner's limit. */
+/** The maximum number of files and folders that a link accepts. A link is also limited to half of its owner's limit. */
 const entriesMax = 100_000;
 
 /** Returns a refusal if a visitor may not run this query now. */
@@ -89,8 +89,8 @@ function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId
 }
 
 /**
- * Returns the name for a visitor's folder: that of the folder which they sent under this name before, or else a free
- * name.
+ * Returns the name for a visitor's folder. If the visitor has already sent a folder under this name, that folder's
+ * stored name is reused. Otherwise a free name is chosen.
  */
 function folderNameFor(tables: TableReader, { parentId, name }: CommandOf<"createFolder">, visitorId: number): string {
   const isTaken = (one: string): boolean => {

@@ -202,7 +202,7 @@ export function breakableLocks(entryId: number): Resource<readonly PlacedLock[]>
   return (tables, principal) => {
     const found = aliveEntry("read", entryId)(tables, principal);
     if (!found.ok) return found;
-    // The time 0 ignores expiry, so that every lock that is still shown can be broken.
+    // Passing the time 0 disables the expiry check, so that every lock that is still shown can be broken.
     const locks = locksCovering(tables, found.value).filter((lock) => isActive(tables, lock, 0));
     if (locks.every((lock) => mayBreak(tables, lock, principal))) return ok(locks);
     return refuse("denied", phrase("Only the person who holds a lock, the owner and managers can break it."));

@@ -33,7 +33,7 @@ const lockedBelowMax = 200;
 /** The most locked entries that one step of the review examines. */
 const reviewedMax = 100;
 
-/** Events that can take access away from a lock's holder although they announce no change of access. */
+/** Events that can remove a lock holder's access even though they do not declare an access change. */
 const endsAccess: ReadonlySet<EventKind> = new Set(["userDisabled", "userChanged", "userRemoved", "appPasswordEnded"]);
 
 /**
@@ -46,9 +46,9 @@ interface Touch {
 }
 
 /**
- * Refuses a decision that changes a locked entry, unless the request presents the lock's token. An accepted decision
- * gets additional events that remove the locks on moved or deleted entries, and expired locks on entries that others
- * change.
+ * Refuses a decision that changes a locked entry, unless the request presents the lock's token. If the decision is
+ * accepted, events are added to remove the locks on moved or deleted entries. Expired locks are also removed when
+ * someone other than their holder changes the entry.
  */
 export function judgeLocks(tables: TableReader, decision: Decision, context: Asker & ReadsDeclarations): DecideResult {
   const touches: Touch[] = [];

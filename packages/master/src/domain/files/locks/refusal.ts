@@ -13,7 +13,8 @@ export interface Asker {
 }
 
 /**
- * Returns whether a principal may remove a lock without its token. The holder and the entry's owner and managers may.
+ * Returns whether a principal may remove a lock without its token. This is allowed for the lock's holder, and for the
+ * entry's owner and managers.
  */
 export function mayBreak(tables: TableReader, lock: PlacedLock, principal: Principal): boolean {
   const isHolder = principal.kind === "account" && principal.userId === lock.holderId;

@@ -35,7 +35,7 @@ export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
 }
 
 /**
- * Decides the next step in reviewing all locks after a change of access. The decision has no events if no review is
+ * Decides the next step in reviewing all locks after an access change. The decision has no events if no review is
  * running.
  */
 export function decideReviewLocks(tables: TableReader, atMs: number): Decision {

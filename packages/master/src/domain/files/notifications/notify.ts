@@ -29,8 +29,8 @@ export function notifyOfEvent(
 }
 
 /**
- * Adds a notification to an inbox. It replaces an earlier notification with the same kind, actor and entry. If that one
- * was unread, their counts are added.
+ * Adds a notification to an inbox, replacing any earlier notification with the same kind, actor and entry. If the
+ * earlier notification was unread, the two counts are added together.
  */
 function deliver(
   tables: Tables,
@@ -58,7 +58,8 @@ function deliver(
 }
 
 /**
- * Chooses the notification to drop from a full inbox, so that an actor who floods the inbox displaces only their own.
+ * Chooses the notification to drop from a full inbox, so that an actor who floods the inbox displaces only their own
+ * notifications.
  */
 function oldestOfBusiestActor(notifications: readonly StoredNotification[]): StoredNotification | undefined {
   const byActor = [...Map.groupBy(notifications, ({ actorId }) => actorId).values()];

@@ -10,7 +10,10 @@ import { granteesSet, shareTable } from "../tree/shares.ts";
 /** One notification goes to at most this many people and groups, which limits the size of its batch. */
 export const recipientsMax = 20;
 
-/** Returns who is notified on behalf of an owner: the person themselves, or the first managers of a team folder. */
+/**
+ * Returns the recipients who are notified on behalf of an owner. A person is notified directly, and a team folder is
+ * represented by its first managers.
+ */
 export function representativesOf(tables: TableReader, ownerId: number): readonly number[] {
   const rootId = teamOf(tables, ownerId)?.rootEntryId;
   if (rootId === undefined) return [ownerId];

@@ -11,8 +11,8 @@ import { locate } from "../tree/locate.ts";
 /** The length of an account's list of recent files. Deleted files stay in the list until their slot is needed. */
 export const recentFilesMax = 100;
 /**
- * Uploads within this time count as one bulk upload. They can fill the first half of a full list, and then replace each
- * other.
+ * Uploads within this period count as one bulk upload. In a full list, a bulk upload can take up the first half. After
+ * that, its newer files replace its older files.
  */
 const bulkUploadMs = hourMs;
 /**
@@ -78,8 +78,9 @@ export function putFirst(tables: Tables, userId: number, file: RecentFile): void
 }
 
 /**
- * Returns the positions to remove from the list when a file is added, in ascending order. In order of preference, these
- * are the file's own position, those of deleted files, one from the same bulk upload, or the last.
+ * Returns the list positions to remove when a file is added, in ascending order. It prefers the file's own position,
+ * then the positions of deleted files, then the position of a file from the same bulk upload, and finally the last
+ * position.
  */
 function positionsToDrop(
   tables: TableReader,

@@ -100,7 +100,7 @@ export const lockActivity: ActivityRule<LockEvent> = {
   action: (event, tables) => (reportsLock(tables, event) ? actionOn(tables, event.entryId) : undefined),
 };
 
-/** Owners are notified even if their own account did it, because somebody else may have their S3 key. */
+/** Owners are notified even if the change came from their own account, because somebody else may have their S3 key. */
 const forOwners = { roleMin: roles.owner, notifiesActor: true } as const;
 
 /** Owners are notified of every change to the Object Lock settings of a bucket. */

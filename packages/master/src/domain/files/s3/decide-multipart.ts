@@ -115,8 +115,8 @@ function ownBytes(tables: TableReader, command: SegmentCommand): SegmentFields {
 }
 
 /**
- * Lets a segment share the chunks of an existing version. That is not possible for packs, because compaction moves
- * their files, for chunks that another part holds, or for staged files, which have no chunk yet.
+ * Lets a segment share the chunks of an existing version. Three kinds of content cannot be shared: packed files,
+ * because compaction moves them; chunks that another part already holds; and staged files, which have no chunk yet.
  */
 function sharedBytes(
   tables: TableReader,

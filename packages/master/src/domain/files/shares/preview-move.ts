@@ -16,7 +16,7 @@ import { granteesSet } from "../tree/shares.ts";
 /** The most people and groups that are listed in each direction. The rest are only counted. */
 const namedMax = 20;
 
-/** The changes of access that one moved entry causes. */
+/** The access changes caused by moving one entry. */
 interface AccessChange {
   readonly gainingIds: readonly number[];
   readonly losingIds: readonly number[];
@@ -65,7 +65,10 @@ export function previewMove(
   return messageOf(PreviewMoveResponseSchema, { effect });
 }
 
-/** Keeps only one of the entries in each folder that have no shares or links, because moving them has the same effect. */
+/**
+ * Among the entries without shares or links, keeps only one per folder, because moving any of them has the same effect
+ * on access.
+ */
 function withoutEquivalents(sources: readonly LocatedEntry[]): readonly LocatedEntry[] {
   const keyOf = ({ entryId, entry }: LocatedEntry) => (hasSharesOrLinks(entry) ? entryId : entry.parentId);
   return [...new Map(sources.map((source) => [keyOf(source), source])).values()];

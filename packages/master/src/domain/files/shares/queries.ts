@@ -132,8 +132,8 @@ export function listSharedByMe(
 }
 
 /**
- * Suggests people and groups whose e-mail address, or any word of whose name, starts with `text`. Case and accents are
- * ignored.
+ * Suggests people and groups that match `text`. The text must match the start of the e-mail address or the start of any
+ * word in the name. Case and accents are ignored.
  */
 export function* findGrantees(tables: TableReader, text: string, { account }: Asker): Slices<FindGranteesResponse> {
   const wanted = fold(text.trim().slice(0, granteeNameLengthMax));

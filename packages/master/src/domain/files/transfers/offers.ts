@@ -74,8 +74,8 @@ interface OpenOffer {
 }
 
 /**
- * Returns an entry's offer if it is still valid. It is not if the entry is in the trash or has a new owner, if the
- * receiver was removed, or if the person who made the offer may no longer transfer the entry.
+ * Returns an entry's offer if it is still valid. An offer becomes invalid if the entry is in the trash or has a new
+ * owner, if the receiver was removed, or if the person who made the offer may no longer transfer the entry.
  */
 function openOffer(tables: TableReader, entryId: number): OpenOffer | undefined {
   const offer = tables.get(offerTable, [entryId]);

@@ -73,8 +73,8 @@ export function decideTransfer(
 }
 
 /**
- * Checks the receiver's limits. The message may state their figures, because they are the one who accepts. No older
- * versions are deleted to make room for a transfer.
+ * Checks the receiver's limits. The refusal may state the receiver's figures, because the receiver is the person who
+ * accepts the transfer. No older versions are deleted to make room for a transfer.
  */
 function checkRoom(tables: TableReader, { entryId, entry }: LocatedEntry, receiverId: number): Refused | undefined {
   const { bytes, oldBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);

@@ -73,8 +73,8 @@ export function listedEntry(ref: EntryRef): Resource<LocatedEntry | AccountPrinc
 }
 
 /**
- * Resolves an entry that the principal wants to move to the trash. `isReceived` is set for an item of the account's
- * "Shared with me", which is hidden instead of trashed. Errors: as for `anyEntry`.
+ * Resolves an entry that the principal wants to move to the trash. `isReceived` is set for an item in the account's
+ * "Shared with me", which is hidden instead of trashed. It fails with the same errors as `anyEntry`.
  */
 export function trashableEntry(ref: EntryRef): Resource<LocatedEntry & { readonly isReceived?: true }> {
   return (tables, principal) => {
@@ -116,8 +116,8 @@ export interface Destination {
 }
 
 /**
- * Resolves a folder that the principal may add to. With `createParents`, the last folders of the path need not exist
- * yet. Errors: as for `anyEntry`.
+ * Resolves a folder that the principal may add to. With `createParents`, the last folders in the path need not exist
+ * yet. It fails with the same errors as `anyEntry`.
  */
 export function destination(ref: EntryRef, createParents = false): Resource<Destination> {
   return (tables, principal) => {
@@ -166,7 +166,10 @@ export function fileDestination(file: FilePlace): Resource<Destination> {
 /** The entries that a principal can see. `shown.ts` converts them to messages. */
 export interface View {
   readonly principal: Principal;
-  /** Returns an entry if the principal may read it and it is not in the trash. For queries that discover entries. */
+  /**
+   * Returns an entry if the principal may read it and it is not in the trash. Use this in queries that find entries
+   * which the request does not name.
+   */
   readonly find: (entryId: number) => LocatedEntry | undefined;
 }
 

@@ -88,7 +88,10 @@ export function defaultDaysOf({ defaultDays = 0, defaultYears = 0 }: Versioning)
   return defaultDays + 365.25 * defaultYears;
 }
 
-/** Returns whether two folders have the same default retention, which includes neither having one. */
+/**
+ * Returns whether two folders have the same default retention. This is also true if neither folder has a default
+ * retention.
+ */
 export function haveSameDefault(one: Versioning, other: Versioning): boolean {
   return one.defaultMode === other.defaultMode && defaultDaysOf(one) === defaultDaysOf(other);
 }
@@ -129,7 +132,10 @@ export interface Hidden {
   readonly value: number;
 }
 
-/** Both the separator with the marker id and the kind with the value take one byte plus eight. */
+/**
+ * The size of each of the two field pairs in a key: the separator and the marker id, and the kind and the value. Each
+ * pair takes one byte plus eight bytes.
+ */
 const fieldPairBytes = 9;
 const pageKeys = 32;
 

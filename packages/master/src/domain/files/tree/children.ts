@@ -81,7 +81,7 @@ export function countTrashedChild(tables: Tables, folderId: number, change: 1 | 
 
 /**
  * Returns the first folder and the first file whose names have the same sort key as `name`. For example, "a1" and "A01"
- * do.
+ * have the same sort key.
  */
 function childrenAlike(tables: TableReader, parentId: number, name: string): readonly Child[] {
   const children: Child[] = [];

@@ -26,8 +26,8 @@ export function clusterEtagSuffix(tables: TableReader): string {
 }
 
 /**
- * Returns the part of a folder's ETag that identifies the cluster and its epoch. Sync clients notice that the server has
- * gone back in time only in the folders that they list, so every folder needs a new ETag after a recovery.
+ * Returns the part of a folder's ETag that identifies the cluster and its epoch. Sync clients can detect a server
+ * rollback only in the folders that they list, so every folder needs a new ETag after a recovery.
  */
 export function folderEtagSuffix(tables: TableReader): string {
   const idFloor = readCounter(tables, idFloorCounter);

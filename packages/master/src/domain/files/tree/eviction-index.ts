@@ -35,7 +35,8 @@ export function evictableSet(ownerId: number): OrderedSet {
 }
 
 /**
- * The versions that a restricted app password may evict: those that it wrote and that are not the last of their hour.
+ * The versions that a restricted app password may evict. It may evict only versions that it wrote, and never the last
+ * version of an hour.
  */
 export function evictableByAppSet(appPasswordId: number): OrderedSet {
   return { family: orderedFamily.evictableByApp, group: appPasswordId };

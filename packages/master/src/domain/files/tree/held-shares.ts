@@ -116,8 +116,9 @@ export function mayShare(tables: TableReader, userId: number, located: LocatedEn
 }
 
 /**
- * Returns whether a manager should review a share because the person who granted it may no longer share the entry. Two
- * kinds of share never need a review: the reviewer's own, and that of a manager whom an administrator appointed.
+ * Returns whether a manager should review a share because the person who granted it may no longer share the entry. The
+ * reviewer's own share never needs a review, and neither does the share of a manager who was appointed by an
+ * administrator.
  */
 export function needsReview(tables: TableReader, reviewerId: number, located: LocatedEntry, granteeId = 0): boolean {
   const share = tables.get(shareTable, [located.entryId, granteeId]);

@@ -2,7 +2,7 @@ import { nameBytesMax, utf8Length } from "@holdfast/base";
 
 const triedOneByOne = 64;
 const numberMax = 2 ** 40;
-/** A longer text after the last dot is treated as part of the name. */
+/** If the text after the last dot is longer than this, it is treated as part of the name and not as an extension. */
 const extensionBytesMax = 32;
 
 /**

@@ -47,7 +47,7 @@ export interface LinkRecord extends Credential {
   readonly passwordHash: string;
   readonly passwordRevision: number;
   readonly expiresAtMs: number;
-  /** The time at which the expiry date was set. The link policy limits the period between the two. */
+  /** The time at which the expiry date was set. The link policy limits how long after this time the link may expire. */
   readonly expirySetAtMs: number;
   readonly visitorsMax: number;
   readonly visitorCount: number;

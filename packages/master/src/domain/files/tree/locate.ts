@@ -8,9 +8,9 @@ import { isGone } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 
 /**
- * Earlier releases let moves create trees of any depth, but could not locate an entry with more ancestors than this,
- * and so recorded no activity for it. To keep `evolve` the same on all masters, the limit applies until all are
- * upgraded.
+ * Earlier releases let moves create trees of any depth. However, they could not locate an entry with more ancestors
+ * than this, so they recorded no activity for such an entry. The limit still applies until all masters are upgraded, so
+ * that `evolve` gives the same result on every master.
  */
 const formerAncestorsMax = 4096;
 

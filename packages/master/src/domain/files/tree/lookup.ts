@@ -12,7 +12,8 @@ import { ownerOf } from "./new-owners.ts";
 const trashedAncestorsMax = 1024;
 
 /**
- * Returns whether an entry was deleted permanently although its row still exists, which includes emptying its trash.
+ * Returns whether an entry has been deleted permanently although its row still exists. This includes entries in a trash
+ * that has been emptied.
  */
 export function isGone(tables: TableReader, entry: EntryRecord): boolean {
   if (entry.isPurged || !isTrashedItself(entry)) return entry.isPurged;

@@ -39,8 +39,8 @@ export function markerBytes(key: string): number {
 }
 
 /**
- * Returns the additional metadata of a file that a delete marker hides, since the limit of files does not cover that
- * file.
+ * Returns the additional metadata of a file that is hidden by a delete marker. It is counted here because hidden files
+ * do not count towards the file limit.
  */
 export function hiddenFileBytes({ hiddenKey, sizeBytes }: Pick<EntryRecord, "hiddenKey" | "sizeBytes">): number {
   if (hiddenKey === undefined) return 0;

@@ -1,6 +1,6 @@
 /**
- * The tables of notifications: the inbox of each person and group, and which notifications they have read or been
- * e-mailed.
+ * The notification tables. They hold the inbox of each person and group, and record which notifications have been read
+ * or sent by e-mail.
  */
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";

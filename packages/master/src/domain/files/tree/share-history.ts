@@ -43,7 +43,8 @@ const formerMembershipsMax = 100;
 /** The estimated size of a former name or a removed share with its index key, not counting the strings. */
 const periodBytes = 50;
 /**
- * The most histories that one event displaces. Even the smallest histories then free more bytes than any event adds.
+ * The maximum number of histories that one event displaces. Displacing this many always frees more bytes than an event
+ * can add, even if the histories are as small as possible.
  */
 const displacedAtOnceMax = 8;
 
@@ -113,7 +114,7 @@ export const formerMembershipsTable = defineTable({
 });
 
 /**
- * Returns the family of a name: the beginning that stays the same when the name is numbered or shortened to make it
+ * Returns a name's family, which is the prefix that stays the same when the name is numbered or shortened to make it
  * unique.
  */
 export function nameFamilyOf(name: string): string {

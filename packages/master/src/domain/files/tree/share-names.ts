@@ -25,15 +25,16 @@ import {
 import { nameFamilyTable, receivedSet, shareTable, type NamedShare } from "./shares.ts";
 
 /**
- * For a larger name family, reading all of a person's share ids is cheaper than looking up each entry of the family.
+ * If a name family has more entries than this, reading all of a person's share ids is cheaper than looking up each
+ * entry.
  */
 const lookupsMax = 100;
 /** A query yields to other work after this many entries. */
 const sliceEntries = 50;
 
 /**
- * The periods in which the shares of each grantee applied to a person: their own, and those of current and former
- * groups.
+ * The periods in which each grantee's shares applied to a person. The grantees are the person and their current and
+ * former groups.
  */
 type GranteePeriods = ReadonlyMap<number, readonly Period[]>;
 
@@ -59,8 +60,8 @@ export function receivedNames(tables: TableReader, holder: Holder, name: string)
 }
 
 /**
- * Returns the alias for a new share. It is empty unless the grantee or one of its members has, or once had, the entry's
- * name for a different entry.
+ * Returns the alias for a new share. An alias is needed only if the entry's name is, or once was, in use for a
+ * different entry in the "Shared with me" of the grantee or one of its members. Otherwise the alias is empty.
  */
 export function aliasFor(tables: TableReader, granteeId: number, entryId: number, entry: EntryRecord): string {
   const relatedIds = [...familyOf(tables, entry.name).map((one) => one.entryId), ...formerIds(tables, entry.name)];

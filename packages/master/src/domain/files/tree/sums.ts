@@ -75,7 +75,7 @@ export function addAboveFile(tables: Tables, file: EntryRecord, change: Partial<
   else addToFolders(tables, file.parentId, asCounted(file, change), sign);
 }
 
-/** Records that the metadata of a file or folder has grown by some bytes. They are negative if it has shrunk. */
+/** Adds `metadataBytes` to the metadata of a file or folder. Pass a negative number if the metadata has shrunk. */
 export function addMetadata(tables: Tables, entryId: number, metadataBytes: number): void {
   const entry = metadataBytes === 0 ? undefined : tables.get(entryTable, [entryId]);
   if (entry?.kind === entryKind.file) addAboveFile(tables, entry, { metadataBytes });

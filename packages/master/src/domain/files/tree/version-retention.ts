@@ -5,8 +5,8 @@ import type { Version } from "./versions.ts";
 export type DatedVersion = Pick<Version, "createdAtMs" | "isKept" | "appPasswordId" | "listedAs">;
 
 /**
- * Returns whether a version may be deleted automatically. Pinned versions and those listed in a versioned bucket may
- * not.
+ * Returns whether a version may be deleted automatically. Pinned versions and versions listed in a versioned bucket are
+ * never deleted automatically.
  */
 export function isDispensable({ isKept, listedAs }: DatedVersion): boolean {
   return !isKept && listedAs === undefined;

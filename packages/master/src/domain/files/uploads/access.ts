@@ -23,8 +23,8 @@ export function isHiddenFrom({ appPasswordId }: AccountPrincipal, upload: Upload
 }
 
 /**
- * Resolves one of the caller's own uploads, or undefined if they have none with this id. Errors: `notFound`, if the
- * upload is outside an app password's folder or is hidden by `isHiddenFrom`.
+ * Resolves one of the caller's own uploads, or undefined if the caller has no upload with this id. Refuses with
+ * `notFound` if the upload is outside an app password's folder or is hidden by `isHiddenFrom`.
  */
 export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> {
   return (tables, principal) => {

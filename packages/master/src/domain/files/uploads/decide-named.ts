@@ -86,9 +86,9 @@ export function decideStartNamedUpload(
 }
 
 /**
- * Limits the bytes of uploads whose destination is not known yet. They may use up to the largest quota that they could
- * end up in: the writer's own, or that of an owner who lets the writer edit. Shares are read only if the writer's own
- * quota is exceeded.
+ * Limits the size of uploads whose destination is not known yet. The limit is the largest quota that the uploads could
+ * end up counting towards. That is either the writer's own quota or the quota of an owner who has given the writer edit
+ * access. Shares are read only if the writer's own quota is exceeded.
  */
 function checkUnplacedBytes(tables: TableReader, writer: AccountPrincipal, heldBytes: number): Refused | undefined {
   const fits = (ownerId: number) => heldBytes <= quotaLimitOf(tables, ownerId);
@@ -212,8 +212,8 @@ export function decideDeleteUploadPiece(
 }
 
 /**
- * Returns the file that a commit describes. If the command has none, it returns a file without a folder, which is
- * refused.
+ * Returns the file that a commit describes. If the command describes no file, it returns a file without a folder, which
+ * causes the commit to be refused.
  */
 export function fileOf({ file, userId }: CommandOf<"commitNamedUpload">): Omit<CommandOf<"commitFile">, "kind"> {
   const nothing = { sizeBytes: 0, sha256: noBytes, chunks: [], inlineContent: noBytes, modifiedAtMs: 0 };

@@ -177,7 +177,8 @@ export function decideStoreUploadPart(
   const { uploadId, part, chunks, lengthBytes, sha256 } = command;
   const { upload, target } = context;
   if (!isOpen(upload, context) || hasPieces(upload)) return notFound("upload");
-  // The writer's own folder may be in the trash for now, because it can still be restored before the commit.
+  // The upload may continue while the writer's own folder is in the trash, because the folder can still be restored
+  // before the commit.
   if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId) return notFound("folder");
   if (part >= uploadPartsMax) return invalid(`An upload can have at most ${uploadPartsMax} parts`);
   if (sha256.length !== sha256Bytes) return malformedSha256;

@@ -78,7 +78,7 @@ function userOf(tables: TableReader, userId: number): UserRecord {
   return user;
 }
 
-/** Reports how much storage an account uses, and what uses it. */
+/** Reports how much storage an account uses, and which files and folders use it. */
 export const usageFeature = [
   defineQuery("getUsage", {
     access: ({ plannedFile: file }) => ({

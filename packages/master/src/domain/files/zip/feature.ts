@@ -33,8 +33,8 @@ export const archiveLifetimeMs = dayMs;
 /** The most archives per account or link. Creating another deletes the oldest. */
 export const archivesMax = 20;
 /**
- * The most archives across all links of one owner. Creating another deletes the oldest archive of the link that has the
- * most.
+ * The maximum number of archives across all of an owner's links. Creating another archive deletes the oldest archive of
+ * the link with the most archives.
  */
 export const linkArchivesMax = 100;
 /** The largest manifest, which is enough for about 300,000 files. */

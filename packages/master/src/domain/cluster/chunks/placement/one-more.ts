@@ -7,7 +7,7 @@ export interface OneMoreRequest {
   readonly chunkId: number;
   /** Nodes with a readable replica. The new replica should be in another zone. */
   readonly holderNodeIds: readonly number[];
-  /** Nodes that can't be used: they have or will have a replica, failed to fetch it, or are busy. */
+  /** Whether a node cannot be used because it has or will have a replica, has failed to fetch one, or is busy. */
   readonly isExcluded: (nodeId: number) => boolean;
   /** Restricts the zones that may be used. By default, all are allowed. */
   readonly isZoneAllowed?: ((zone: string) => boolean) | undefined;
@@ -21,8 +21,8 @@ export interface OneMoreView {
 }
 
 /**
- * Chooses places for additional replicas of many chunks, given one state of the nodes. Only a few nodes are examined
- * for each chunk.
+ * Chooses nodes for additional replicas of many chunks, based on one snapshot of the nodes' states. Only a few nodes
+ * are examined for each chunk.
  */
 export class OneMorePlan {
   readonly #order: PartnerOrder;
@@ -43,8 +43,9 @@ export class OneMorePlan {
   }
 
   /**
-   * Chooses a node for one more replica: a partner of the first node with a replica, preferably in another zone, then in
-   * another rack. Nodes with a warning are used only when there are no others. Undefined when no node can take it.
+   * Chooses a node for an additional replica from the partners of the first node that has a replica. It prefers another
+   * zone, and then another rack. Nodes with a warning are used only if there are no others. Returns undefined if no
+   * node can take the replica.
    */
   draw(request: OneMoreRequest): number | undefined {
     const trusted = this.#candidates(request, (node) => !node.hasWarning);

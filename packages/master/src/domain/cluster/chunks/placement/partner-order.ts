@@ -10,10 +10,9 @@ const shortListMax = 32;
 const nearnessWeight = 2 ** 32;
 
 /**
- * For every node, the order in which the others become its partners: nodes in other zones first, those on the same disk
- * last, and otherwise by a hash of the two ids. It depends only on ids, zones and disks, so it stays valid while nodes
- * fill up or fail, and placing a chunk needs only the first few entries. The list of a node is computed when it is
- * first needed.
+ * Ranks the possible partners of every node. Nodes in other zones come first, nodes on the same disk come last, and
+ * ties are broken by a hash of the two node ids. The order depends only on ids, zones and disks, so it stays valid when
+ * nodes fill up or fail. Placing a chunk needs only the first few entries. Each node's list is computed on first use.
  */
 export class PartnerOrder {
   readonly #nodes: readonly OrderedNode[];
@@ -28,7 +27,7 @@ export class PartnerOrder {
       .sort((left, right) => left.nodeId - right.nodeId);
   }
 
-  /** The order of these nodes. Returns the earlier one if it is still valid. */
+  /** Returns the partner order for these nodes. It reuses `earlier` if that order is still valid. */
   static among(nodes: readonly OrderedNode[], earlier?: PartnerOrder): PartnerOrder {
     return earlier !== undefined && earlier.#isAmong(nodes) ? earlier : new PartnerOrder(nodes);
   }
@@ -42,7 +41,7 @@ export class PartnerOrder {
     }
   }
 
-  /** The first partners of a node that pass the test, at most `countMax`. */
+  /** Yields a node's first partners that pass `isFit`, up to `countMax` of them. */
   *partnersOf(first: OrderedNode, isFit: (nodeId: number) => boolean, countMax: number): Generator<number> {
     let count = 0;
     const short = this.#shortListOf(first);
@@ -63,7 +62,8 @@ export class PartnerOrder {
   }
 
   #isAmong(nodes: readonly OrderedNode[]): boolean {
-    // Both lists come from the tables in the order of ids. Another order would only cause a new computation.
+    // Both lists come from the tables, sorted by id. If they were sorted differently, the partner order would merely be
+    // recomputed.
     return (
       nodes.length === this.#nodes.length &&
       nodes.every(({ nodeId, zone, diskGroup }, at) => {
@@ -120,12 +120,12 @@ export interface PartnerRank {
   readonly rank: number;
 }
 
-/** The sort key of a node among the partners of another one. */
+/** Returns the sort key of `node` as a partner of `first`. */
 export function rankOf(first: OrderedNode, node: OrderedNode): PartnerRank {
   return { nodeId: node.nodeId, nearness: nearnessOf(first, node), rank: mix(first.nodeId, node.nodeId) };
 }
 
-/** 2 on the same disk, 1 in the same zone, otherwise 0. */
+/** Returns 2 if the nodes are on the same disk, 1 if they are in the same zone, and 0 otherwise. */
 function nearnessOf(first: OrderedNode, { zone, diskGroup }: OrderedNode): number {
   if (diskGroup === first.diskGroup) return 2;
   return zone === first.zone ? 1 : 0;

@@ -7,7 +7,7 @@ import { leastOf, rankOf } from "./partner-order.ts";
 
 export interface PlacementRequest {
   readonly nodes: readonly PlacementNode[];
-  /** Each chunk gets a set of places. The choice depends only on the id and the nodes, not on randomness. */
+  /** The chunks to place. The choice of nodes is deterministic, and depends only on the chunk id and the nodes. */
   readonly chunkIds: readonly number[];
   readonly replicaCount: number;
   /** The request is refused if fewer nodes than this can take a replica. */
@@ -22,8 +22,8 @@ export interface PlacementRequest {
 export const placementFillMax = 0.9;
 
 /**
- * Number of other nodes with which a node shares chunks. Limits the number of distinct copy sets (copysets, Cidon et
- * al. 2013).
+ * The number of other nodes that a node shares chunks with. This limits the number of distinct copy sets (see
+ * "Copysets", Cidon et al. 2013).
  */
 export const scatterWidthNodesMax = 10;
 
@@ -34,12 +34,15 @@ const livenessTexts = {
   dead: "is offline",
 } as const;
 
-/** Describes a node's liveness, to follow its name. After an election a node is unknown until its first report. */
+/**
+ * Describes a node's liveness in words that can follow the node's name. After an election, the liveness is unknown
+ * until the node's first report.
+ */
 export function livenessWords({ liveness }: Pick<PlacementNode, "liveness">): string {
   return livenessTexts[liveness];
 }
 
-/** Why a node can't take a new replica now; undefined when it can. */
+/** Returns the reason why a node cannot take a new replica now, or undefined if it can. */
 export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): string | undefined {
   if (!node.isActive) return "is not active";
   if (node.liveness !== "live") return livenessWords(node);
@@ -49,9 +52,9 @@ export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): 
 }
 
 /**
- * Chooses the places of each chunk: distinct nodes, in different zones if possible, weighted by free space and load,
- * and only among the fixed partners of the first node. Errors: `unavailable` when too few nodes work, `noSpace` when
- * enough work but are full.
+ * Chooses distinct nodes for each chunk, in different zones if possible. Nodes are weighted by free space and load, and
+ * all but the first are chosen from the first node's fixed partners. Refuses with `unavailable` if too few nodes are
+ * working, and with `noSpace` if enough nodes are working but they are full.
  */
 export function planPlacement(request: PlacementRequest): Result<readonly (readonly number[])[], Refusal> {
   assert(
@@ -71,8 +74,8 @@ export function planPlacement(request: PlacementRequest): Result<readonly (reado
 }
 
 /**
- * Returns the nodes that are farthest from the chosen ones: those in other zones, or else those in other racks, or else
- * all. Among these, nodes on other disks are preferred.
+ * Returns the nodes that are farthest from the nodes already chosen. It tries nodes in other zones first, then nodes in
+ * other racks, and finally all nodes. Within the result, nodes on other disks are preferred.
  */
 export function farthest(nodes: readonly PlacementNode[], chosen: readonly PlacementNode[]): readonly PlacementNode[] {
   const far = inOtherDomains(nodes, chosen);
@@ -94,17 +97,21 @@ function chooseCandidates(request: PlacementRequest): readonly PlacementNode[] {
     .toSorted((left, right) => left.nodeId - right.nodeId);
   const preferred = usable.filter((node) => !request.avoidNodeIds.includes(node.nodeId));
   const trusted = preferred.filter((node) => !node.hasWarning);
-  // Slow nodes are left out only if the others suffice for all replicas, because fewer replicas are worse than slow ones.
+  // Slow nodes are skipped only if the other nodes can take all the replicas, because a slow replica is better than a
+  // missing replica.
   if (trusted.length >= request.replicaCount) return trusted;
   return preferred.length >= request.replicasMin ? preferred : usable;
 }
 
-/** The fixed partners of a node among these, best first. */
+/** Returns a node's fixed partners among the given nodes, best first. */
 export function placementPartners(first: PlacementNode, nodes: readonly PlacementNode[]): readonly PlacementNode[] {
   return partnersOf(first, nodes, 2);
 }
 
-/** The fixed partners of a node: in other zones first, on its own disk last, otherwise by a hash of the two ids. */
+/**
+ * Returns a node's fixed partners. Nodes in other zones come first, nodes on the same disk come last, and ties are
+ * broken by a hash of the two node ids.
+ */
 function partnersOf(
   first: PlacementNode,
   eligible: readonly PlacementNode[],
@@ -134,7 +141,10 @@ function drawPlaces(draw: DrawRequest): readonly number[] {
   return chosen.map((node) => node.nodeId);
 }
 
-/** Weighted draw: the largest u^(1/weight) wins (Efraimidis and Spirakis 2006). u is a hash of chunk and node. */
+/**
+ * Draws one node by weight. The node with the largest u^(1/weight) is chosen, where u is a hash of the chunk id and the
+ * node id (Efraimidis and Spirakis 2006).
+ */
 export function drawOne(nodes: readonly PlacementNode[], chunkId: number): PlacementNode {
   let best: PlacementNode | undefined;
   let bestKey = Number.NEGATIVE_INFINITY;
