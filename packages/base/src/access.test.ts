@@ -19,7 +19,8 @@ const visitor = {
 } as const;
 const signs = { allowed: "y", denied: "n", absent: "-" };
 
-// Columns: the root, the folder, inside it, beside it, inside it while it is in the trash. Each: read, add, change.
+// The columns are the root, the folder, an entry inside it, an entry beside it, and an entry inside it while it is in
+// the trash. Each column shows read, add and change.
 it.each<[string, string, Principal]>([
   ["yyy yyy yyy yyy yyy", "the cluster", { kind: "cluster" }],
   ["yyy yyy yyy yyy yyy", "the owner", asAccount(ownerId)],
@@ -39,7 +40,7 @@ it.each<[string, string, Principal]>([
   expect(cells.join(" ")).toBe(expected);
 });
 
-// Columns: the shared folder, and something inside it. Each: read, add, edit, change, share, purge.
+// The columns are the shared folder and an entry inside it. Each column shows read, add, edit, change, share and purge.
 it.each([
   ["ynnnnn ynnnnn", "viewer"],
   ["yyynnn yyyynn", "editor"],

@@ -8,7 +8,7 @@ const token = {
   secret: "f".repeat(32),
 };
 
-/** Builds a token with a correct checksum and arbitrary bytes or fields of version 1, as an attacker could. */
+/** Builds a token with a correct checksum from arbitrary bytes or version 1 fields, as an attacker could. */
 function forged(fields: unknown): string {
   const body = (fields instanceof Buffer ? fields : Buffer.from(JSON.stringify(fields))).toString("base64url");
   let hash = 0x811c9dc5;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { LocalNodes, localNodesMax } from "./local-nodes.ts";
 import type { LocalNodesContent } from "./local-nodes-file.ts";
 
-/** A machine with fake processes. Several `LocalNodes` can use it one after another, as after restarts. */
+/** A machine with fake processes. Several `LocalNodes` instances can use it in turn, to simulate restarts. */
 class Machine {
   kept: LocalNodesContent = { added: [], stopped: [] };
   readonly running = new Set<string>();

@@ -49,7 +49,7 @@ test("a damaged key without a spare copy is refused, with its path and recovery 
   const refusal = (state: string): RegExp => new RegExp(`^${at("authority.pem")} is ${state}.*--restore`);
   await requireSoundKeys(folder, []);
   await expect(requireSoundKeys(folder, ["authority.pem"])).rejects.toThrow(refusal("missing"));
-  // In the certificate's signature, and in the private half of the key.
+  // These positions are in the certificate's signature and in the private half of the key.
   for (const offset of [authority.indexOf("-----END") - 12, authority.indexOf("BEGIN PRIVATE KEY") + 80]) {
     const other = authority[offset] === "A" ? "B" : "A";
     await writeFile(at("authority.pem"), authority.slice(0, offset) + other + authority.slice(offset + 1));

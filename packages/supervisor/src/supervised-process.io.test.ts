@@ -56,7 +56,7 @@ test("a process that failed for another reason is restarted, and its error is re
 test("a process runs without its pid file if that cannot be written, and gets it later", async () => {
   const script = path.join(folder, "main.ts");
   await writeFile(script, "setInterval(() => undefined, 1000);");
-  // A folder with the name of the pid file prevents writing it, like a full disk.
+  // A folder with the pid file's name makes the write fail, as a full disk would.
   await mkdir(path.join(folder, "x-1.pid"));
   const reports: string[] = [];
   const plan = { name: "x-1", script, parameters: [], settings: {} };

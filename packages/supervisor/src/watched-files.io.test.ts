@@ -20,7 +20,7 @@ test("a file is read again only after a change, including in a folder that was c
     await writeFile(path.join(inner, "a"), text);
     await expect.poll(() => read(2), { timeout: 5000 }).toBe(text);
   }
-  // A change of permissions also counts as a change.
+  // Changing the permissions also counts as a change.
   const { changeCount } = files;
   await chmod(path.join(inner, "a"), 0o604);
   await expect.poll(() => files.changeCount, { timeout: 5000 }).toBeGreaterThan(changeCount);

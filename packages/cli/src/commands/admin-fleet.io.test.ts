@@ -65,7 +65,7 @@ async function run(
   }
 }
 
-/** Stores a file of one chunk and stops repair. Returns the names of the nodes that have the chunk. */
+/** Stores a single-chunk file and stops repair. Returns the names of the nodes that have the chunk. */
 async function storeFile(): Promise<readonly string[]> {
   await cluster.store("kept.bin", new Uint8Array(10_000));
   const confirmedNames = async () =>

@@ -54,7 +54,7 @@ it("appends changes during a slow rewrite, and includes them in the new file", a
 
   const slow = Promise.withResolvers<void>();
   leader.listing = slow.promise;
-  // A new key for backups makes a rewrite due.
+  // A new backup key triggers a rewrite.
   await untilFileIs("[all-1]", "new key");
   leader.lastChange = 2;
   await untilFileIs("[all-1][1-2]", "new key");

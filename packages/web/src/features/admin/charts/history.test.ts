@@ -7,7 +7,7 @@ import { clusterSeries, latency, readingOf, seriesOfNodes, shortChunks } from ".
 
 type Fields = Omit<MessageInitShape<typeof HistorySampleSchema>, "$typeName">;
 
-/** Five minutes up to second 400, with samples of five seconds that end at the given seconds. */
+/** Returns a five-minute history that ends at second 400. Its five-second samples end at the given seconds. */
 function historyOf(bySecond: Readonly<Record<number, Fields>>): History {
   const samples = Object.entries(bySecond).map(([second, fields]) => {
     const atMs = BigInt(second) * 1000n;

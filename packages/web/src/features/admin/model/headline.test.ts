@@ -42,7 +42,7 @@ test.each([
   ["without nodes", { files: {}, nodes: [] }, [], "warn", "No node has joined yet."],
 ])("%s", (_name, fields, problems, tone, text) => {
   const status = create(GetClusterStatusResponseSchema, {
-    // A clock that is behind is the one negative number in a status.
+    // The only negative number in a status comes from a clock that is behind.
     nodes: [{ nodeId: 1, name: "node-1", liveness: Liveness.LIVE, clockAheadMs: -40n }],
     replication: 3,
     files: { total: 12_480n },
