@@ -19,7 +19,7 @@ type Counted = "account" | "message" | "authenticator";
 class GuessedWorld extends DomainWorld {
   readonly userId = this.must(createUser()).userId;
   ownerWaits = 0;
-  /** The time until which the attacker has to wait, by the kind of the first key. */
+  /** The time until which the attacker has to wait, for each kind of key. An attempt is classified by its first key. */
   readonly #closedUntilMs = new Map<string, number>();
   #guess = 0;
 

@@ -12,7 +12,7 @@ const hashOf = (number: number) => new Uint8Array(32).fill(number);
 const uuids = (...nodeIds: number[]) => nodeIds.map((nodeId) => `${nodeId}`.padStart(32, "0"));
 const founder = { $typeName: "holdfast.machines.v1.MasterAddress", id: 1, address: "cellar:7300" } as const;
 
-/** Machine 1 has founded the cluster. Tokens 2 to 4 give the keys, token 5 does not. */
+/** Machine 1 has founded the cluster. Tokens 2 to 4 give a joining machine the keys, but token 5 does not. */
 function founded(fields: Partial<ReportRequest> = {}) {
   const world = new ChunkWorld();
   const awayIds: number[] = [];

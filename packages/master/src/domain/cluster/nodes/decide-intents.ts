@@ -117,9 +117,9 @@ export function decideFail(tables: TableReader, request: AdminCommandOf<"failNod
 }
 
 /**
- * Removes a node. Refuses with `notFound` if the node is unknown, and with `precondition` if it still stores needed
- * replicas. With `isForced`, it refuses only if the node has a chunk's last replica. Removing a node for a second time
- * changes nothing.
+ * Removes a node. Refuses with `notFound` if the node is unknown, and with `precondition` if chunks would be left with
+ * too few replicas. With `isForced`, it refuses only if the node has a chunk's last replica. Removing a node for a
+ * second time changes nothing.
  */
 export function decideRemove(tables: TableReader, request: AdminCommandOf<"removeNode">): DecideResult {
   const found = findNode(tables, request.nodeId);

@@ -22,7 +22,7 @@ const permitted: Key = { userId: annId, folderId: 0, mayLockObjects: true };
 const ordinary: Key = { userId: annId, folderId: 0 };
 /** Bob manages the vault, and his own key has the permission. */
 let manager: Key;
-/** Ann's key for the vault alone. */
+/** Ann's key, which is limited to the vault. */
 let limited: Key;
 
 /** Runs a command with a key, and returns "ok" or the kind of the refusal. */

@@ -51,7 +51,7 @@ test("deleting older versions manually frees the announced space, and keeps pinn
   world.atMs += 10 * dayMs;
   world.must({ kind: "restoreVersion", ...file, versionId: idOf(3) });
   const offers = world.ask(asAccount(1), "getUsageBreakdown", {}).olderVersions;
-  // The third version has the bytes of the current one.
+  // The third version has the same content as the current version.
   expect(offers.map(({ ageDays, versionCount, bytes }) => [ageDays, versionCount, bytes])).toEqual([
     [30, 0, 0n],
     [7, 2, 1n],

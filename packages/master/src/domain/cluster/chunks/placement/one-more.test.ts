@@ -13,7 +13,7 @@ function node(nodeId: number, fields: Partial<PlacementNode>): PlacementNode {
   return { ...names, ...room, isActive: true, liveness: "live", hasWarning: false, ...fields };
 }
 
-/** The same result, computed in one pass over all nodes. */
+/** A reference implementation that chooses the node in one pass over all nodes. */
 function drawAmongAll(nodes: readonly PlacementNode[], request: OneMoreRequest): number | undefined {
   const { chunkId, holderNodeIds, isExcluded, isZoneAllowed } = request;
   const holders = nodes.filter((each) => holderNodeIds.includes(each.nodeId));

@@ -115,7 +115,7 @@ describe("planPlacement", () => {
     const disksOf = (ids: readonly number[]): number => new Set(ids.map((id) => [1, 1, 1, 4, 4, 6][id - 1])).size;
     expect(several.ok && several.value.map(disksOf)).toEqual(Array(50).fill(3));
     expect(planPlacement(request(shared([1, 1, 1, 1])))).toMatchObject({ ok: true, value: [{ length: 3 }] });
-    // Also with many nodes: the few partners of each node are on other disks.
+    // The same holds in a large cluster, because each node's few partners are on other disks.
     const many = shared(Array.from({ length: 60 }, (_, index) => 1 + 20 * Math.floor(index / 20)));
     const planned = planPlacement(request(many, { chunkIds: chunkIds(50) }));
     const groupOf = (id: number): number => Math.floor((id - 1) / 20);

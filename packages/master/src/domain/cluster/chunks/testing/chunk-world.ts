@@ -118,7 +118,7 @@ export class ChunkWorld {
     return this.tables.get(chunkTable, [chunkId])?.confirmedNodeIds ?? [];
   }
 
-  /** Health from the incremental rows. */
+  /** Returns the health counts according to the incrementally maintained rows. */
   health(): ChunkHealthCounts & { corrupt: number } {
     const view = { replication: 3, isUp: readStandings(this.tables).counts };
     const { byReplicas: _, ...counts } = countHealth(this.sets(), view);
