@@ -53,7 +53,7 @@ export class FailureReporter {
         this.#count -= unanswered.count;
         unanswered = undefined;
       } catch (error) {
-        // Requests mostly fail because there is no leader. The report is retried until the next leader takes it.
+        // Most failures occur because there is no leader, so the report is retried until a new leader accepts it.
         if (!isHoldfastError(error)) throw error;
       }
     }

@@ -40,8 +40,8 @@ export interface GatewayConfig {
   /** Maximum memory for one download. */
   readonly downloadHeldBytesMax: number;
   /**
-   * The memory that all downloads together may use for reading ahead. When it is used up, they read one small piece at
-   * a time.
+   * The total memory that downloads may use for reading ahead. When it is used up, downloads read one small piece at a
+   * time.
    */
   readonly downloadsHeldBytesMax: number;
   readonly sessionCache: SessionCacheLimits;

@@ -38,8 +38,8 @@ export class Readiness {
   }
 
   /**
-   * Waits for the first accounts, and returns whether they exist. It gives up after a few seconds, because a problem
-   * with them must not lock other users out.
+   * Waits for the first accounts, and returns whether they exist. The wait ends after a few seconds, because a problem
+   * with these accounts must not lock other users out.
    */
   async untilAccountsSeeded(): Promise<boolean> {
     if (this.#areAccountsSeeded) return true;

@@ -13,7 +13,10 @@ type CleanerDeps = Pick<FileSystemDeps, "masters" | "feed" | "clock" | "timers">
 const pageFiles = 1000;
 /** If more individual files than this are waiting to be checked, the whole cache is checked instead. */
 const entryIdsMax = 20_000;
-/** The pause after a run is a multiple of its duration, within limits, so that many deletions share one run. */
+/**
+ * The pause after a run is proportional to the run's duration, within these limits, so that one run covers many
+ * deletions.
+ */
 const rest = { factor: 19, minMs: 1000, maxMs: 60_000 };
 
 /**

@@ -41,8 +41,8 @@ export type Outcome =
 export type Priority = "background" | BriefPriority;
 
 /**
- * The priority of a background job that its caller aborts if it takes too long. Brief jobs have a worker of their own,
- * which aborting the job frees immediately.
+ * The priority of a background job that is aborted if it takes too long. Brief jobs have a dedicated worker, which is
+ * freed as soon as the caller aborts the job.
  */
 interface BriefPriority {
   /** Called when the worker begins the job, so that the caller can start timing it. */
@@ -58,8 +58,8 @@ export interface Thumbnails {
   readonly cached?: CachedOrigins;
   /**
    * Returns the outcome of a job, from the cache if possible. "ocr" always runs in the background, after other jobs.
-   * Errors: cancelled; tooBusy after a long wait in the queue (try again); notFound if this machine cannot create
-   * thumbnails; dataLoss and unavailable if the file cannot be read.
+   * Errors: cancelled, tooBusy (the job waited too long in the queue and can be retried), notFound (this machine cannot
+   * create thumbnails), and dataLoss or unavailable (the file cannot be read).
    */
   get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome>;
   /** Returns the jobs that this machine can run. It checks for the optional programs at most every five minutes. */

@@ -28,7 +28,7 @@ export interface IssuedJoinToken {
 
 /** Lets administrators manage nodes. Other users get `denied`. */
 export interface Fleet {
-  /** Executes a command once per request id. Errors: denied, those of the command. */
+  /** Executes a command once per request id. Throws `denied` or any error of the command. */
   change(
     caller: Caller,
     command: FleetCommand,
@@ -36,12 +36,13 @@ export interface Fleet {
   ): Promise<{ readonly index: bigint; readonly outcome: FleetOutcome }>;
   /**
    * Creates a join token. Errors: denied, invalidArgument (the lifetime is not between 1 minute and 7 days), tooBusy
-   * (100 tokens are unused), notFound and precondition (about the node to be replaced).
+   * (there are already 100 unused tokens), and notFound or precondition (the node to be replaced does not exist or
+   * cannot be replaced).
    */
   createJoinToken(
     caller: Caller,
     options: {
-      /** 0 selects the default of one hour. */
+      /** The token's lifetime, or 0 for the default of one hour. */
       readonly lifetimeMs: number;
       readonly label: string;
       /** The node that the new one replaces, or 0 for none. */

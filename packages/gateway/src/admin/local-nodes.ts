@@ -31,7 +31,10 @@ export interface LocalNodeStart {
 export interface LocalNodes {
   /** Lists the nodes. Returns undefined if the cluster was not started by `npm start`. Errors: denied, unavailable. */
   list(caller: Caller, scope: RequestScope): Promise<readonly LocalNode[] | undefined>;
-  /** Starts a stopped or a new node and returns its name. Errors: denied, precondition, notFound, tooBusy. */
+  /**
+   * Starts a new node or restarts a stopped node, and returns its name. Errors: denied, precondition, notFound,
+   * tooBusy.
+   */
   start(caller: Caller, node: LocalNodeStart, scope: RequestScope): Promise<string>;
   /** Stops a node until it is started again. Errors: denied, precondition, notFound. */
   stop(caller: Caller, name: string, scope: RequestScope): Promise<void>;

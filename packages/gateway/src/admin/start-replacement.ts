@@ -15,9 +15,10 @@ export interface StartedReplacement {
 }
 
 /**
- * Starts a node on this machine that replaces another one. It creates a join token and passes it to the new node. The
- * old node is retired once the new one has joined. If the supervisor refuses to start the node, the token is revoked if
- * possible. Otherwise it stays valid until it expires. Errors: those of `Fleet.createJoinToken` and `LocalNodes.start`.
+ * Starts a replacement node on this machine by creating a join token and passing it to the new node. The old node is
+ * retired once the new node has joined. If the supervisor refuses to start the node, the gateway tries to revoke the
+ * token. If that fails too, the token stays valid until it expires. Throws the same errors as `Fleet.createJoinToken`
+ * and `LocalNodes.start`.
  */
 export type StartReplacement = (
   request: { readonly caller: Caller; readonly replacesNodeId: number },
@@ -33,7 +34,7 @@ export interface ReplacementDeps {
 /** Implements `StartReplacement`. */
 export function createReplacementStart({ fleet, localNodes, random }: ReplacementDeps): StartReplacement {
   return async ({ caller, replacesNodeId }, scope) => {
-    // Check this first, because creating a token revokes an existing one for the same node.
+    // Check this first, because creating a token revokes any existing token for the same node.
     if ((await localNodes.list(caller, scope)) === undefined) throw noLocalNodes();
     const options = { lifetimeMs: hourMs, label: "", replacesNodeId };
     const { joinToken, joinTokenId } = await fleet.createJoinToken(caller, options, scope);
@@ -44,7 +45,7 @@ export function createReplacementStart({ fleet, localNodes, random }: Replacemen
       const name = await localNodes.start(caller, { name: "", joinSecret: token.value.secret }, scope);
       return { name, joinTokenId };
     } catch (error) {
-      // The node may have been started although the answer was lost, and then it needs the token.
+      // The node may have started even though the response was lost, in which case it still needs the token.
       if (isHoldfastError(error, "unavailable", "deadline", "cancelled", "internal")) throw error;
       const command = { case: "revokeJoinToken", value: { joinTokenId, isAll: false } } as const;
       const requestId = toHex(random.bytes(16));

@@ -13,8 +13,8 @@ const failuresMax = 5;
 const watchersMax = 200;
 
 /**
- * Shares one query for the cluster's status among all watchers. While there are watchers, it asks every second and
- * after changes of nodes. Slow watchers skip intermediate states.
+ * Shares one cluster status query among all watchers. While there are watchers, the query runs every second and
+ * whenever a node changes. Slow watchers skip intermediate states.
  */
 export class StatusFeed {
   readonly #masters: Masters;
@@ -44,7 +44,8 @@ export class StatusFeed {
   }
 
   /**
-   * Yields the current status and all later ones. Errors: tooBusy, unavailable (no leader for some seconds), cancelled.
+   * Yields the current status and every later update. Errors: tooBusy, unavailable (there has been no leader for
+   * several seconds), cancelled.
    */
   async *watch(signal: AbortSignal): AsyncGenerator<GetClusterStatusResponse> {
     if (this.#watchers.size >= watchersMax)

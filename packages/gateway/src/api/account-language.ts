@@ -1,4 +1,4 @@
-/** The language of an account is stored by the masters. A cookie applies it to the browser. */
+/** The masters store each account's language, and a cookie applies that language in the browser. */
 import { dayMs, HoldfastError, ignoreHoldfastError, secondMs } from "@holdfast/base";
 import {
   chooseLanguage,

@@ -7,7 +7,7 @@ import { invitationMessage } from "../messages/wording.ts";
 import type { Call } from "./call.ts";
 
 const invitationLifetimeMs = 7 * dayMs;
-/** A reset link that an administrator passes on by hand stays valid longer than a link that is sent by e-mail. */
+/** A reset link that an administrator delivers personally stays valid for longer than an e-mailed link. */
 const handedLinkLifetimeMs = dayMs;
 
 /** Handles `CreateUser`. */

@@ -24,7 +24,7 @@ interface Handler<M extends DescMethod> {
 }
 
 /**
- * A handler's result. Unknown fields are dropped, so a handler can return a master's response as it is if the field
+ * A handler's result. Unknown fields are dropped, so a handler can return a master's response unchanged if the field
  * names match.
  */
 type Answer<M extends DescMethod> = keyof ResponseFields<M> extends never ? object | void : ResponseFields<M>;

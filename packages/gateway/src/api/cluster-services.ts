@@ -29,7 +29,7 @@ export const fleetControlHandlers: Handlers<typeof FleetControlService> = {
   startScrub: forAdministrators(({ control }) => control.startScrub),
 };
 
-/** Handles unreadable files, and chunks that belong to no file. */
+/** Handles requests about unreadable files and about chunks that belong to no file. */
 export const fsckHandlers: Handlers<typeof FsckService> = {
   getFsckStatus: forAdministrators(({ fsck }) => fsck.getFsckStatus),
   listUnreadable: forAdministrators(({ fsck }) => fsck.listUnreadable),

@@ -7,7 +7,7 @@ export function callbackAddress(address: string): string {
   return `${address}api/v1/sign-in/callback`;
 }
 
-/** Returns the gateway's single sign-on. Errors: precondition, if no provider is configured. */
+/** Returns the gateway's single sign-on service. Throws `precondition` if no provider is configured. */
 export function singleSignOnOf({ singleSignOn }: Pick<Gateway, "singleSignOn">): SingleSignOn {
   if (singleSignOn !== undefined) return singleSignOn;
   throw new HoldfastError(

@@ -39,7 +39,10 @@ export interface OwnAppPassword {
   readonly appPassword: AppPassword;
 }
 
-/** Manages app passwords. Each gives one app limited access to files, and can be revoked without affecting others. */
+/**
+ * Manages app passwords. Each password gives one app limited access to files, and can be revoked without affecting
+ * other apps.
+ */
 export interface AppPasswords {
   /**
    * Creates an app password and returns it. Only its hash is stored. Errors: invalidArgument, nameTaken, notFound (the

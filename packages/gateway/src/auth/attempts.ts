@@ -32,8 +32,8 @@ export interface Attempt {
 }
 
 /**
- * Rate-limits attempts at secrets that can be guessed, across all gateways. An attempt counts as failed until a later
- * command reports it as successful by including its `keysOf`.
+ * Rate-limits attempts to guess secrets, across all gateways. An attempt counts as failed until a later command reports
+ * it as successful by including the attempt's keys (see `keysOf`).
  */
 export interface Attempts {
   /** Counts an attempt. Call it before checking the secret. Errors: tooBusy (with the time to wait), unavailable. */
@@ -42,14 +42,14 @@ export interface Attempts {
 
 type SigningInClient = { readonly email: string; readonly deviceToken?: string | undefined };
 
-/** Converts attempts to their form in commands. */
+/** Converts attempts to the keys that identify them in commands. */
 export function keysOf(attempts: readonly Attempt[]): AttemptKey[] {
   return attempts.map(({ kind, value }) => create(AttemptKeySchema, { kind, valueSha256: tokenSha256(value) }));
 }
 
 /**
- * Returns the counters that a sign-in is charged to. The first belongs to the browser if it has signed in to this
- * account before, and otherwise to the account. The second belongs to the IP address.
+ * Returns the two counters that a sign-in is charged to. The first counter belongs to the browser if that browser has
+ * signed in to this account before, and otherwise to the account. The second counter belongs to the IP address.
  */
 export async function attemptsOf(
   deps: { readonly encryptor: Encryptor },

@@ -1,6 +1,6 @@
 import { Secret, TOTP } from "otpauth";
 
-/** Codes of the previous and the next time step are accepted too, because clocks differ. */
+/** Codes from the previous and next time steps are also accepted, to allow for clock differences. */
 const toleratedSteps = 1;
 
 /** These are the only TOTP parameters (RFC 6238) that every authenticator app supports. */

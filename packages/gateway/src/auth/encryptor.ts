@@ -19,19 +19,21 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /**
- * Encrypts secrets that must not appear in the log, with cluster keys that are kept outside the log. A ciphertext or
- * MAC is valid only for the `purpose` for which it was created. Errors of all methods: unavailable, and precondition if
- * the cluster has no secret. Every precondition error has the reason "NoUsableKey".
+ * Encrypts secrets that must not appear in the log, using cluster keys that are kept outside the log. A ciphertext or
+ * MAC is valid only for the `purpose` for which it was created. Every method can throw `unavailable`, or `precondition`
+ * if the cluster has no secret. Every `precondition` error has the reason "NoUsableKey".
  */
 export interface Encryptor {
   /** Encrypts with AES-256-GCM. The result is 32 bytes longer. */
   encrypt(purpose: string, clear: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /**
    * Decrypts data that a client sends back. Only the newest key is accepted, because older keys may have been stolen.
-   * Errors: precondition if the data is damaged, or was encrypted with another key or for another purpose.
+   * Throws `precondition` if the data is damaged, or was encrypted with another key or for another purpose.
    */
   decrypt(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
-  /** Decrypts data that the masters have stored, with any key of the cluster. Errors: as for `decrypt`. */
+  /**
+   * Decrypts data that the masters have stored, using any of the cluster's keys. Throws the same errors as `decrypt`.
+   */
   decryptStored(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /** Whether a ciphertext was encrypted with the newest key. */
   isCurrent(ciphertext: Uint8Array, signal: AbortSignal): Promise<boolean>;

@@ -27,7 +27,8 @@ function sentFactorsOf({ email, phone, channels }: Account): readonly Factor[] {
   const byEmail: Factor = { kind: "email", to: email, sentTo: shortenedEmail(email) };
   const bySms: Factor = { kind: "sms", to: phone, sentTo: shortenedPhone(phone) };
   const factors = [byEmail, bySms].filter(({ kind, to }) => channels.includes(kind) && to !== "");
-  // An account that wants SMS but has no number falls back to e-mail, so that its password alone is never enough.
+  // If an account is set to use SMS but has no phone number, it falls back to e-mail, so that the password alone is
+  // never enough.
   return factors.length === 0 && channels.length > 0 ? [byEmail] : factors;
 }
 

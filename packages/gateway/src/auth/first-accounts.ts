@@ -203,7 +203,7 @@ export async function withRetries<T>(
   }
 }
 
-/** Executes a command in the gateway's own name. */
+/** Executes a command on behalf of the gateway itself. */
 function execute(deps: FirstAccountsDeps, command: CommandCase, signal: AbortSignal, id = newRequestId(deps.random)) {
   return deps.masters.execute(command, { requestId: id, signal, actor: gatewayActor(deps.gatewayName) });
 }

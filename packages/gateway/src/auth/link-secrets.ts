@@ -38,7 +38,8 @@ export class LinkSecrets {
   }
 
   /**
-   * Hashes a link's password. An empty password means none, and has an empty hash. Errors: invalidArgument, tooBusy.
+   * Hashes a link's password. An empty string means that the link has no password, and produces an empty hash. Errors:
+   * invalidArgument, tooBusy.
    */
   async hashPassword(password: string, client: ClientId): Promise<string> {
     if (password === "") return "";

@@ -26,7 +26,10 @@ import { isLinkTokenShaped, tokenSha256 } from "./token.ts";
 
 /** How long a visitor can use a link without entering its password again. */
 const unlockedMs = dayMs;
-/** Apps send the password with every request. To save hashing, a correct password is remembered for this long. */
+/**
+ * Apps send the password with every request. To avoid hashing it each time, a correct password is remembered for this
+ * long.
+ */
 const rememberedMs = 10 * minuteMs;
 const rememberedMax = 1000;
 

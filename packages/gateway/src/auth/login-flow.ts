@@ -15,8 +15,8 @@ const requestPurpose = "device request";
 const passwordPurpose = "device password";
 const approvalMsMax = 20 * minuteMs;
 /**
- * An app may poll for longer than the user may take to approve it, because the Android app polls only after the user
- * has returned to it.
+ * The polling period is longer than the time allowed for approval, because the Android app polls only after the user
+ * has switched back to it.
  */
 const pollMsMax = 30 * minuteMs;
 const requestCharactersMax = 1000;
@@ -39,9 +39,9 @@ type LoginFlowDeps = Pick<SessionsDeps, "masters" | "encryptor" | "clock" | "ran
 };
 
 /**
- * Gives an app its password after the user has approved it in a browser (Nextcloud's login flow v2; ADR 61). Nothing is
- * stored before the approval: the password is a MAC of the app's poll token, so any gateway can derive it. Errors of
- * all methods: unavailable, and precondition if the cluster has no secret.
+ * Gives an app its password after the user has approved the app in a browser (Nextcloud's login flow v2; ADR 61).
+ * Nothing is stored before the approval: the password is a MAC of the app's poll token, so any gateway can derive it.
+ * Every method can throw `unavailable`, or `precondition` if the cluster has no secret.
  */
 export class LoginFlow {
   readonly #deps: LoginFlowDeps;
@@ -69,7 +69,10 @@ export class LoginFlow {
     return { pollToken, request: Buffer.from(encrypted).toString("base64url") };
   }
 
-  /** Decrypts a request. Errors: notFound if it is damaged, has expired, was approved, or was declined here. */
+  /**
+   * Decrypts a request. Throws `notFound` if the request is damaged, has expired, was already approved, or was declined
+   * at this gateway.
+   */
   async open(text: string, scope: RequestScope): Promise<DeviceRequest> {
     const { encryptor, clock } = this.#deps;
     const encrypted = Buffer.from(text.slice(0, requestCharactersMax), "base64url");
@@ -86,7 +89,7 @@ export class LoginFlow {
     return request;
   }
 
-  /** Creates the app password, and returns its name. Errors: those of `open` and of `AppPasswords.addDevice`. */
+  /** Creates the app password, and returns its name. Throws the same errors as `open` and `AppPasswords.addDevice`. */
   async approve(
     caller: Caller,
     { request, mayDeletePermanently }: { readonly request: string; readonly mayDeletePermanently: boolean },
@@ -97,7 +100,10 @@ export class LoginFlow {
     return this.#deps.appPasswords.addDevice(caller, device, scope);
   }
 
-  /** Declines a request. Only this gateway remembers that, and only until it restarts. Errors: those of `open`. */
+  /**
+   * Declines a request. The decision is remembered only by this gateway, and only until the gateway restarts. Throws
+   * the same errors as `open`.
+   */
   async decline(request: string, scope: RequestScope): Promise<void> {
     this.#declined.add((await this.open(request, scope)).passwordSha256);
     evictOldest(this.#declined, declinedKeptMax);

@@ -35,7 +35,10 @@ export async function requestOf(
   return { options: JSON.stringify(options), state };
 }
 
-/** Decrypts a challenge. Errors: unauthenticated if this cluster did not issue it, or it is older than five minutes. */
+/**
+ * Decrypts a challenge. Throws `unauthenticated` if this cluster did not issue the challenge, or if the challenge is
+ * more than five minutes old.
+ */
 export async function challengeOf(
   { encryptor, clock }: SessionsDeps,
   { purpose, state }: { readonly purpose: ChallengePurpose; readonly state: Uint8Array },

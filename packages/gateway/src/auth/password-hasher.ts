@@ -20,8 +20,9 @@ export interface PasswordHasherLimits {
 }
 
 /**
- * Limits how many hashes run and wait, because hashing is expensive and could be used to overload a gateway. If the
- * queue is full, the client with the most requests in it gets tooBusy, which is counted in `refused`.
+ * Limits the number of running and queued hash computations, because hashing is expensive and could be used to overload
+ * a gateway. If the queue is full, the client with the most queued requests gets `tooBusy`, and the refusal is counted
+ * in `refused`.
  */
 export function boundedPasswordHasher(
   hasher: PasswordHasher,

@@ -1,7 +1,7 @@
 import { dayMs, hourMs, minuteMs, phrase, type Phrase } from "@holdfast/base";
 import { isLimitedToFolder, readOnlyMessage } from "../fs/caller.ts";
 
-/** Limits of a session. */
+/** The time limits of a session. */
 export interface SessionLifetime {
   /** The time from sign-in until the session expires. The masters enforce it for all gateways. */
   readonly absoluteMs: number;
@@ -64,7 +64,10 @@ export function checkPassword(password: string): Phrase | undefined {
 
 const emailCharactersMax = 254;
 
-/** Returns why a text is not an e-mail address, or undefined if it can be one. Only obvious mistakes are refused. */
+/**
+ * Returns the reason why a string is not a valid e-mail address, or undefined if it looks valid. Only obvious mistakes
+ * are refused.
+ */
 export function checkEmail(email: string): Phrase | undefined {
   const trimmed = email.trim();
   if (trimmed.length > emailCharactersMax) return phrase("The e-mail address is too long.");
@@ -104,7 +107,7 @@ export type Permission =
   | "administrator"
   | "confirmedAdministrator";
 
-/** The caller's properties that decide what is allowed. */
+/** The properties of a caller that determine which requests are allowed. */
 export interface Permitted {
   readonly isAdmin: boolean;
   readonly access: {

@@ -10,8 +10,8 @@ import type { SessionsDeps } from "./session-deps.ts";
 type ReencryptDeps = Pick<SessionsDeps, "masters" | "encryptor" | "random"> & { readonly logger: Logger };
 
 /**
- * Re-encrypts the seeds of all authenticator apps with the newest encryption key, so that older keys can be retired. It
- * is safe to interrupt it, repeat it, or run it on several gateways at once. Errors: unavailable, cancelled.
+ * Re-encrypts all authenticator app seeds with the newest encryption key, so that older keys can be retired. The
+ * operation can safely be interrupted, repeated, or run on several gateways at once. Errors: unavailable, cancelled.
  */
 export async function reencryptSeeds(deps: ReencryptDeps, signal: AbortSignal): Promise<void> {
   const { users } = await deps.masters.queries.listUsers(create(ListUsersRequestSchema), { signal });

@@ -28,8 +28,9 @@ type S3KeysDeps = Pick<SessionsDeps, "masters" | "encryptor" | "cache" | "uses" 
 /** Invalid key ids are remembered for up to this time, so that the masters are not asked about them again. */
 const periodMs = 2000;
 /**
- * Limits the lookups of key ids that this gateway has never seen to be valid. The queue has room for every connection,
- * so a flood of invalid ids delays a valid key from the same IP address but does not cause it to be refused.
+ * Limits lookups of key ids that this gateway has not yet found to be valid. The queue is large enough for every
+ * connection, so a flood of invalid ids can delay a valid key from the same IP address but cannot cause that key to be
+ * refused.
  */
 const firstLookupLimits = { runningMax: 2, waiting: { perClientMax: 2000, totalMax: 2000 } } as const;
 const knownMax = 10_000;

@@ -5,7 +5,7 @@ import type { Caller } from "../fs/caller.ts";
 import { evictOldest } from "../fs/evict-oldest.ts";
 
 export interface SessionCacheLimits {
-  /** Older entries are refreshed from the masters. */
+  /** Entries older than this are refreshed from the masters. */
   readonly freshMsMax: number;
   /**
    * While the masters are unreachable, entries are used for up to this long. This is also the longest that a revoked
@@ -42,7 +42,10 @@ export class SessionCache {
     this.#limits = limits;
   }
 
-  /** Returns a session that is recent enough. Set `isOutage` if the masters are unreachable, to accept older ones. */
+  /**
+   * Returns a cached session if it is recent enough. If the masters are unreachable, set `isOutage` to accept older
+   * sessions.
+   */
   get(tokenSha256Hex: string, options: { readonly isOutage: boolean } = { isOutage: false }): Caller | undefined {
     const cached = this.#sessions.get(tokenSha256Hex);
     if (cached === undefined) return undefined;

@@ -30,8 +30,8 @@ export interface Sessions {
    */
   signIn(attempt: SignInAttempt, scope: RequestScope): Promise<StartedSession | TwoFactorChallenge>;
   /**
-   * Sends another code, and returns the number of milliseconds until the next one can be sent the same way. Errors:
-   * notFound (the sign-in has expired), precondition (too early), tooBusy (too many codes), invalidArgument,
+   * Sends another code, and returns the number of milliseconds until the next code can be sent by the same method.
+   * Errors: notFound (the sign-in has expired), precondition (too early), tooBusy (too many codes), invalidArgument,
    * unavailable.
    */
   sendCode(request: CodeRequest, scope: RequestScope): Promise<number>;
@@ -42,7 +42,10 @@ export interface Sessions {
   continueSignIn(proof: CodeProof, scope: RequestScope): Promise<StartedSession>;
   /** Returns the owner of a token or an app password. Errors: unauthenticated, unavailable. */
   authenticate(token: string | undefined, scope: RequestScope): Promise<Caller>;
-  /** Like `authenticate`, but also checks the request's permission. Errors: also denied, passwordNeeded. */
+  /**
+   * Like `authenticate`, but also checks the request's permission, so it can additionally throw `denied` or
+   * `passwordNeeded`.
+   */
   authorise(request: AccessRequest, scope: RequestScope): Promise<Caller>;
   /** Ends the caller's current session. */
   signOut(caller: Caller, scope: RequestScope): Promise<void>;
@@ -56,11 +59,11 @@ export interface Sessions {
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnSession[]>;
   /** Ends one of the caller's sessions. Errors: notFound. */
   revoke(caller: Caller, sessionId: string, scope: RequestScope): Promise<void>;
-  /** Signs out all other sessions of the caller's account, and returns their number. */
+  /** Signs out all of the caller's other sessions, and returns how many there were. */
   revokeOthers(caller: Caller, scope: RequestScope): Promise<number>;
   /**
-   * Verifies the caller's password again, which allows sensitive changes for some minutes. Errors: denied (wrong
-   * password), tooBusy.
+   * Verifies the caller's password again, which allows sensitive changes for the next few minutes. Errors: denied
+   * (wrong password), tooBusy.
    */
   confirm(caller: Caller, password: string, scope: RequestScope): Promise<void>;
   /** Lists the account's recent security events, newest first. */

@@ -8,7 +8,7 @@ export interface SignInPaceLimits {
   readonly perSecond: number;
 }
 
-/** Clients that have used up their first tries may use only this share of the bucket. */
+/** A client that has used up its first attempts may use only this fraction of the bucket. */
 const repeatedTriesShare = 0.5;
 /** The number of tokens per period for which a client may use the whole bucket. */
 const firstTriesMax = 3;
@@ -53,7 +53,8 @@ export class SignInPace {
     const networkCount = this.#taken.counts.get(network) ?? 0;
     const isFirstTry = count < firstTriesMax && networkCount < networkFirstTriesMax;
     const intervalMs = secondMs / this.#limits.perSecond;
-    // The bucket is measured in time: each token that is taken delays the moment when it is full by one interval.
+    // The bucket is measured in time. Taking a token adds one interval to the time at which the bucket will be full
+    // again.
     const usableMs = this.#limits.burstMax * intervalMs * (isFirstTry ? 1 : repeatedTriesShare);
     if (this.#fullAtMs + intervalMs > nowMs + usableMs) throw tooManySignIns();
     this.#taken.counts.set(client, count + 1).set(network, networkCount + 1);

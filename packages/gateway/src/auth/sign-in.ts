@@ -68,7 +68,10 @@ export async function signIn(
   return startSession(deps, { ...attempt, user, attempts }, scope);
 }
 
-/** Unknown addresses and wrong passwords get the same error, so that it does not reveal which accounts exist. */
+/**
+ * Unknown e-mail addresses and wrong passwords get the same error, so that the response does not reveal which accounts
+ * exist.
+ */
 function signInRefusal(areAccountsSeeded: boolean): HoldfastError {
   return areAccountsSeeded
     ? new HoldfastError("unauthenticated", phrase("The e-mail address or password is incorrect. Try again."))

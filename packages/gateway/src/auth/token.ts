@@ -43,7 +43,7 @@ export function newS3Key(random: Random): { readonly accessKeyId: string; readon
   };
 }
 
-/** Whether a text has the form of an access key id. Malformed ids are refused without a query to the masters. */
+/** Whether a string looks like an access key id. Malformed ids are refused without a query to the masters. */
 export function isAccessKeyIdShaped(text: string): boolean {
   return /^HF[A-Z2-7]{18}$/.test(text);
 }
@@ -64,7 +64,7 @@ export function newLinkToken(random: Random): string {
   return toBase32(random.bytes(linkTokenBytes));
 }
 
-/** Whether a text has the form of a link's token. */
+/** Whether a string looks like a link token. */
 export function isLinkTokenShaped(text: string): boolean {
   return /^[a-z2-7]{26}$/.test(text);
 }
@@ -101,7 +101,7 @@ function toBase32(bytes: Uint8Array): string {
   return heldBits === 0 ? text : text + base32Digits.charAt((held << (digitBits - heldBits)) & 0b11111);
 }
 
-/** Whether a text has the form of a token. Malformed tokens are refused without a query to the masters. */
+/** Whether a string looks like a token. Malformed tokens are refused without a query to the masters. */
 export function isTokenShaped(text: string): boolean {
   return /^[A-Za-z0-9_-]{43}$/.test(text);
 }

@@ -109,7 +109,7 @@ export async function sendCode(deps: SessionsDeps, request: CodeRequest, scope: 
   return issueCode(deps, { ...request, user, factor }, scope);
 }
 
-/** Stores a new code and sends it. Returns the time until another one can be sent by the same factor. */
+/** Stores a new code and sends it. Returns the time until another code can be sent by the same method. */
 async function issueCode(
   deps: SessionsDeps,
   issue: {
@@ -156,7 +156,8 @@ export async function continueSignIn(
   // The device token is issued first, so that a failure leaves no session behind.
   const deviceToken = await issueDeviceToken(deps, user.email, scope.signal);
   const { outcome } = await deps.masters.execute({ case: "continueSignIn", value }, optionsFor(deps, user, scope));
-  // The command also succeeds for a wrong code, so that the try is counted. Its outcome then names no user.
+  // The command succeeds even if the code is wrong, so that the attempt is counted. In that case the outcome has no
+  // user id.
   if ((outcome?.userId ?? 0n) === 0n) throw wrongCode(request.way, outcome?.triesLeft ?? 0);
   const absoluteMs = Number(lifetimeMs);
   const channel = sessionChannelOf(foundChannel);

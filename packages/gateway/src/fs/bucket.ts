@@ -81,7 +81,7 @@ export interface PlannedObject extends Pick<FileBody, "modifiedAtMs"> {
   readonly lock?: ObjectLock | undefined;
 }
 
-/** Headers, tags and checksum replace those of the source, if they are given. */
+/** If headers, tags or a checksum are given, they replace the source object's values. */
 export interface CopyRules extends Partial<Pick<StatedMetadata, "headers" | "tags" | "checksum">> {
   readonly conditions?: ObjectConditions | undefined;
   readonly sourceConditions?: ObjectConditions | undefined;
@@ -178,7 +178,7 @@ export class Bucket {
     await this.#requester.execute("deleteBucket", { bucket: this.#name });
   }
 
-  /** Replaces the settings that are given; an empty list removes one. Errors: denied, tooLarge. */
+  /** Replaces the given settings. An empty list removes a setting. Errors: denied, tooLarge. */
   async configure(settings: Partial<PlainOf<BucketSettings>>): Promise<void> {
     await this.#requester.execute("setBucketSettings", {
       bucket: this.#name,
@@ -280,7 +280,7 @@ export class Bucket {
     return writeFile(this.#deps, this.#requester, { object, conflict: ConflictPolicy.REPLACE }, { ...body, complete });
   }
 
-  /** Copies an object to a key of this bucket by sharing its content. Errors: those of `put` and `head`. */
+  /** Copies an object into this bucket by sharing its content. Throws the same errors as `put` and `head`. */
   async copy(
     source: { readonly bucket: string; readonly key: string; readonly versionId?: string | undefined },
     key: string,
@@ -359,7 +359,7 @@ export class Bucket {
         results.push(...(await this.#deleteSome(some, results.length, options)));
         count = Math.min(2 * count, deletedAtOnceMax);
       } catch (error) {
-        // One locked or currently copied object makes the whole command fail. Halve the batch until that key is found.
+        // One object that is locked or being copied fails the whole command, so halve the batch until it is found.
         if (!isHoldfastError(error, "locked", "precondition")) throw error;
         if (some.length === 1) results.push(error);
         count = Math.ceil(some.length / 2);

@@ -1,6 +1,6 @@
 import { accountClient, type ClientId } from "@holdfast/base";
 
-/** What a session or an app password allows. A session allows everything that its account may do. */
+/** The access that a session or an app password grants. A session grants all of its account's permissions. */
 export interface Access {
   /** True for an app password, which can use files but cannot manage the account. */
   readonly isApp: boolean;
@@ -23,7 +23,7 @@ interface Visitor {
   readonly senderName: string;
   readonly passwordRevision: number;
   readonly isUploadOnly: boolean;
-  /** How much the link still accepted when the request began. */
+  /** The number of bytes that could still be uploaded through the link when the request began. */
   readonly uploadBytesLeft: bigint;
 }
 

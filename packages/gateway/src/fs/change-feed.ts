@@ -33,8 +33,8 @@ export interface ChangeFeedDeps {
 const resubscribeBackOff = { minMs: 100, maxMs: 2000 };
 
 /**
- * Shares one subscription to the masters' changes among all watchers of this gateway. After a change of leader, the
- * feed resumes from the last index. It keeps recent messages for watchers that reconnect, and never waits for a slow
+ * Shares one subscription to the masters' changes among all watchers at this gateway. After a leader change, the feed
+ * resumes from the last index. It keeps recent messages for watchers that reconnect, and never waits for a slow
  * watcher.
  */
 export class ChangeFeed {
@@ -156,7 +156,8 @@ export class ChangeFeed {
       } catch (thrown) {
         this.#deps.logger.warn("gateway.watch_broke", { reason: errorMessageOf(thrown) });
       }
-      // A change of leader ends the streams of all gateways at once, so a random pause spreads out their reconnections.
+      // A leader change ends every gateway's stream at the same moment, so a random pause spreads out the
+      // reconnections.
       const pauseMs = backOffMs(resubscribeBackOff, failureCount++, this.#deps.random.fraction());
       await this.#deps.timers.sleep(pauseMs, this.#stop.signal).catch((thrown: unknown) => {
         assert(this.#stop.signal.aborted, `only a stop ends the pause between two subscriptions: ${String(thrown)}`);
@@ -198,7 +199,7 @@ export class ChangeFeed {
     return wasAbortedForSilence ? "silent" : "ended";
   }
 
-  /** Gets the current index first, so that no change between it and the subscription is missed. */
+  /** Fetches the current index before subscribing, so that no change in between is missed. */
   async #begin(signal: AbortSignal): Promise<void> {
     const { masters } = this.#deps;
     const status = await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), { signal });

@@ -3,8 +3,8 @@ import { RecurringWork } from "@holdfast/runtime";
 import type { FileSystemDeps } from "./deps.ts";
 
 /**
- * The pause between two runs while a node is low on space, because someone may be waiting for the space of deleted
- * files.
+ * The pause between runs while a node is low on space. It is short because someone may be waiting for space to be
+ * freed.
  */
 const lowOnSpacePauseMs = 1000;
 

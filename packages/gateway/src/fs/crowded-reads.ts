@@ -1,4 +1,7 @@
-/** Paces the clients that have very many downloads, so that the gateway stays responsive for everybody else (ADR 76). */
+/**
+ * Throttles clients that have a very large number of downloads, so that the gateway stays responsive for everybody else
+ * (ADR 76).
+ */
 import { HoldfastError, phrase, type ClientId } from "@holdfast/base";
 import { FairSemaphore, type Clock, type Timers } from "@holdfast/runtime";
 
@@ -11,9 +14,9 @@ export interface CrowdedReadsDeps {
 
 /** One turn of the event loop handles at most this many pieces. */
 const runningMax = 2;
-/** Pieces are delayed while the event loop is busy for more than this part of the time. */
+/** Pieces are delayed while the event loop is busy for more than this fraction of the time. */
 const busyShareMax = 0.5;
-/** The longest delay of one piece. It guarantees progress on a gateway that other work keeps busy. */
+/** The maximum delay for one piece. This limit guarantees progress even when the gateway is busy with other work. */
 const pauseMsMax = 40;
 
 /**
@@ -23,7 +26,7 @@ const pauseMsMax = 40;
  */
 export class CrowdedReads {
   readonly #deps: CrowdedReadsDeps;
-  // Each waiting read holds a download slot, which limits their number.
+  // The queue is bounded because each waiting read holds a download slot.
   readonly #semaphore = new FairSemaphore(
     { runningMax, waiting: { perClientMax: Infinity, totalMax: Infinity } },
     () => new HoldfastError("tooBusy", phrase("Too many downloads are in progress. Try again in a moment.")),

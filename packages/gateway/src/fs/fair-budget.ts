@@ -47,7 +47,7 @@ interface Waiting extends Holding {
   readonly settle: (outcome: Lease | HoldfastError) => void;
 }
 
-/** A lease is never reclaimed sooner, and a transfer counts as stalled after this time. */
+/** A lease is never reclaimed within this time. A transfer that makes no progress for this long counts as stalled. */
 const graceMs = 5000;
 const reclaimIntervalMs = 1000;
 /** Bounds the work of one round of reclaiming. */
@@ -82,19 +82,19 @@ export class FairBudget {
     return this.#held.weight;
   }
 
-  /** Returns the sum of the leases of a client's top level. */
+  /** Returns the total amount leased by the top level of a client id. */
   heldBy(client: ClientId): number {
     return this.#held.weightsOf(client)[0] ?? 0;
   }
 
-  /** Returns the number of waiting requests of a client's top level. */
+  /** Returns the number of waiting requests for the top level of a client id. */
   waitingCountOf(client: ClientId): number {
     return this.#waiting.countOf(client);
   }
 
   /**
-   * Waits until the client's share has room. A request for more than the capacity gets the whole budget. Errors:
-   * tooBusy (too many requests wait, or this one has waited too long), cancelled.
+   * Waits until the amount fits within the client's share. A request for more than the capacity gets the whole budget.
+   * Errors: tooBusy (too many requests are waiting, or this request has waited too long), cancelled.
    */
   async acquire(client: ClientId, amount: number, signal: AbortSignal, reclaimable?: Reclaimable): Promise<Lease> {
     if (signal.aborted) throw cancelled();
@@ -200,7 +200,7 @@ export class FairBudget {
 
   /**
    * Whether a lease may be reclaimed for a waiting request. The two clients are compared at the first level at which
-   * their ids differ. A client can therefore never displace a transfer whose owner holds less than it does.
+   * their ids differ. A waiting client can therefore never displace a client that holds less of the budget.
    */
   #yieldsTo({ client: waiter, amount }: Waiting, { client }: Holding, stalledMs: number): boolean {
     const isStalled = stalledMs >= graceMs;

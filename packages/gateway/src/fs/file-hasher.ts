@@ -11,12 +11,12 @@ import type { RequestScope } from "./ports.ts";
 import type { OpenFile } from "./read-file.ts";
 import { newRequestId } from "./request-id.ts";
 
-/** After this many bytes of one account's file, the other accounts get their turn. */
+/** After hashing this many bytes for one account, the hasher moves on to the next account. */
 const sliceBytes = 8 * 2 ** 20;
 const slicesAtOnceMax = 2;
 /** The maximum length of an account's queue. Additional files are skipped until a client lists them again. */
 const filesPerAccountMax = 1000;
-/** While the gateway is busy, the hasher pauses after each slice for this multiple of the time that the slice took. */
+/** While the gateway is busy, the pause after each slice is the slice's duration multiplied by this factor. */
 const pauseFactor = 3;
 /** A request does not wait for checksums if its account has more than this many bytes queued. */
 const awaitedBytesMax = 2n ** 30n;

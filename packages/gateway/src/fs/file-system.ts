@@ -176,8 +176,8 @@ export class FileSystem {
   }
 
   /**
-   * Removes the dead properties of up to 200 entries in and below an entry (0 = the root folder). Returns the number of
-   * these entries. Errors: denied (the caller neither owns nor manages it).
+   * Removes the dead properties from up to 200 entries at or below the given entry (0 means the root folder), and
+   * returns the number of entries affected. Throws `denied` if the caller neither owns nor manages the entry.
    */
   async removeProperties(entryId: bigint): Promise<number> {
     const { entries } = await this.#requester.query("listMetadata", { entryId, limit: 200, onlyWithProperties: true });
@@ -223,8 +223,8 @@ export class FileSystem {
 
   /**
    * Moves or renames an entry. With REPLACE, a move onto a file creates a new version of that file, which is returned.
-   * An `ifRevision` of 0 matches any revision. Errors: nameTaken, wouldCycle, versionConflict, quotaExceeded (of
-   * another owner).
+   * An `ifRevision` of 0 matches any revision. Errors: nameTaken, wouldCycle, versionConflict, quotaExceeded (when
+   * moving to another owner).
    */
   async move(
     from: Ref,

@@ -9,7 +9,7 @@ export interface PeekedBytes {
   readonly source: AsyncIterable<Uint8Array>;
 }
 
-/** Reads the start of a stream to find out whether it has at most `bytesMax` bytes. Errors: those of the stream. */
+/** Reads the start of a stream to find out whether it has at most `bytesMax` bytes. Stream errors are passed on. */
 export async function peekBytes(source: AsyncIterable<Uint8Array>, bytesMax: number): Promise<PeekedBytes> {
   const iterator = source[Symbol.asyncIterator]();
   const head: Uint8Array[] = [];

@@ -44,7 +44,7 @@ const entryBytes = 160;
 /** The largest page that the masters send. */
 const pageEntriesMax = 16_000;
 const attemptsMax = 3;
-/** Entries are unpacked in small batches, because V8's garbage collector copies all that are still in use. */
+/** Entries are unpacked in small batches, because V8's garbage collector copies every entry that is still in use. */
 const unpackedEntriesMax = 200;
 
 /**

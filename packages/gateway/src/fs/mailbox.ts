@@ -1,6 +1,6 @@
 import { assert } from "@holdfast/base";
 
-/** Called when the mailbox is full. Returns the messages that replace all others. */
+/** Called when the mailbox is full. The returned messages replace the mailbox's contents. */
 export type Overflow<T> = (held: readonly T[], next: T) => readonly T[];
 
 /** A bounded queue with one consumer. The producer never waits. */

@@ -2,7 +2,7 @@ import { asAccount, judgeAccess, sharedWithMeId, type Action } from "@holdfast/b
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { Caller } from "./caller.ts";
 
-/** What a caller may do with an entry that they can read. */
+/** The actions that a caller may perform on an entry that they can read. */
 export interface Permissions {
   /** Whether files and folders can be created in this folder. */
   readonly mayAdd: boolean;
@@ -10,7 +10,7 @@ export interface Permissions {
   readonly mayEdit: boolean;
   /** Whether the entry can be renamed or moved. */
   readonly mayMove: boolean;
-  /** Whether the entry can be deleted. For an entry in "Shared with me", that only hides it. */
+  /** Whether the entry can be deleted. Deleting an entry in "Shared with me" only hides it from the caller. */
   readonly mayRemove: boolean;
   /** Whether the caller's role allows changing the entry's shares and links. */
   readonly mayShare: boolean;

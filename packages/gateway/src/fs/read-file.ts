@@ -16,7 +16,8 @@ import { checkOfOwner, isCheckDue, whileAllowed } from "./while-allowed.ts";
 export interface OpenFile {
   readonly entry: Entry;
   /**
-   * Whether the caller owns the file. Anyone else can lose access at any moment, so their browser must not cache it.
+   * Whether the caller owns the file. Anyone else can lose access at any moment, so their browser must not cache the
+   * file.
    */
   readonly isOwn: boolean;
   /** The client that has opened the file. */
@@ -118,7 +119,7 @@ export function openLayout(
     readForWorker: (range, readScope) => readAs(systemClient, range, readScope),
     async readAtOnce(range, readScope) {
       assertWithin(range, sizeBytes);
-      // A short read never waits. The number of connections limits how many there are.
+      // A short read never waits for memory. The connection limit already bounds the number of short reads.
       const release = readAheadMemory.tryAcquire(client, range.lengthBytes)?.release;
       try {
         const piece =
@@ -140,9 +141,15 @@ function assertWithin({ offsetBytes, lengthBytes }: ByteRange, sizeBytes: number
 
 /** Without memory for reading ahead, a download continues with one piece of this size at a time. */
 const leanPieceBytes = 256 * 1024;
-/** A client with more downloads than this keeps the nodes busy without reading several chunks ahead for each one. */
+/**
+ * A client with more downloads than this already keeps the nodes busy, so its downloads do not read several chunks
+ * ahead.
+ */
 const fullSpeedDownloadsMax = 4;
-/** A client with even more downloads reads only small pieces, because little of a chunk would be sent before a pause. */
+/**
+ * A client with more downloads than this reads only small pieces, because each download would send only a small part of
+ * a chunk before pausing.
+ */
 const chunkwiseDownloadsMax = 32;
 
 /**
@@ -183,8 +190,8 @@ export async function* boundedRead(
 }
 
 /**
- * Counts a client's downloads. Waiting downloads are included, because a client gets only a few slots while others hold
- * many.
+ * Counts a client's downloads. Waiting downloads are included, because a client may get only a few slots when other
+ * clients hold many of them.
  */
 function downloadCountOf({ downloadSlots }: FileSystemDeps, client: ClientId): number {
   return downloadSlots.heldBy(client) + downloadSlots.waitingCountOf(client);

@@ -27,7 +27,7 @@ export interface SavingRules {
 }
 
 export interface TargetRules extends SavingRules {
-  /** What to do if the name is taken. Default: fail. */
+  /** The action to take if the name is already in use. By default, the operation fails. */
   readonly onConflict?: ConflictPolicy;
   /** Creates any missing folders in the parent's path in the same step. */
   readonly createParents?: boolean;

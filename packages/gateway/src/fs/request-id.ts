@@ -3,8 +3,8 @@ import { HoldfastError, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 
 /**
- * Parses the request id that a client uses for all its retries: 32 hex digits or a UUID. Undefined if the text is
- * empty. Errors: invalidArgument.
+ * Parses the request id that a client uses for all its retries: 32 hex digits or a UUID. Returns undefined if the
+ * string is empty. Errors: invalidArgument.
  */
 export function parseRequestId(text: string): string | undefined {
   if (text === "") return undefined;
@@ -16,7 +16,7 @@ export function parseRequestId(text: string): string | undefined {
   );
 }
 
-/** Derives a request id from a text, so that every attempt with the same text has the same id on every gateway. */
+/** Derives a request id from a string, so that every attempt with the same string has the same id on every gateway. */
 export function derivedRequestId(text: string): string {
   return hash("sha256", text).slice(0, 32);
 }

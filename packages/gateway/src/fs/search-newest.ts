@@ -32,7 +32,7 @@ export async function* searchNewest(
   let newest = create(NewestPageSchema, { limit: Math.min(pageEntries, pageEntriesMax), belowFolderId });
   for (;;) {
     const { entries, isIncomplete, knowsNewest } = await requester.query("search", { text, filter, newest });
-    // A master of an earlier release ignores `newest`, so its answer is as unusable as an incomplete one.
+    // A master from an earlier release ignores `newest`, so its response is treated as incomplete.
     if (isIncomplete || !knowsNewest)
       throw new HoldfastError("unavailable", phrase("The server is still starting. Search again in a moment."));
     yield* entries.map(listedEntryOf);

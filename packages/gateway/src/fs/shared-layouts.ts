@@ -30,7 +30,10 @@ export class SharedLayouts {
   }
 }
 
-/** Returns a key that is equal only for the same bytes in the same chunks, as in copies of a file. */
+/**
+ * Returns a key for a chunk list. Two lists have the same key only if they refer to the same bytes in the same chunks,
+ * as copies of a file do.
+ */
 function keyOf(chunks: readonly ChunkLayout[]): string {
   const hash = createHash("sha256");
   for (const { chunkId, offsetBytes, lengthBytes, sha256 } of chunks)

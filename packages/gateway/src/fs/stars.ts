@@ -1,7 +1,7 @@
 import { listedEntryOf, type ListedEntry } from "./listed-entry.ts";
 import type { Requester } from "./requester.ts";
 
-/** A caller's starred entries. Errors: as for `FileSystem`. */
+/** A caller's starred entries. The methods throw the same errors as `FileSystem`. */
 export class Stars {
   readonly #requester: Requester;
 

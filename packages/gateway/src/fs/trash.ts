@@ -3,7 +3,7 @@ import { entryAfter } from "./entry-after.ts";
 import { pageEntriesMax, type ListedEntry } from "./listed-entry.ts";
 import type { Requester } from "./requester.ts";
 
-/** A caller's trash. Errors: as for `FileSystem`. */
+/** A caller's trash. The methods throw the same errors as `FileSystem`. */
 export class Trash {
   readonly #requester: Requester;
 

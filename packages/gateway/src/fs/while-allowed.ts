@@ -20,7 +20,7 @@ export function isCheckDue({ clock, checkedAtMs }: Omit<Allowance, "check">): bo
   return clock.monotonicMs() >= checkedAtMs + recheckIntervalMs;
 }
 
-/** Passes content through for as long as the caller may read it. Errors: those of `check`. */
+/** Passes content through for as long as the caller may read it. Throws if `check` fails. */
 export async function* whileAllowed(
   source: AsyncIterable<Uint8Array>,
   { clock, check, checkedAtMs: firstAtMs }: Allowance,

@@ -35,8 +35,8 @@ export function isNotModified(ifNoneMatch: string | undefined, tag: string): boo
 }
 
 /**
- * Whether the `Range` header applies. It does if there is no `If-Range` header, or if that header has the current ETag.
- * Dates in `If-Range` never match.
+ * Whether the `Range` header applies, which is the case if there is no `If-Range` header or if `If-Range` contains the
+ * current ETag. Dates in `If-Range` never match.
  */
 export function isRangeWanted(conditions: ReadConditions, tag: string): boolean {
   return conditions.ifRange === undefined || conditions.ifRange.trim() === tag;

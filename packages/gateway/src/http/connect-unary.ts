@@ -1,6 +1,6 @@
 /**
- * A fast path for ordinary unary calls of the Connect protocol. The library's general handler, with its `Headers`,
- * signals and generators, costs twice as much as a query of the masters. Source: https://connectrpc.com/docs/protocol.
+ * A fast path for ordinary unary Connect calls. The library's general handler, with its `Headers`, signals and
+ * generators, costs twice as much as a query to the masters. Source: https://connectrpc.com/docs/protocol.
  */
 import type { ServerResponse } from "node:http";
 import { promisify } from "node:util";
@@ -17,7 +17,7 @@ export const compressedBytesMin = 4096;
 const compress = promisify(gzip);
 const utf8 = new TextDecoder();
 
-/** Answers a call. Errors: only `ConnectError`. */
+/** Answers a call. It may throw only `ConnectError`. */
 export type UnaryHandler = (request: Message, signal: AbortSignal) => Promise<Message>;
 
 /** Whether `serveUnary` can answer a request. Compressed requests and invalid headers are left to the library. */
@@ -32,7 +32,9 @@ export function isPlainUnary({ request }: Exchange, method: DescMethod): boolean
   );
 }
 
-/** Reads the message, calls `handle`, and sends its answer or its error. Errors: cancelled if the connection breaks. */
+/**
+ * Reads the message, calls `handle`, and sends the result or the error. Throws `cancelled` if the connection breaks.
+ */
 export async function serveUnary(
   exchange: Exchange,
   { method, bytesMax }: { readonly method: DescMethod; readonly bytesMax: number },

@@ -11,9 +11,9 @@ export interface Connection {
 }
 
 /**
- * Tracks the open connections of one port. A new connection is never refused, because behind a proxy its IP address
- * does not identify the caller. Instead, when the limit is reached, the least recently used connection of the client
- * with the most connections is closed.
+ * Tracks the open connections on one port. A new connection is never refused, because behind a proxy its IP address
+ * does not identify the caller. Instead, when the limit is reached, the gateway finds the client with the most
+ * connections and closes that client's least recently used connection.
  */
 export class Connections {
   readonly #open = new ClientTree<Socket>();

@@ -31,7 +31,7 @@ export const statusByKind = {
   locked: 423,
 } as const satisfies Record<ErrorKind, number>;
 
-/** Converts any error to one for clients. Unexpected errors become `internal` without details. */
+/** Converts any error to a form that can be sent to clients. Unexpected errors become `internal` without details. */
 export function outsideError(thrown: unknown): HoldfastError {
   if (thrown instanceof HoldfastError) return thrown;
   const message = phrase(

@@ -20,7 +20,10 @@ export interface Exchange {
   readonly info: RequestInfo;
   readonly scope: RequestScope;
   readonly usage: RequestUsage;
-  /** Returns the caller. Routes that need no sign-in must not call it. Errors: unauthenticated (a link's password). */
+  /**
+   * Returns the caller. Routes that need no sign-in must not call this function. Throws `unauthenticated` if a link's
+   * password is required.
+   */
   readonly caller: () => Promise<Caller>;
   /** Authenticates again, so that a long request notices a revocation. Errors: unauthenticated, denied, unavailable. */
   readonly checkCallerAgain: () => Promise<unknown>;
@@ -36,8 +39,8 @@ export function header(request: IncomingMessage, name: string): string | undefin
 }
 
 /**
- * Reads the request body. Sends "100 Continue" first if the client waits for it. Errors: cancelled if the connection
- * breaks.
+ * Reads the request body, first sending "100 Continue" if the client is waiting for it. Throws `cancelled` if the
+ * connection breaks.
  */
 export async function* bodyOf(exchange: BareExchange): AsyncGenerator<Uint8Array> {
   const { request } = exchange;
@@ -57,7 +60,10 @@ export async function* bodyWhileSignedIn(exchange: Exchange): AsyncGenerator<Uin
   await exchange.checkCallerAgain();
 }
 
-/** Reads a short body in one piece; undefined if it has more than `bytesMax`. Errors: those of `bodyOf`. */
+/**
+ * Reads a short body in one piece. Returns undefined if the body is longer than `bytesMax`. Throws the same errors as
+ * `bodyOf`.
+ */
 export function readBody(exchange: BareExchange, bytesMax: number): Promise<Uint8Array | undefined> {
   const { request } = exchange;
   if (request.destroyed) return Promise.reject(brokenBody());
@@ -103,7 +109,10 @@ function brokenBody(cause?: unknown): HoldfastError {
   return new HoldfastError("cancelled", message, { cause });
 }
 
-/** Reads a short body as UTF-8. Errors: tooLarge, with the message `refusal`; those of `bodyOf`. */
+/**
+ * Reads a short body as UTF-8. Throws `tooLarge` with the message `refusal` if the body is too long, and passes on
+ * errors from `bodyOf`.
+ */
 export async function readBodyText(exchange: Exchange, bytesMax: number, refusal: Phrase | string): Promise<string> {
   const body = await readBody(exchange, bytesMax);
   if (body === undefined) throw new HoldfastError("tooLarge", refusal);

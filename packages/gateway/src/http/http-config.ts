@@ -20,8 +20,8 @@ export interface HttpConfig {
   /** An inactive connection is closed after this time, except for paused downloads. */
   readonly idleTimeoutMs: number;
   /**
-   * A connection without requests is closed after this time. It must be longer than the timeouts of proxies, so that
-   * they never send a request on a connection that is being closed.
+   * A connection without requests is closed after this time. The value must exceed the proxies' own timeouts, so that a
+   * proxy never sends a request on a connection that is being closed.
    */
   readonly keepAliveTimeoutMs: number;
   readonly memory: HttpMemoryLimits;

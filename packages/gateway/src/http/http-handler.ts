@@ -31,7 +31,10 @@ export interface Mount {
    * Their requests are retried through short outages of the cluster, because apps handle errors badly.
    */
   readonly isForPrograms?: boolean;
-  /** Returns the name of a request in logs and metrics. The set of names must be small, whatever paths clients send. */
+  /**
+   * Returns the name under which a request appears in logs and metrics. The set of names must stay small, regardless of
+   * the paths that clients send.
+   */
   nameOf(path: string): string;
   /**
    * Returns the caller, or undefined if the route needs no sign-in. It is called before `serve`, and again by

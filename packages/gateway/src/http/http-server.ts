@@ -13,7 +13,7 @@ export interface HttpServer {
   readonly address: string;
   /** Uses another certificate for new connections. It has no effect on a server without TLS. */
   readonly useCertificate: (next: ServerCertificate) => void;
-  /** Refuses new connections, and closes the others after `stopGraceMs`. */
+  /** Refuses new connections, and closes existing connections after `stopGraceMs`. */
   stop(): Promise<void>;
 }
 
@@ -22,7 +22,7 @@ export type HttpHandler = (request: IncomingMessage, response: ServerResponse, c
 
 type Listener = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** Starts an HTTP server with the configured limits. Errors: precondition if the port cannot be used. */
+/** Starts an HTTP server with the configured limits. Throws `precondition` if the port cannot be used. */
 export async function startHttpServer(
   config: HttpConfig,
   handler: HttpHandler,
@@ -56,7 +56,7 @@ export async function startHttpServer(
   server.on("request", inTurn);
   // Without this listener, Node would request the body before the handler has checked the headers.
   server.on("checkContinue", inTurn);
-  // Other expectations are ignored, as RFC 9110 allows. Node would refuse even an empty one.
+  // Other `Expect` values are ignored, as RFC 9110 allows. By default, Node would refuse even an empty value.
   server.on("checkExpectation", inTurn);
   server.on("clientError", refuseConnection);
   await listen(server, config, portFlag);
@@ -68,7 +68,7 @@ export async function startHttpServer(
   };
 }
 
-/** The memory that the waiting requests of one connection may take, which is enough for about 50 without a body. */
+/** The memory limit for the queued requests on one connection. It is enough for about 50 requests without a body. */
 const pipelinedBytesMax = 128 * 1024;
 const requestOverheadBytes = 2048;
 const stringOverheadBytes = 32;

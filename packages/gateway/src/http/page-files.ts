@@ -21,8 +21,8 @@ export interface PageFile {
 }
 
 /**
- * Paths on disk by URL path ("/assets/app-1a2b3c4d.js"). Only files in this map are served, so a path cannot leave the
- * folder.
+ * Maps URL paths, such as "/assets/app-1a2b3c4d.js", to paths on disk. Only files in this map are served, so a request
+ * cannot reach files outside the folder.
  */
 export type PageFiles = ReadonlyMap<string, string>;
 

@@ -24,7 +24,7 @@ export function sendDocument(request: IncomingMessage, response: ServerResponse,
 }
 
 /**
- * Returns, by path, the document that lets the current origin use passkeys which are bound to an earlier domain
+ * Returns a map from URL path to the document that lets the current origin use passkeys created for an earlier domain
  * (WebAuthn Level 3, 5.11).
  */
 export function passkeyDocuments(address: PublicAddress | undefined): ReadonlyMap<string, PublicDocument> {

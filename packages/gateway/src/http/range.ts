@@ -10,8 +10,8 @@ const whole: RequestedRange = { kind: "whole" };
 const unsatisfiable: RequestedRange = { kind: "unsatisfiable" };
 
 /**
- * Parses a `Range` header. Malformed headers, other units and multiple ranges are ignored, which the standard allows;
- * the whole file is sent then. Source: RFC 9110 sections 14.1.2, 14.2.
+ * Parses a `Range` header. As the standard allows, malformed headers, other units and multiple ranges are ignored, and
+ * the whole file is sent instead. Source: RFC 9110 sections 14.1.2, 14.2.
  */
 export function parseRange(header: string | undefined, sizeBytes: number): RequestedRange {
   const match = /^bytes=\s*([0-9]*)-([0-9]*)\s*$/i.exec(header ?? "");

@@ -11,7 +11,7 @@ import type { Connection } from "./connections.ts";
 export interface HttpMemoryLimits {
   /** A client that reads nothing for this time counts as paused, and its download stops reading ahead. */
   readonly pauseMsMin: number;
-  /** The limits for incomplete request bodies and unsent responses: of one client, and of all clients. */
+  /** The per-client and total limits on memory for incomplete request bodies and unsent responses. */
   readonly clientBufferBytesMax: number;
   readonly bufferBytesMax: number;
   /**
@@ -61,8 +61,8 @@ export class HttpMemory {
 
   /**
    * Records how many bytes are buffered for a request. These bytes are already in memory, so the request cannot be made
-   * to wait. Instead, if a limit is exceeded, the longest inactive connections of the client with the most bytes are
-   * closed.
+   * to wait. Instead, if a limit is exceeded, the client with the most buffered bytes loses connections, starting with
+   * the connection that has been inactive longest.
    */
   setBuffered(response: ServerResponse, client: ClientId, bytes: number): void {
     const buffers = this.#buffers;

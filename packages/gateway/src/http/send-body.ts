@@ -3,7 +3,7 @@ import { HoldfastError } from "@holdfast/base";
 import type { ByteRange } from "../fs/ports.ts";
 import type { RequestUsage } from "./request-usage.ts";
 
-/** Size of the send buffer. With less, the connection would be idle while the next data is fetched. */
+/** The size of the send buffer. With a smaller buffer, the connection would be idle while more data is fetched. */
 const unsentBytesMax = 256 * 1024;
 
 export interface Download {
@@ -87,7 +87,7 @@ async function untilDrained(response: ServerResponse, download: Download): Promi
 
 type Progress = "drain" | "finish";
 
-/** Waits until the client reads more. Returns false if it takes so long that it counts as paused. */
+/** Waits until the client reads more data. Returns false if the wait is so long that the download counts as paused. */
 function happensBeforePause(response: ServerResponse, event: Progress, { usage, signal }: Download): Promise<boolean> {
   return happens(response, event, { signal, timeoutMs: usage.pauseMsMin });
 }

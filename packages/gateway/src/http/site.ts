@@ -22,7 +22,7 @@ export class Site {
   readonly #logger: Logger;
   #hasWarned = false;
 
-  /** Errors: invalidArgument for a malformed proxy address. */
+  /** Throws `invalidArgument` if a proxy address is malformed. */
   constructor(
     { publicAddress, trustedProxies, tls }: Pick<HttpConfig, "publicAddress" | "trustedProxies" | "tls">,
     logger: Logger,

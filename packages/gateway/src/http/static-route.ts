@@ -71,7 +71,10 @@ export class StaticRoute {
   }
 }
 
-/** Returns the HTML file of the documentation page at this URL path, which has no extension, if there is such a page. */
+/**
+ * Returns the HTML file of the documentation page at this URL path, if there is such a page. The URL path has no file
+ * extension.
+ */
 function helpPageOf(files: PageFiles, path: string): string | undefined {
   const htmlPath = path.endsWith("/") ? `${path}index.html` : `${path}.html`;
   return path.startsWith("/help/") && files.has(htmlPath) ? htmlPath : undefined;
@@ -136,7 +139,7 @@ async function sendFile({ request, response }: Exchange, file: PageFile): Promis
   );
   setPageHeaders(request, response);
   response.setHeader("Cache-Control", file.isHashed ? "public, max-age=31536000, immutable" : "no-cache");
-  // All encodings have the same tag, so it must be a weak one.
+  // All encodings share one ETag, so the ETag must be weak.
   response.setHeader("ETag", file.encodings.length > 0 ? `W/${file.tag}` : file.tag);
   if (file.encodings.length > 0) response.setHeader("Vary", "Accept-Encoding");
   if (isNotModified(header(request, "if-none-match"), file.tag)) return void response.writeHead(304).end();

@@ -4,8 +4,9 @@ const drainBytesMax = 64 * 1024 * 1024;
 const drainMsMax = 10_000;
 
 /**
- * If a response was sent before the whole request body had arrived, reads and ignores the rest up to a limit and then
- * closes the connection. Otherwise the client might see a broken connection instead of the response.
+ * Handles a response that was sent before the whole request body arrived. The rest of the body is read and discarded,
+ * up to a limit, before the connection is closed. Otherwise the client might see a broken connection instead of the
+ * response.
  */
 export function endUnreadBody(request: IncomingMessage, response: ServerResponse): void {
   if (request.complete || request.destroyed) return;

@@ -66,7 +66,7 @@ export interface MessagesDeps {
   readonly metrics: Metrics;
 }
 
-/** When more messages than this are waiting, the newest message of the client with the most messages is discarded. */
+/** When more than this many messages are waiting, the client with the most queued messages loses its newest message. */
 export const waitingMessagesMax = 1000;
 /** The most messages that are sent at once. It matches nodemailer's connection pool, whose own queue is not fair. */
 const sendingMax = 5;

@@ -42,8 +42,8 @@ export class NotificationEmails {
   }
 
   /**
-   * Handles a message of the change feed. It also checks after the first message and after a reset of the feed,
-   * because e-mails may have become due while the gateway was not listening.
+   * Handles a message from the change feed. The first message and every feed reset also trigger a check for due
+   * e-mails, because e-mails may have become due while the gateway was not listening.
    */
   onChange({ isReset, changes }: WatchResponse): void {
     const isDue = changes.some(({ change }) => change.case === "personalList" && change.value.list === "dueEmails");

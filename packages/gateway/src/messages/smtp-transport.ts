@@ -16,7 +16,7 @@ export interface SmtpSettings {
 
 const timeoutMs = 10_000;
 const implicitTlsPort = 465;
-/** SMTP reply codes from 500 mean that a retry will not help. */
+/** SMTP reply codes of 500 and above mean that a retry will not help. */
 const firstPermanentFailureCode = 500;
 
 /** Sends e-mail through a mail server. */

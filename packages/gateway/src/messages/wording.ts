@@ -46,7 +46,10 @@ export function passwordLinkMessage(link: string, language: Language): Wording {
   ]);
 }
 
-/** Returns the token in an invitation or a password reset e-mail. Only these have such a link as a whole paragraph. */
+/**
+ * Returns the token in an invitation or password reset e-mail. Only these e-mails have such a link in a paragraph of
+ * its own.
+ */
 export function linkTokenIn(text: string): string | undefined {
   return /\n\nhttps?:\/\/\S+\/(?:invite|reset)#([\w-]{43})\n\n/.exec(text)?.[1];
 }

@@ -73,7 +73,10 @@ export function parseQuery(text: string): ReadonlyMap<string, string> {
   return query;
 }
 
-/** Percent-decodes text from a request, in which each character is one byte. Errors: InvalidURI unless it is UTF-8. */
+/**
+ * Percent-decodes request text in which each character represents one byte. Throws `InvalidURI` if the result is not
+ * valid UTF-8.
+ */
 export function percentDecoded(text: string): string {
   if (!/[%\u0080-\u00ff]/.test(text)) return text;
   try {

@@ -1,6 +1,6 @@
 /**
- * Authenticates S3 requests. Only signatures are accepted: cookies, sessions and app passwords are not, and nothing is
- * public.
+ * Authenticates S3 requests. Every request must be signed. Cookies, sessions and app passwords are not accepted, and
+ * nothing is public.
  */
 import type { S3Key } from "../auth/s3-keys.ts";
 import { clientOf } from "../fs/caller.ts";

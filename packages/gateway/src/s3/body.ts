@@ -51,8 +51,9 @@ export interface BodyOptions {
 const shortBodyBytesMax = 64 * 1024;
 
 /**
- * Opens the body; "100 Continue" is sent with the first read. Errors: InvalidArgument, InvalidDigest, InvalidRequest; while
- * reading also BadDigest, IncompleteBody, InvalidAccessKeyId, MalformedTrailerError, SignatureDoesNotMatch.
+ * Opens the body. "100 Continue" is sent on the first read. Throws InvalidArgument, InvalidDigest or InvalidRequest.
+ * Reading the body can also throw BadDigest, IncompleteBody, InvalidAccessKeyId, MalformedTrailerError or
+ * SignatureDoesNotMatch.
  */
 export function openBody(request: S3Request, options: BodyOptions = {}): VerifiedBody {
   const { headers, payload, checkCallerAgain } = request;

@@ -6,7 +6,7 @@ import { afterOfToken, countOf, ownerXml, tokenOf } from "./listing.ts";
 import type { S3Request } from "./request.ts";
 import { element, field, parseDocument, sendDocument, sendEmpty, timeField } from "./xml.ts";
 
-/** The default region of clients. Signatures for any other region are accepted too. */
+/** The region that clients use by default. Signatures for any other region are also accepted. */
 const region = "us-east-1";
 const pageBucketsMax = 10_000;
 const configurationBytesMax = 16_384;

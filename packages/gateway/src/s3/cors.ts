@@ -1,5 +1,5 @@
 /**
- * CORS rules, which let web pages of other origins use a bucket. Source: Amazon S3 User Guide, "Using cross-origin
+ * CORS rules, which let web pages from other origins use a bucket. Source: Amazon S3 User Guide, "Using cross-origin
  * resource sharing".
  */
 import { ignoringKinds } from "@holdfast/base";

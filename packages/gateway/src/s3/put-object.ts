@@ -56,8 +56,9 @@ interface CopySource {
 }
 
 /**
- * Parses `x-amz-copy-source`. Amazon reads "+" as a space and MinIO reads it as a plus sign, and clients exist for
- * both. Holdfast reads it as a space if an object with that key exists. Errors: InvalidArgument, InvalidURI.
+ * Parses `x-amz-copy-source`. Amazon reads "+" as a space, whereas MinIO reads it as a plus sign, and each behaviour
+ * has clients that depend on it. Holdfast reads "+" as a space if an object with the resulting key exists. Errors:
+ * InvalidArgument, InvalidURI.
  */
 export async function copySourceOf({ headers, files }: S3Request): Promise<CopySource> {
   const text = headers["x-amz-copy-source"] ?? "";

@@ -18,8 +18,7 @@ export interface S3Exchange extends BareExchange {
 }
 
 /**
- * A request with a valid signature from a key that is allowed to use the request's method. Read its body through
- * `body.ts`.
+ * A request that has a valid signature, and whose key may use the request's method. Read its body through `body.ts`.
  */
 export interface S3Request extends S3Exchange {
   readonly caller: Caller;
@@ -38,6 +37,6 @@ export type Operation = Route & {
   readonly obeys?: readonly string[];
 } & (
     | { readonly serve: (request: S3Request) => Promise<void> }
-    /** For an operation that has no signature, or has it in the body. */
+    /** The handler for an operation that is unsigned, or that carries its signature in the body. */
     | { readonly serveUnsigned: (exchange: S3Exchange) => Promise<void> }
   );

@@ -54,7 +54,10 @@ export function wrongSignature(): S3Error {
   return new S3Error("SignatureDoesNotMatch", message);
 }
 
-/** Checks the time of a request with a signature in its header. Errors: AccessDenied (NaN), RequestTimeTooSkewed. */
+/**
+ * Checks the time of a request that is signed in a header. Throws AccessDenied if the time is NaN, and
+ * RequestTimeTooSkewed if it is too far from the current time.
+ */
 export function requireRecent(signedAtMs: number, nowMs: number): void {
   if (Number.isNaN(signedAtMs)) throw new S3Error("AccessDenied", "A signed request needs a valid x-amz-date or Date.");
   if (Math.abs(nowMs - signedAtMs) <= skewMsMax) return;
@@ -62,7 +65,7 @@ export function requireRecent(signedAtMs: number, nowMs: number): void {
   throw new S3Error("RequestTimeTooSkewed", message);
 }
 
-/** Checks the expiry time of a presigned URL. Errors: AccessDenied, also if the time is NaN. */
+/** Checks the expiry time of a presigned URL. Throws AccessDenied if the URL has expired or the time is NaN. */
 export function requireUnexpired(expiresAtMs: number, nowMs: number): void {
   if (!(nowMs < expiresAtMs)) throw new S3Error("AccessDenied", "Request has expired.");
 }

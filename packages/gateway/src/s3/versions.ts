@@ -18,7 +18,7 @@ export function versionIdOf({ address }: S3Request): string | undefined {
   return versionId;
 }
 
-/** Names a new version in the answer, if versioning is enabled. */
+/** Sets the response header that identifies a new version, if versioning is enabled. */
 export function setNewVersionHeader(
   response: ServerResponse,
   stored: Pick<StoredFile, "versionId" | "isVersioned">,
@@ -39,7 +39,7 @@ export function acceptVersion<T extends ObjectInfo>(request: S3Request, object: 
   throw new S3Error("MethodNotAllowed", "This version is a delete marker.", { ...headers, ...more });
 }
 
-/** The metadata of the version that a request names. Errors: those of `acceptVersion` and `Bucket.head`. */
+/** Returns the metadata of the requested version. Throws the same errors as `acceptVersion` and `Bucket.head`. */
 export async function headVersion(request: S3Request): Promise<ObjectInfo> {
   const { bucket, key } = request.address;
   return acceptVersion(request, await request.files.bucket(bucket).head(key, versionIdOf(request)));

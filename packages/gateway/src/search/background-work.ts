@@ -17,7 +17,7 @@ export interface IndexerDeps extends FileSystemDeps {
 /** `IndexerDeps` with the signal that stops the jobs. */
 export type WorkDeps = IndexerDeps & { readonly signal: AbortSignal };
 
-/** While the gateway is busy, a job rests this many times as long as it has run. */
+/** While the gateway is busy, a job pauses for its running time multiplied by this factor. */
 const restFactor = 19;
 const busyRestMsMin = 1000;
 const quietRestMs = 20;

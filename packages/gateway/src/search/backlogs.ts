@@ -48,7 +48,10 @@ export class Backlogs {
     return [...this.#dueAtMs.keys()].reduce((first, id) => Math.min(first, this.#dueAtMsOf(id, step, nowMs)), Infinity);
   }
 
-  /** Chooses the owner for whom a step runs now, and advances the turns. Returns undefined if it is due for nobody. */
+  /**
+   * Chooses the owner for whom a step runs next, and advances the rotation. Returns undefined if the step is not due
+   * for any owner.
+   */
   next(step: Step, nowMs: number): number | undefined {
     const isDue = (ownerId: number) => this.#dueAtMsOf(ownerId, step, nowMs) <= nowMs;
     return this.#nextFresh(isDue, nowMs) ?? this.#nextInTurn(isDue, nowMs);
@@ -67,7 +70,10 @@ export class Backlogs {
     return undefined;
   }
 
-  /** The first due owner has the turn. When the turn is over, that owner gets one last batch and moves to the back. */
+  /**
+   * Serves the first owner with due work. When that owner's turn is over, they get one last batch and move to the back
+   * of the queue.
+   */
   #nextInTurn(isDue: (ownerId: number) => boolean, nowMs: number): number | undefined {
     const ownerId = [...this.#dueAtMs.keys()].find(isDue);
     if (ownerId === undefined || nowMs < this.#turnEndMs) return ownerId;

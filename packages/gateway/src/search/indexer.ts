@@ -57,9 +57,7 @@ export class Indexer {
   #isOpen = false;
   /** See `SearchIndex.checkRoom`. */
   #ownerBytesMax = Infinity;
-  /**
-   * The owners that have files which were skipped for lack of disk space. A walk adds those files once there is space.
-   */
+  /** The owners whose files were skipped for lack of disk space. A walk adds those files once there is space. */
   readonly #fullOwnerIds = new Set<number>();
   #hasOcr = false;
   #roomDueAtMs = 0;
@@ -102,7 +100,10 @@ export class Indexer {
     return this.#walk === undefined ? "following" : "walking";
   }
 
-  /** The files of these owners that wait for a step, in growing pages of at most 20,000. Errors: unavailable. */
+  /**
+   * Yields these owners' files that are waiting for a step, in pages that grow to at most 20,000 files. Errors:
+   * unavailable.
+   */
   async *waiting(client: ClientId, ownerIds: ReadonlySet<number>, step: Step): AsyncGenerator<readonly Version[]> {
     const changed = [...this.#changed.values()].filter((file) => file.step === step && ownerIds.has(file.ownerId));
     if (changed.length > 0) yield changed;

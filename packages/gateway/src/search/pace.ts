@@ -17,7 +17,10 @@ export class Pace {
     this.#isTransferring = isTransferring;
   }
 
-  /** Counts file requests at this gateway and changes in the cluster. Small transfers are noticed only this way. */
+  /**
+   * Counts file requests at this gateway and changes in the cluster. This is the only way in which small transfers are
+   * detected.
+   */
   count(count: number): void {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs > this.#windowEndMs) {

@@ -3,9 +3,9 @@ import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 import type { ScrubPosition } from "./search-index.ts";
 
-/** The pause between two passes is a multiple of the duration of a pass, and has a minimum. */
+/** The pause between passes is the duration of a pass multiplied by `factor`, but at least `minMs`. */
 const pause = { factor: 3, minMs: hourMs };
-/** After each step, the scrubber pauses this many times as long as the step took. */
+/** After each step, the scrubber pauses for the step's duration multiplied by this factor. */
 const restFactor = 19;
 /** The pause is capped, because a long step has spent most of its time waiting for the index process. */
 const restMsMax = 2000;

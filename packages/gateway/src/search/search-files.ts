@@ -17,8 +17,8 @@ import type { Indexer } from "./indexer.ts";
 import type { Step, Version } from "./search-index.ts";
 
 /**
- * Cursors below this value are the masters' cursors for names. Cursors from this value on encode a `Rank` among the
- * text hits, with the score in the bits above the entry id.
+ * Cursors below this value come from the masters' name search. All other cursors encode a `Rank` among the text hits,
+ * with the score in the bits above the entry id.
  */
 const firstHitCursor = 2n ** 63n;
 /** A name search with this cursor matches nothing, because no entry id is below 1. */
@@ -75,7 +75,7 @@ async function stateOf(search: Search): Promise<IndexState> {
   return (await isWaiting(search, "scan")) ? IndexState.SCANNING : IndexState.COMPLETE;
 }
 
-/** Whether a file that could be a hit for the caller waits for a step. */
+/** Whether any file that could be a hit for the caller is still waiting for this step. */
 async function isWaiting(search: Search, step: Step): Promise<boolean> {
   for await (const files of search.indexer.waiting(clientOf(search.requester.caller), search.ownerIds, step))
     if ((await judge(search, files, { limit: 1 })).entries.length > 0) return true;
@@ -102,7 +102,7 @@ function hitsAfter({ indexer: { index }, ownerIds, query, requester }: Search, r
   return hitBatches(ask, { ownerIds, after: rank, signal: requester.scope.signal });
 }
 
-/** Returns a page in order of relevance: first the name matches, and after the last of them the text hits. */
+/** Returns a page in order of relevance, with all name matches before the text hits. */
 async function rankedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
   const { text: exceptText, cursor } = search.request;
   if (names.cursor !== 0n) return names;

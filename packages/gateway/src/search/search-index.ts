@@ -3,7 +3,7 @@ import type { ExcerptPart } from "./core/excerpt.ts";
 import type { Phrase } from "./core/query.ts";
 import type { Hit, HitsRequest } from "./core/ranking.ts";
 
-/** A full index accepts files again once it is below this share of its limit. */
+/** A full index accepts files again once its size is below this fraction of its limit. */
 export const resumeShare = 0.9;
 
 /** A version of a file. */
@@ -54,7 +54,7 @@ export interface Backlog {
   readonly needsErasing: boolean;
 }
 
-/** Where the scrub of an index continues: at a token of a file's text. */
+/** The position at which an index scrub resumes, which is a token in a file's text. */
 export interface ScrubPosition {
   readonly entryId: number;
   readonly tokenOffset: number;
@@ -78,13 +78,13 @@ export interface IndexQueries {
   /** Returns the text of an already indexed file with the same content, or undefined if there is none any more. */
   twinText(entryId: number): string | undefined;
   /**
-   * Verifies a part of the index, and fails if it is damaged. A scrub begins without a position, and is complete when none
-   * is returned. The index may change between the calls.
+   * Verifies part of the index, and throws if that part is damaged. Start a scrub by passing no position. The scrub is
+   * complete when no position is returned. The index may change between calls.
    */
   scrubSome(position: ScrubPosition | undefined): ScrubPosition | undefined;
 }
 
-/** The changes of one owner's index. Each is atomic. */
+/** The operations that change one owner's index. Each operation is atomic. */
 export interface IndexChanges {
   /** Queues new or changed files to be read, and removes their old text. */
   note(files: readonly IndexedFile[]): void;
@@ -104,7 +104,7 @@ export interface IndexListener {
   onLost(ownerId: number): void;
 }
 
-/** Port for the full-text index, which is separate for each owner. Errors of every call: unavailable. */
+/** Port for the full-text index, which is separate for each owner. Every call can throw `unavailable`. */
 export interface SearchIndex {
   /** Opens the index, and deletes indexes of other clusters or format versions. Call it before any other method. */
   open(clusterId: string, listener: IndexListener): Promise<void>;

@@ -17,8 +17,8 @@ import type { WorkDeps } from "./background-work.ts";
 import type { DueFile, Reading, Step } from "./search-index.ts";
 
 /**
- * The limits of a batch: how long it keeps starting files, how many files it opens at a time, and how many it reads in
- * total. The workers read one file while the other files are being opened.
+ * The limits for a batch: how long it continues to start new files, how many files it opens at a time, and how many
+ * files it reads in total. The workers read one file while the other files are being opened.
  */
 const batches = {
   quiet: { durationMs: 500, concurrency: 3, limit: 256 },
@@ -30,7 +30,10 @@ const batchLengthMax = 200_000;
 const slow = { afterMs: 1000, intervalMs: 200 };
 /** The delays before a file that could not be fetched is tried again. */
 const refetchMs = { unavailable: minuteMs, lost: hourMs };
-/** The workers remember for a day that a file ran out of time or memory, so the retry comes later. */
+/**
+ * If a file exceeds the time or memory limit, the workers remember the failure for a day, so the retry must wait longer
+ * than that.
+ */
 const retryMs = 25 * hourMs;
 
 /** Describes a batch: the owner of its files, and the step to run on them. */

@@ -83,16 +83,16 @@ export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
 }
 
 /**
- * Whether the client deletes the contents of a folder one by one when its user has deleted a folder without the permission
- * `D`. ownCloud's desktop client does. Nextcloud's restores the folder with its contents.
+ * Whether the client deletes a folder's contents one by one when the user deletes a folder that lacks the `D`
+ * permission. ownCloud's desktop client does this, whereas Nextcloud's client restores the folder with its contents.
  */
 export function emptiesWhatItMayNotDelete(request: IncomingMessage): boolean {
   return identify(request).kind === "owncloudDesktop";
 }
 
 /**
- * Whether the client deletes files that it has not uploaded yet when a folder above them disappears from the server.
- * ownCloud's desktop client does this, but it leaves a folder alone that is still listed and merely cannot be opened.
+ * Whether the client deletes files that it has not uploaded yet when one of their parent folders disappears from the
+ * server. ownCloud's desktop client does this, but not if the folder is still listed and merely cannot be opened.
  */
 export function deletesUnsentFiles(request: IncomingMessage): boolean {
   return identify(request).kind === "owncloudDesktop";

@@ -98,7 +98,10 @@ export async function serveParent(request: DavRequest, [kind]: readonly string[]
   sendOptions(response, [...collectionMethods, "SEARCH"]);
 }
 
-/** Throws unless `Destination` is in the caller's collection `restore` of the trash or the versions. Errors: 400, denied. */
+/**
+ * Throws unless `Destination` is in the caller's `restore` collection for the trash or for versions. Errors: 400,
+ * denied.
+ */
 export function requireRestoreDestination({ exchange, caller }: DavRequest, kind: "trashbin" | "versions"): void {
   const sentPath = sentPathOf(exchange, header(exchange.request, "destination") ?? "");
   // Some apps do not encode the name at the end, so only the start of the path is parsed.

@@ -33,7 +33,8 @@ function timeMsOf(request: IncomingMessage, name: string): bigint | undefined {
   if (text === undefined) return undefined;
   if (!/^-?[0-9]+(\.[0-9]+)?(e\+?[0-9]+)?$/i.test(text))
     throw new DavError(400, `${name} must be a number of seconds. Nothing was changed.`);
-  // The small addend corrects floating-point errors. Rounding could reach the next second, and clients compare seconds.
+  // Adding 0.001 corrects floating-point errors. Rounding instead could move the time into the next second, and clients
+  // compare whole seconds.
   const atMs = Math.floor(Number(text) * 1000 + 0.001);
   return atMs >= 1000 && checkModifiedAt(atMs) === undefined ? BigInt(atMs) : undefined;
 }

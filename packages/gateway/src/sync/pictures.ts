@@ -41,8 +41,8 @@ export function getFileOrPreview(request: DavRequest): Promise<void> {
 }
 
 /**
- * Sends the smaller of the two thumbnail sizes that covers `sidesPx`. Apps scale and crop the image themselves. Errors:
- * notFound (the file has no thumbnail).
+ * Sends the smallest thumbnail size that covers `sidesPx`. Apps scale and crop the image themselves. Throws `notFound`
+ * if the file has no thumbnail.
  */
 async function sendPreview(
   { exchange, files, thumbnails }: DavRequest,

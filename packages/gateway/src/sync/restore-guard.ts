@@ -45,8 +45,8 @@ const nothingObserved: Readonly<Observation> = {
 
 const observationsMax = 10_000;
 /**
- * A first sync with more requests than this may be far from finished, so it counts as unfinished until it is seen to
- * succeed.
+ * If a first sync has made more than this many requests, it may be far from complete, so it counts as unfinished until
+ * the gateway sees it succeed.
  */
 const briefRequestsMax = 50;
 const multiStatus = 207;
@@ -68,7 +68,7 @@ export class RestoreGuard {
     this.#deps = deps;
   }
 
-  /** Call this before a request for files or uploads is served. Errors: denied, if the client is paused. */
+  /** Call this before serving a request for files or uploads. Throws `denied` if the client is paused. */
   admit(exchange: Exchange, caller: Caller): void {
     const { request, response } = exchange;
     if (caller.desktopSync === undefined || !isDesktopClient(request)) return;

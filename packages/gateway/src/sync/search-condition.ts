@@ -70,7 +70,7 @@ const favourite: Field = {
 /** The modification time, which is also the order in which the leader returns entries. */
 export const modified = dateField((entry) => entry.modifiedAtMs);
 
-/** The fields by name. The namespace is ignored, because Android gets it wrong for some. */
+/** The fields by name. The namespace is ignored, because the Android app sends the wrong namespace for some fields. */
 const fields = new Map<string, Field>([
   ["displayname", name],
   ["getcontenttype", type],

@@ -139,7 +139,7 @@ const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathP
 /** The value that means "no quota" to the apps. */
 const unlimited = -3;
 
-/** Describes the caller's account. Errors: denied, if the URL names another account. */
+/** Describes the caller's account. Throws `denied` if the URL names another account. */
 export async function describeUser(gateway: Gateway, exchange: Exchange, [name]: readonly string[]): Promise<OcsValue> {
   const caller = await exchange.caller();
   if (name !== undefined) requireOwnId(name, caller);

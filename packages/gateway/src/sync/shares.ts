@@ -39,8 +39,8 @@ export function aboutShares(answer: (request: ShareRequest) => Promise<OcsValue>
 }
 
 /**
- * Lists the shares of `path`, or with `subfiles` those of its children. Without a path it lists the shares of all the
- * caller's files, and with `shared_with_me` the shares that the caller has received.
+ * Lists the shares of `path`, or the shares of its children if `subfiles` is set. Without a path, it lists the shares
+ * of all the caller's files. If `shared_with_me` is set, it lists the shares that the caller has received.
  */
 export async function listShares(request: ShareRequest): Promise<OcsValue> {
   const { sharing, parameters } = request;
@@ -108,7 +108,7 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
   if (shareType !== shareTypes.person && shareType !== shareTypes.group)
     throw refusal("You can share only with a user or a group on this server, or with a public link.");
   const role = roleAsked(parameters, isFolder(found.entry)) ?? roles.viewer;
-  // Ids are not accepted here, because someone could count through them and learn every e-mail address.
+  // Ids are not accepted here, because someone could enumerate them and learn every e-mail address.
   const granteeId = (await sharing.granteeNamed(parameters.get("shareWith") ?? ""))?.id;
   if (granteeId === undefined)
     throw new HoldfastError("notFound", "No other user has this e-mail address, and no group has this name.");

@@ -167,7 +167,10 @@ interface FailedCommit {
   readonly clientChecksums: string | undefined;
 }
 
-/** Returns the file if an earlier MOVE, whose answer was lost, has stored it. Otherwise throws the error for the client. */
+/**
+ * Returns the file if an earlier MOVE already stored it but the response was lost. Otherwise, throws the error to send
+ * to the client.
+ */
 async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thrown: unknown): Promise<Entry> {
   const { upload, place, target, clientChecksums } = failed;
   if (isHoldfastError(thrown, "checksumMismatch")) await discardDamaged(request, upload);

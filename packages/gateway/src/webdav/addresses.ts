@@ -7,8 +7,8 @@ import { DavError } from "./errors.ts";
 import { fromExplorerName, isExplorer, toExplorerName } from "./explorer.ts";
 
 /**
- * Splits a raw URL path, such as `Exchange.sentPath`, into decoded names and skips empty names. Errors: invalidArgument
- * for ".", "..", an encoded slash, NUL, a fragment, and invalid UTF-8.
+ * Splits a raw URL path, such as `Exchange.sentPath`, into decoded names and skips empty names. Throws
+ * `invalidArgument` for ".", "..", an encoded slash, NUL, a fragment, or invalid UTF-8.
  */
 export function namesOf(sentPath: string): string[] {
   if (/[#?]/.test(sentPath)) throw badAddress('"#" and "?" in a name must be percent-encoded');

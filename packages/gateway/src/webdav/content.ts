@@ -119,7 +119,8 @@ async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRul
 }
 
 /**
- * Returns the body of a PUT, which need not have a known length. Errors: invalidArgument, also while the body is read.
+ * Returns the body of a PUT, whose length may be unknown. Throws `invalidArgument`, either immediately or while the
+ * body is being read.
  */
 export function uploadOf(exchange: Exchange): FileBody {
   const { request } = exchange;
@@ -140,7 +141,7 @@ export function uploadOf(exchange: Exchange): FileBody {
 }
 
 /**
- * Reads the rest of the request body if the error is a lack of space, because most clients do not show a response that
+ * Reads the rest of the request body after an out-of-space error, because most clients do not show a response that
  * arrives before they have finished sending.
  */
 export async function drainIfFull({ request }: Exchange, thrown: unknown): Promise<void> {

@@ -17,8 +17,9 @@ import type { ConditionList } from "./if-header.ts";
 /** A protocol's additions to WebDAV. Its hooks may throw any `HoldfastError`, or a `DavError` to choose the status. */
 export interface Dialect {
   /**
-   * Returns how many leading names of a URL path lead to the caller's top folder: 1 for ["dav", "a.txt"]. Returns
-   * undefined if the path is outside the caller's files. It is also called for `Destination` and for the URLs in `If`.
+   * Returns the number of URL path segments that lead to the caller's top folder, for example 1 for ["dav", "a.txt"].
+   * Returns undefined if the path is outside the caller's files. This function is also called for `Destination` and for
+   * the URLs in `If`.
    */
   rootDepthOf(names: readonly string[], caller: Caller): number | undefined;
   /** Maps the prefixes in `properties` to namespaces. "d" always stands for WebDAV, and "w" for Windows. */

@@ -6,7 +6,7 @@
 import { header, type Exchange } from "../http/exchange.ts";
 
 const privateUseBase = 0xf000;
-/** The escape character. It precedes a character of the private range that is really part of the name. */
+/** The escape character. It precedes any private-use character that is part of the original name. */
 const quote = "\uf000";
 
 /** Whether the request comes from the WebDAV client of Windows. */

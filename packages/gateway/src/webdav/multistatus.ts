@@ -127,8 +127,8 @@ const endOfFound = flatString("</d:prop>", statusXml(200), "</d:propstat>");
 const endOfMissing = flatString("</d:prop>", statusXml(404), "</d:propstat>");
 
 /**
- * Builds a flat string for text that every response repeats. V8 stores a template literal as a tree of its pieces, and
- * walks that at each use.
+ * Builds a flat string for text that is repeated in every response. V8 stores a template literal as a tree of its
+ * pieces, and walks that tree each time the string is used.
  */
 function flatString(...pieces: readonly string[]): string {
   return pieces.join("");

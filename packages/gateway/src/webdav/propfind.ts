@@ -106,7 +106,7 @@ async function* walk(
     await exchange.checkCallerAgain();
     try {
       for await (const page of files.list({ id: folder.entry.entryId }, { withProperties, omitsAncestors: true })) {
-        // If the folder has changed, something may have moved from it into a folder that was already listed.
+        // If this folder has changed, one of its items may have moved into a folder that has already been listed.
         if (page.folder.tag !== folder.entry.tag) throw changed();
         await prepare?.(page.entries);
         yield responses(folder, page);

@@ -38,7 +38,10 @@ export async function explainMissingFolder({ files }: DavRequest, to: Target, th
   return new DavError(409, "The parent folder does not exist. Nothing was changed. Create the folder first.");
 }
 
-/** Moves a file or folder to the trash, unless Nextcloud's header or the app password bypasses it. */
+/**
+ * Moves a file or folder to the trash, unless a Nextcloud header or the app password specifies that the trash is
+ * bypassed.
+ */
 export async function remove(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
   if (place.target === undefined) throw refusal("The top folder can't be deleted.");

@@ -5,7 +5,10 @@ import { escapeXml } from "../http/xml-text.ts";
 
 const bodyBytesMax = 256 * 1024;
 
-/** Reads a request's body as XML, whatever its Content-Type is; undefined if it is empty. Errors: invalidArgument, tooLarge. */
+/**
+ * Reads a request's body as XML, regardless of its Content-Type. Returns undefined if the body is empty. Errors:
+ * invalidArgument, tooLarge.
+ */
 export async function readXml(exchange: Exchange): Promise<XmlElement | undefined> {
   if (!hasBody(exchange)) return undefined;
   const body = await readBody(exchange, bodyBytesMax);

@@ -16,7 +16,7 @@ export interface DocumentText {
   readonly hiddenWords: string;
   /** The document has more text than the limits allow, or a part of it could not be read. */
   readonly isTruncated: boolean;
-  /** Whether the file is an image or has pages without text, so that the "ocr" job may find more. */
+  /** Whether the file is an image or has pages without text, in which case the "ocr" job may find more text. */
   readonly needsOcr: boolean;
 }
 
@@ -45,8 +45,8 @@ export class TextCollector {
   }
 
   /**
-   * Returns whether the length and time limits allow more text. If they do not, it marks the text as truncated, so call
-   * it only when more text follows.
+   * Returns whether the length and time limits allow more text. If a limit has been reached, the text is marked as
+   * truncated, so call this method only when there is more text to add.
    */
   wantsMore(): boolean {
     const isFull = this.#leftLength <= 0 || this.#isTimeUp();

@@ -60,8 +60,8 @@ function displayedSize(video: NonNullable<FilmReport["streams"]>[number]): Tags 
 }
 
 /**
- * Returns the duration of the longest stream: from its first packet to the end of its last, or the sum of the packets'
- * durations if they have no timestamps.
+ * Returns the duration of the longest stream, measured from the start of its first packet to the end of its last
+ * packet. If the packets have no timestamps, their durations are added up instead.
  */
 export function durationMsOfPackets({ packets = [] }: FilmReport): number {
   const spans = new Map<number, { startS: number; endS: number; sumS: number }>();

@@ -1,8 +1,8 @@
 import { ClientTree, must, sumOf, type ClientId } from "@holdfast/base";
 
 /**
- * The lanes of the queue, one for each kind of job, from the highest priority to the lowest. "brief" is for background
- * jobs that their caller cancels if they take too long.
+ * The queue's lanes, one for each kind of job, in descending order of priority. The "brief" lane is for background jobs
+ * that are cancelled if they take too long.
  */
 const lanes = ["pictures", "documents", "conversions", "brief", "background", "ocr"] as const;
 export type Lane = (typeof lanes)[number];
@@ -55,8 +55,8 @@ export class JobQueue<T> {
   }
 
   /**
-   * Adds a job. A job that is already waiting becomes the newest job, in the higher-priority of its old and new lanes.
-   * If the queue is full, the oldest job of the client with the most jobs is dropped and returned.
+   * Adds a job. If the job is already waiting, it becomes the newest job, in whichever of its old and new lanes has the
+   * higher priority. If the queue is full, the client with the most jobs loses its oldest job, which is returned.
    */
   add(job: T, lane: Lane, client: ClientId): T | undefined {
     const known = this.#jobs.get(job);

@@ -15,8 +15,8 @@ export function jpegHeadAt(bytes: Uint8Array, offset: number): JpegHead | undefi
     const marker = bytes[at + 1] ?? 0;
     // These markers start a baseline, extended or progressive frame.
     if (marker >= 0xc0 && marker <= 0xc2) return { heightPx: word(at + 5), widthPx: word(at + 7) };
-    // The data starts without a size before it, or the type of frame is unsupported (0xc4, 0xc8 and 0xcc are not
-    // frames).
+    // Either the image data starts before any size was stated, or the frame type is unsupported (0xc4, 0xc8 and 0xcc
+    // are not frames).
     if (marker === 0xda || (marker > 0xc2 && marker < 0xd0 && marker % 4 !== 0)) return undefined;
     // A second 0xff is padding. Any other marker is followed by the length of its segment.
     at += marker === 0xff ? 1 : 2 + word(at + 2);

@@ -5,15 +5,15 @@ const infoId = [0x15, 0x49, 0xa9, 0x66];
 const titleId = [0x7b, 0xa9];
 
 /**
- * Returns the UTF-8 title of a Matroska video, which mediabunny does not read. Returns undefined if it is not within
- * `head`. Source of the encoding of lengths: RFC 8794, section 4.
+ * Returns the UTF-8 title of a Matroska video, which mediabunny does not read. Returns undefined if the title is not
+ * within `head`. RFC 8794, section 4, describes how lengths are encoded.
  */
 export function matroskaTitle(head: Uint8Array): Uint8Array | undefined {
   const info = indexOfBytes(head, infoId);
   const title = info < 0 ? -1 : indexOfBytes(head, titleId, info);
   const first = head[title + 2];
   if (title < 0 || first === undefined || first < 0x40) return undefined;
-  // The length has one byte up to 126, otherwise two.
+  // A length of up to 126 takes one byte, and a greater length takes two bytes.
   const isShort = first >= 0x80;
   const lengthBytes = isShort ? first - 0x80 : (first - 0x40) * 256 + (head[title + 3] ?? 0);
   const start = title + (isShort ? 3 : 4);

@@ -104,15 +104,16 @@ function* readMerged(
 }
 
 /**
- * Photoshop stores "no ink" as the maximum, TIFF as zero. In compressed rows, only the values are inverted and not the
- * counts between them.
+ * Photoshop stores "no ink" as the maximum value, whereas TIFF stores it as zero. In compressed rows, only the values
+ * are inverted, not the counts between them.
  */
 function inverted(data: Uint8Array, isPacked: boolean): Uint8Array {
   if (!isPacked) return data.map((value) => 255 - value);
   const turned = Uint8Array.from(data);
   for (let at = 0; at < data.length;) {
     const count = data[at++] ?? 0;
-    // In PackBits, a count up to 127 is followed by count + 1 values, and a count from 129 on by one value to repeat.
+    // In PackBits, a count of up to 127 is followed by count + 1 values, and a count of 129 or more is followed by one
+    // value to repeat.
     const values = count === 128 ? 0 : count < 128 ? count + 1 : 1;
     for (const end = Math.min(at + values, data.length); at < end; at++) turned[at] = 255 - (data[at] ?? 0);
   }

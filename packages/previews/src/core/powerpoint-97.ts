@@ -24,9 +24,9 @@ const listInstances = { slides: 0, notes: 2 };
 const depthMax = 32;
 
 /**
- * Returns the paragraphs of each slide and its notes, in the order of the show, or undefined for files older than
- * PowerPoint 97. `stream` is "PowerPoint Document", which also holds the records of earlier saves. Throws a RangeError
- * if a record is too short.
+ * Returns the paragraphs of each slide and its notes, in slide show order, or undefined for files older than PowerPoint
+ * 97. `stream` is "PowerPoint Document", which also holds the records of earlier saves. Throws a RangeError if a record
+ * is too short.
  */
 export function readSlides(stream: Uint8Array, currentUser: Uint8Array): readonly (readonly string[])[] | undefined {
   const view = viewOf(stream);
@@ -51,7 +51,7 @@ export function readSlides(stream: Uint8Array, currentUser: Uint8Array): readonl
       ?.body.getUint32(16, true);
     const sheets = [slide, notesById.get(notesId ?? 0) ?? []].flat();
     const texts = sheets.flatMap(({ listed, container }) => textsIn([...listed, ...childrenOf(container)], 0));
-    // A star stands for a field, such as the number of the slide.
+    // An asterisk stands for a field, such as the slide number.
     return texts.filter((text) => text !== "*").flatMap((text) => text.split("\r"));
   });
 }

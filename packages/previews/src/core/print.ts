@@ -1,4 +1,4 @@
-/** Distinguishes most photos without text from those with text, in a small fraction of the time that OCR takes. */
+/** Distinguishes most photos without text from photos with text, in a small fraction of the time that OCR takes. */
 
 /** One byte for each pixel, row by row. */
 export interface GreyPicture {
@@ -24,8 +24,8 @@ const edgesMin = 18;
 const lineTilesMin = 4;
 
 /**
- * Whether an image has a line of strokes on a plain background. Twigs against the sky also match, and very large
- * letters do not.
+ * Whether an image has a line of strokes on a plain background. The test is approximate: it accepts twigs against the
+ * sky, and misses very large letters.
  */
 export function mayShowPrint(picture: GreyPicture): boolean {
   const runsDown = new Float32Array(Math.floor(picture.widthPx / tilePx));

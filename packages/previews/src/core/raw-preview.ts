@@ -23,7 +23,7 @@ const tag = {
 
 /** Colour filter array and linear raw data. Source: DNG 1.7, "PhotometricInterpretation". */
 const photometricOfSensors: readonly number[] = [32803, 34892];
-/** Compressions of Nikon, Sony, Pentax and Samsung. */
+/** The compression codes that Nikon, Sony, Pentax and Samsung use. */
 const compressionsOfSensors: readonly number[] = [34713, 32767, 65535, 32770];
 /** "CMT1", the box in which Canon's CR3 files keep their first TIFF directory. */
 const canonDirectoryId = [0x43, 0x4d, 0x54, 0x31];
@@ -33,8 +33,8 @@ const previewWidthPxMin = 500;
 const rawNames = /\.(3fr|arw|cr2|dcr|dng|erf|iiq|kdc|mef|mos|nef|nrw|orf|pef|raw|rw2|rwl|sr2|srf|srw)$/i;
 
 /**
- * Finds the preview in a raw file that is based on TIFF. Returns `notRaw` for an ordinary TIFF, undefined if there is
- * no preview.
+ * Finds the preview in a TIFF-based raw file. Returns `notRaw` for an ordinary TIFF, or undefined if there is no
+ * preview.
  */
 export function* findRawPreview(name: string): BytePlan<RawPreview | "notRaw" | undefined> {
   const directories = yield* readTiffDirectories();
@@ -49,7 +49,7 @@ export function* findRawPreview(name: string): BytePlan<RawPreview | "notRaw" | 
   return scanned === undefined ? undefined : { range: scanned, orientation };
 }
 
-/** Finds the preview in raw files of Canon (CR3) and Fujifilm, which are not based on TIFF. */
+/** Finds the preview in Canon (CR3) and Fujifilm raw files, which are not based on TIFF. */
 export function* findScannedPreview(): BytePlan<RawPreview | undefined> {
   const range = yield* scanForJpeg();
   if (range === undefined) return undefined;
@@ -119,7 +119,7 @@ function* upToEnd(offsetBytes: number): BytePlan<ByteRange> {
   return { offsetBytes, lengthBytes };
 }
 
-/** Ignores the 160 x 120 px thumbnails of EXIF. */
+/** Rejects the 160 x 120 px EXIF thumbnails. */
 function isLargeEnough(bytes: Uint8Array, offset: number): boolean {
   return (jpegHeadAt(bytes, offset)?.widthPx ?? 0) >= previewWidthPxMin;
 }

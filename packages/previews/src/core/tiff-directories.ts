@@ -1,7 +1,7 @@
 import type { BytePlan } from "./byte-plan.ts";
 import { viewOf } from "./bytes.ts";
 
-/** Fields of a directory by tag. Very long fields and those of other types are omitted. */
+/** A directory's fields by tag. Very long fields and fields of unsupported types are omitted. */
 export type TiffDirectory = ReadonlyMap<number, readonly number[] | string>;
 
 const directoriesMax = 32;
@@ -16,8 +16,8 @@ const asciiType = 2;
 const bytesByType: Readonly<Record<number, number>> = { 1: 1, 2: 1, 3: 2, 4: 4, 5: 8, 7: 1, 9: 4, 13: 4 };
 
 /**
- * Reads all directories of a TIFF structure at `startBytes`, including sub-directories. Raw files and EXIF data use it.
- * Damaged parts are skipped.
+ * Reads all directories of the TIFF structure at `startBytes`, including sub-directories. Raw files and EXIF data both
+ * use this structure. Damaged parts are skipped.
  */
 export function* readTiffDirectories(startBytes = 0): BytePlan<readonly TiffDirectory[]> {
   const header = viewOf(yield { offsetBytes: startBytes, lengthBytes: 8 });
@@ -69,7 +69,7 @@ function* readDirectory(
 function valuesOf(value: DataView, type: number, isLittleEndian: boolean): readonly number[] | string {
   const width = bytesByType[type] ?? 1;
   const numbers = Array.from({ length: Math.floor(value.byteLength / width) }, (_, index) => {
-    // The only type of eight bytes is a fraction.
+    // The only eight-byte type is a fraction.
     if (width === 8) return value.getUint32(index * 8, isLittleEndian) / value.getUint32(index * 8 + 4, isLittleEndian);
     if (width === 1) return value.getUint8(index);
     return width === 2 ? value.getUint16(index * 2, isLittleEndian) : value.getUint32(index * 4, isLittleEndian);

@@ -14,8 +14,8 @@ export interface PixelData {
   /** Rows are compressed with PackBits. */
   readonly isPacked: boolean;
   /**
-   * Lengths of the parts of `data`: one per row if compressed, otherwise one for everything, or one per channel if
-   * planar.
+   * The lengths of the strips in `data`. Compressed data has one strip per row. Uncompressed data has a single strip,
+   * or one strip per channel if it is planar.
    */
   readonly stripLengthsBytes: readonly number[];
   readonly data: Uint8Array;

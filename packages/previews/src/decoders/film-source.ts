@@ -1,5 +1,6 @@
 /**
- * The two ways to read a video: by its index with mediabunny, or as a stream for ffmpeg, which cannot seek in a pipe.
+ * A video can be read in two ways: through its index with mediabunny, or as a stream for ffmpeg, which cannot seek in a
+ * pipe.
  */
 import { CustomSource, Input, MATROSKA, MP4, QTFF, WEBM } from "mediabunny";
 import { findMovieIndex, indexBeforeFrames } from "../core/movie-index.ts";
@@ -16,7 +17,10 @@ export function openIndexed(file: SourceFile): Input {
   return new Input({ source, formats: [MP4, QTFF, MATROSKA, WEBM] });
 }
 
-/** Streams a video from its start, as far as it is consumed. An index at the end of the file is moved to the front. */
+/**
+ * Streams a video from its start, reading only as much as is consumed. An index at the end of the file is moved to the
+ * front.
+ */
 export async function* streamOf(file: SourceFile): AsyncGenerator<Uint8Array> {
   const layout = await runPlan(file, findMovieIndex());
   if (layout?.framesAtBytes === undefined) return yield* piecesOf(file, 0, file.sizeBytes);

@@ -43,7 +43,7 @@ async function indexedTags(file: SourceFile): Promise<Tags> {
 }
 
 /**
- * Measures the duration if the container does not state it. Returns undefined if that requires reading a whole large
+ * Measures the duration if the container does not state it. Returns undefined if this would mean reading all of a large
  * file.
  */
 async function measureDurationMs(

@@ -7,14 +7,16 @@ import { toWebpInSrgb } from "./named-colours.ts";
 import { DecodeFailure, runPlan, readWhole, type SourceFile } from "./source-file.ts";
 import { openPicture } from "./webp.ts";
 
-/** Constants of heif.h. */
+/** Constants from heif.h. */
 const rgb = 1;
 const interleavedRgba = 11;
 const interleaved = 10;
 
 const rgbaFormat = { bits: 8, channels: 4, colours: "rgb", isPlanar: false, isPacked: false } as const;
 
-/** Up to this size the embedded thumbnail is used, which costs a twentieth of decoding the photo. */
+/**
+ * Up to this size, the embedded thumbnail is used, because decoding it is twenty times cheaper than decoding the photo.
+ */
 const thumbnailSidePxMax = 512;
 
 /** Decodes HEIF, the format of iPhone photos. libheif applies the orientation, so it must not be applied again. */

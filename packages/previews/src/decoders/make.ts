@@ -56,7 +56,9 @@ async function decode(file: SourceFile, kind: FileKind, sidePx: number): Promise
 
 const sidePxBySize = { small: 512, large: 2048 } as const;
 
-/** Creates a thumbnail or reads tags; undefined if files of this kind have none. Errors: those of the decoder. */
+/**
+ * Creates a thumbnail or reads tags. Returns undefined if files of this kind have none. Decoder errors are passed on.
+ */
 export async function make(file: SourceFile, wanted: PictureJob): Promise<Uint8Array | undefined> {
   const kind = recognise(file.head, file.name);
   if (kind === undefined) return undefined;

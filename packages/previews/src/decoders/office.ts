@@ -64,14 +64,14 @@ async function drawSlide(bytes: Uint8Array, sidePx: number): Promise<Canvas | un
 }
 
 /**
- * Returns a copy with only the start of the text and sheets, and without video and audio, so that a long file costs
- * little more than a short one. The copy is also a clean zip, which matters because the renderer refuses trailing
- * bytes.
+ * Returns a copy that contains only the start of the text and sheets, and no video or audio, so that a long file
+ * renders almost as cheaply as a short file. The copy is also a clean zip, which matters because the renderer refuses
+ * trailing bytes.
  */
 async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
   const isMedium = ({ path }: ZipEntry): boolean => /\/(media|embeddings|fonts)\//i.test(path);
   const parts = zip.entries.filter(({ path }) => !/(\/|\.(mp[34]|m4[av]|mov|avi|wm[av]|wav|mpe?g))$/i.test(path));
-  // Office numbers the images in the order of their use.
+  // Office numbers images in the order in which they are used.
   const media = parts
     .filter(isMedium)
     .sort((left, right) => left.path.localeCompare(right.path, "en", { numeric: true }));
@@ -83,7 +83,7 @@ async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
     copy.set(entry.path, bytes);
     leftBytes -= bytes.length;
   }
-  // A workbook need not have styles, but the renderer refuses one without.
+  // Styles are optional in a workbook, but the renderer refuses a workbook that has no styles.
   if (copy.has("xl/workbook.xml") && !copy.has("xl/styles.xml")) copy.set("xl/styles.xml", Buffer.from(noStyles));
   return storedZip(copy);
 }

@@ -4,7 +4,7 @@ import { openRgba, toWebpUnlessBlank } from "./webp.ts";
 
 let library: PDFiumLibrary | undefined;
 
-/** Opens a PDF. The caller must destroy the document. Errors: those of PDFium. */
+/** Opens a PDF. The caller must destroy the document. Errors from PDFium are passed on. */
 export async function openPdf(file: SourceFile): Promise<PDFiumDocument> {
   library ??= await PDFiumLibrary.init();
   return library.loadDocument(await readWhole(file));

@@ -33,8 +33,8 @@ export async function decodeRarePicture(file: SourceFile, sidePx: number): Promi
   const tiff = ImageMagick.readCollection(bytes, settings, (images) => {
     const image = images.reduce((best, next) => (next.width >= best.width ? next : best));
     image.autoOrient();
-    // In a one-bit PCX (bytes 3 and 65 state bits and planes), ImageMagick reads a set bit as black and others as
-    // white.
+    // In a one-bit PCX, ImageMagick reads set bits as black and unset bits as white. Bytes 3 and 65 hold the bit depth
+    // and the number of planes.
     if (settings.format === MagickFormat.Pcx && bytes[3] === 1 && bytes[65] === 1) image.negate(Channels.RGB);
     if (Math.max(image.width, image.height) > sidePx) image.resize(sidePx, sidePx);
     // An embedded colour profile is kept, and Sharp applies it later.

@@ -13,7 +13,7 @@ export async function decodeTiff(file: SourceFile, sidePx: number): Promise<Uint
   return decodePreview(file, preview, sidePx);
 }
 
-/** Decodes raw files of Canon (CR3) and Fujifilm. */
+/** Decodes Canon (CR3) and Fujifilm raw files. */
 export async function decodeScannedRaw(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   return decodePreview(file, await runPlan(file, findScannedPreview()), sidePx);
 }

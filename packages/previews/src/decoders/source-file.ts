@@ -7,7 +7,7 @@ export interface SourceFile {
   readonly sizeBytes: number;
   /** The first 64 KiB, or the whole file if it is smaller. */
   readonly head: Uint8Array;
-  /** Returns less than the range only at the end of the file. */
+  /** Reads a range. The result is shorter than requested only at the end of the file. */
   read(range: ByteRange): Promise<Uint8Array>;
 }
 
@@ -25,7 +25,7 @@ export class DecodeFailure extends Error {
 /** Larger files are refused unless their decoder can read parts of them. */
 const wholeBytesMax = 320 * 1024 * 1024;
 
-/** Reads the whole file. Errors: `DecodeFailure` if it is too large. */
+/** Reads the whole file. Throws `DecodeFailure` if the file is too large. */
 export async function readWhole(file: SourceFile): Promise<Uint8Array> {
   if (file.sizeBytes > wholeBytesMax)
     throw new DecodeFailure("tooLarge", "the file is too large to be read into memory");

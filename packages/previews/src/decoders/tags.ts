@@ -13,7 +13,10 @@ import { readSoundTags } from "./music.ts";
 import { fileInMemory, readWhole, runPlan, type SourceFile } from "./source-file.ts";
 import { openPicture } from "./webp.ts";
 
-/** Frames and pages are counted in files up to this size: more than four hours of music at usual bitrates. */
+/**
+ * Frames and pages are counted only in files up to this size, which is enough for more than four hours of music at
+ * typical bitrates.
+ */
 const countedBytesMax = 256 * 1024 * 1024;
 const exifTag = { make: 271, model: 272, dateTimeOriginal: 36867, offsetTimeOriginal: 36881 } as const;
 
@@ -66,7 +69,7 @@ async function durationOf(
   return new Input({ source: new BufferSource(await readWhole(file)), formats: [MP3] }).computeDuration();
 }
 
-/** Raw files only contain the size of their previews, so the size is omitted. */
+/** Raw files state only the dimensions of their previews, so the dimensions are omitted. */
 async function tiffTags(file: SourceFile): Promise<Tags> {
   const tags = exifTags(await runPlan(file, readTiffDirectories()));
   if (file.sizeBytes > countedBytesMax || (await runPlan(file, findRawPreview(file.name))) !== "notRaw") return tags;
@@ -80,7 +83,7 @@ function metadataOf(bytes: Uint8Array): Promise<Metadata> {
 }
 
 async function pictureTags(file: SourceFile, kind: FileKind): Promise<Tags> {
-  // A JPEG has its metadata at the start, and mostly little of it.
+  // A JPEG's metadata is at the start of the file, and is usually small.
   const atStart = kind === "jpeg" ? await metadataOf(file.head).catch(fallBack) : undefined;
   const { autoOrient, exif } = atStart ?? (await metadataOf(asStillAvif(await readWhole(file))));
   const size = { widthPx: autoOrient.width, heightPx: autoOrient.height };
@@ -96,7 +99,7 @@ function exifTags(directories: readonly TiffDirectory[]): Tags {
     return values.find((value) => typeof value === "string")?.trim() ?? "";
   };
   const [maker, model] = [textOf(exifTag.make), textOf(exifTag.model)];
-  // Many model names already start with the maker.
+  // Many model names already start with the manufacturer's name.
   const camera = model.toLowerCase().startsWith(maker.toLowerCase().split(" ")[0] ?? "") ? model : `${maker} ${model}`;
   return {
     ...(camera.trim() === "" ? {} : { camera: camera.trim() }),

@@ -17,12 +17,13 @@ import { DecodeFailure, runPlan, type SourceFile } from "./source-file.ts";
 import { openRgba, toWebp } from "./webp.ts";
 
 /**
- * Many videos start with black, so the poster is taken after a tenth of the video, but at most after this many seconds.
+ * Many videos start with black frames, so the poster is taken a tenth of the way in, but no later than this many
+ * seconds.
  */
 const posterAtSMax = 10;
 /** A frame with less contrast than this is almost blank, as before a video fades in from black or white. */
 const contrastMin = 12;
-/** A video is still fading in while each frame has this many times the best contrast so far. */
+/** A video counts as still fading in while each frame's contrast exceeds the best contrast so far by this factor. */
 const fadeInFactor = 1.15;
 
 /** A frame in sRGB, with the transformations that still have to be applied: a clockwise rotation, then mirroring. */
@@ -133,8 +134,8 @@ async function posterOf(
 }
 
 /**
- * Returns the standard deviation of the channel that varies most. Its mean is added as a tie-breaker below 1, so that
- * the brightest of several blank frames wins.
+ * Returns the standard deviation of the channel that varies most. The channel's mean, scaled to less than 1, is added
+ * as a tie-breaker, so that the brightest of several blank frames wins.
  */
 function contrastOf({ pixels }: VideoFrame): number {
   const count = pixels.length / 4;

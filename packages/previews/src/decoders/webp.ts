@@ -5,7 +5,7 @@ const pixelsMax = 268_402_689;
 /** Tones that differ by at most this much, out of 255, count as one colour. */
 const noiseMax = 8;
 
-// Several worker processes run in parallel, so threads within one would not help.
+// Several worker processes run in parallel, so extra threads within a worker would not help.
 sharp.concurrency(1);
 sharp.cache(false);
 
@@ -19,7 +19,10 @@ export function openRgba(pixels: Uint8Array, width: number, height: number): Sha
   return openPicture(pixels, { raw: { width, height, channels: 4 } });
 }
 
-/** Opens a JPEG even if it is truncated, because its upper part is still useful. Other formats would show stripes. */
+/**
+ * Opens a JPEG even if it is truncated, because the top of the image is still useful. Truncated images in other formats
+ * would show stripes.
+ */
 export function openJpeg(bytes: Uint8Array): Sharp {
   return openPicture(bytes, { failOn: "none" });
 }

@@ -31,7 +31,7 @@ export class ZipArchive {
     this.#byPath = new Map(entries.map((entry) => [entry.path.toLowerCase(), entry]));
   }
 
-  /** Reads the directory of a zip. Errors: `DecodeFailure` if it is missing. */
+  /** Reads the directory of a zip. Throws `DecodeFailure` if the directory is missing. */
   static async open(source: SourceFile): Promise<ZipArchive> {
     const file = source.sizeBytes > smallBytesMax ? source : fileInMemory(source.name, await readWhole(source));
     const directory = await runPlan(file, readZipDirectory(file.sizeBytes, entriesMax));
@@ -82,8 +82,8 @@ export class ZipArchive {
   }
 
   /**
-   * Unpacks a whole entry. Errors: `DecodeFailure`, also if the unpacked data exceeds `bytesMax`, whatever size the
-   * directory states.
+   * Unpacks a whole entry. Throws `DecodeFailure` if unpacking fails or the unpacked data exceeds `bytesMax`,
+   * regardless of the size that the directory states.
    */
   async read(entry: ZipEntry, bytesMax: number): Promise<Uint8Array> {
     const pieces: Uint8Array[] = [];

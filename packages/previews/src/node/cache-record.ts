@@ -25,7 +25,10 @@ const originBytes = 24;
 /** The number of bytes at the start of a record that `originIn` needs. */
 export const headBytes = checksumBytes + 1 + originBytes;
 
-/** Encodes a record: the CRC-32 of the rest, one byte for the type, and then either origin and image or JSON. */
+/**
+ * Encodes a record: a CRC-32 of the remaining bytes, one byte for the type, and then either the origin followed by the
+ * image, or JSON.
+ */
 export function encodeRecord(record: CacheRecord): Uint8Array {
   const isMade = record.kind === "made";
   const content = isMade
@@ -39,8 +42,8 @@ export function encodeRecord(record: CacheRecord): Uint8Array {
 }
 
 /**
- * Decodes a record, or returns undefined if it is damaged. Files are not synced, so a power cut can leave incomplete
- * ones.
+ * Decodes a record, or returns undefined if it is damaged. Cache files are not synced to disk, so a power cut can leave
+ * them incomplete.
  */
 export function decodeRecord(encoded: Uint8Array): CacheRecord | undefined {
   if (encoded.length <= checksumBytes) return undefined;
@@ -51,7 +54,7 @@ export function decodeRecord(encoded: Uint8Array): CacheRecord | undefined {
   return origin === "damaged" ? undefined : { kind: "made", bytes: encoded.subarray(headBytes), origin };
 }
 
-/** Reads the origin from the start of a record, without verifying the checksum. A cached failure has "none". */
+/** Reads the origin from the start of a record, without verifying the checksum. Returns "none" for a cached failure. */
 export function originIn(head: Uint8Array): Origin | "none" | "damaged" {
   if (head[checksumBytes] === typeOfFailure) return "none";
   if (head[checksumBytes] !== typeOfPicture || head.length < headBytes) return "damaged";

@@ -140,7 +140,7 @@ export class DiskCache implements CachedOrigins {
     this.#byOwner.set(key, owner, kept.sizeBytes);
   }
 
-  /** Uses subfolders by the first two digits, because very large folders are slow. */
+  /** Files are spread across subfolders by the first two digits of their key, because very large folders are slow. */
   #fileOf(key: string): string {
     return path.join(this.#directory, recipe, key.slice(0, 2), key);
   }
@@ -154,7 +154,10 @@ function originOf(record: CacheRecord): Origin | undefined {
   return record.kind === "made" ? record.origin : undefined;
 }
 
-/** Reads what the cache tracks about a file, or undefined if its start is damaged. Errors: those of the file system. */
+/**
+ * Reads the details that the cache tracks for a file, or returns undefined if the start of the file is damaged. File
+ * system errors are passed on.
+ */
 async function keptIn(file: string): Promise<Kept | undefined> {
   await using handle = await open(file);
   const [{ size, mtimeMs }, { buffer, bytesRead }] = await Promise.all([

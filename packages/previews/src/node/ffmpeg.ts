@@ -27,7 +27,7 @@ const inputOptions = [
 const logLengthMax = 256 * 1024;
 const reportBytesMax = 16 * 1024 * 1024;
 
-/** A frame as it is displayed, with four bytes a pixel (RGBA). */
+/** A frame as it is displayed, with four bytes per pixel (RGBA). */
 export interface VideoFrame {
   readonly widthPx: number;
   readonly heightPx: number;
@@ -61,7 +61,7 @@ export function decodeFrames(
     `scale=w='max(1,round(iw*sar*${factor}))':h='max(1,round(ih*${factor}))':flags=bicubic+accurate_rnd+full_chroma_int`,
   ];
   const input = ["-nostats", "-timelimit", "15", "-filter_threads", "1", ...inputOptions, "-i", "pipe:0"];
-  // "V" is a video stream that is not a cover.
+  // "V" selects a video stream that is not cover art.
   const output = ["-map", "0:V:0", "-vf", filters.join(), "-frames:v", "9", "-pix_fmt", "rgba", "-c:v", "pam"];
   const pipe = ["-r", "1", "-threads", "1", "-f", "image2pipe", "pipe:1"];
   return run("ffmpeg", [...input, ...output, ...pipe], film, async (stdout) => {
@@ -69,7 +69,7 @@ export function decodeFrames(
   });
 }
 
-/** Cuts the frames out of ffmpeg's output, each of which is a PAM header and its pixels. */
+/** Splits ffmpeg's output into frames. Each frame consists of a PAM header followed by pixels. */
 async function* framesIn(output: AsyncIterable<Buffer>): AsyncGenerator<VideoFrame> {
   let parts: Buffer[] = [];
   let missingBytes = 0;
@@ -91,7 +91,9 @@ async function* framesIn(output: AsyncIterable<Buffer>): AsyncGenerator<VideoFra
   }
 }
 
-/** Returns ffprobe's JSON with these `-show_entries`; undefined if it is not installed or cannot read the video. */
+/**
+ * Returns ffprobe's JSON for these `-show_entries`, or undefined if ffprobe is not installed or cannot read the video.
+ */
 export async function probe(film: AsyncIterable<Uint8Array>, entries: string): Promise<unknown> {
   const parts: Buffer[] = [];
   const options = ["-v", "error", ...inputOptions, "-show_entries", entries, "-of", "json=compact=1", "pipe:0"];

@@ -10,8 +10,8 @@ export type ToWorker =
   | { readonly kind: "endOfRange" };
 
 /**
- * Messages from a worker. `made` has the image in the bytes of its frame. `isLast`: the worker has used up its
- * resources and must be replaced.
+ * Messages from a worker. A `made` message carries the image in its frame's bytes. `isLast` means that the worker has
+ * used up its resources and must be replaced.
  */
 export type FromWorker =
   | { readonly kind: "ready" }

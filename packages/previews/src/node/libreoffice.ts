@@ -2,10 +2,10 @@ import { fileURLToPath } from "node:url";
 import type { FailureReason } from "../core/failure.ts";
 import { runProgram } from "./run-program.ts";
 
-/** The largest PDF that is accepted. The sandbox script cuts its output one byte after this. */
+/** The maximum size of a converted PDF. The sandbox script truncates its output one byte beyond this limit. */
 export const convertedBytesMax = 48 * 1024 * 1024;
 
-/** The kernel sends SIGKILL at the limit of processor time. */
+/** The kernel sends SIGKILL when the CPU time limit is reached. */
 const killedStatus = 128 + 9;
 const namespaces = ["--user", "--map-root-user", "--mount", "--net", "--ipc", "--pid", "--kill-child"];
 const script = fileURLToPath(new URL("libreoffice-sandbox.sh", import.meta.url));
@@ -21,7 +21,8 @@ export async function findConversionObstacle(): Promise<string | undefined> {
 }
 
 /**
- * Converts a document to PDF, without access to the network or the machine's files. Returns the PDF or why it failed.
+ * Converts a document to PDF, without access to the network or the machine's files. Returns the PDF, or the reason why
+ * the conversion failed.
  */
 export async function convertToPdf(document: Uint8Array, extension: string): Promise<Uint8Array | FailureReason> {
   const { status, output } = await runProgram([...sandbox, extension], { input: document });

@@ -12,7 +12,7 @@ interface Run {
 /** Only the end of the standard error output is kept. */
 const errorsLengthMax = 300;
 
-/** Runs a program to its end. `status` is undefined if it is not installed, or was killed. */
+/** Runs a program to completion. `status` is undefined if the program is not installed or was killed. */
 export async function runProgram(
   [program = "", ...parameters]: readonly string[],
   { input, environment, timeoutMs }: Run,

@@ -11,9 +11,12 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 export interface KernelLimits {
   /** Limit of the address space; Node.js needs more than 1 GiB to start. */
   readonly addressBytesMax: number;
-  /** CPU time over the worker's whole life, so that it ends even if its gateway was killed. */
+  /**
+   * The CPU time limit for the worker's whole lifetime, which ensures that the worker exits even if its gateway was
+   * killed.
+   */
   readonly cpuSecondsMax: number;
-  /** 0 is normal priority; 19 only runs when the CPU is idle, which can mean a wait of minutes. */
+  /** 0 is normal priority. At 19, the worker runs only when the CPU is idle, so it may wait for minutes. */
   readonly niceness: number;
 }
 
@@ -43,12 +46,13 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
     ...[packages, installed, ...forBundles].map((place) => `--allow-fs-read=${place}`),
     "--disable-warning=SecurityWarning",
     "--max-old-space-size=512",
-    // 1 GiB. Without a limit, the first WebAssembly library reserves nearly all address space and starves the next.
+    // This is 1 GiB. Without a limit, the first WebAssembly library reserves nearly all address space and leaves too
+    // little for the next library.
     "--wasm-max-mem-pages=16384",
     script,
   ];
   const numbers = [limits.cpuSecondsMax, Math.floor(limits.addressBytesMax / 1024)].map(String);
-  // Minimal container images have no shell; there the container's own limits apply.
+  // Minimal container images have no shell. In those images, the container's own limits apply.
   const limited = existsSync(shell) ? [shell, "-c", limitThenRun, "sh", ...numbers, ...node] : node;
   const [program = "", ...parameters] = limited;
   const child = spawn(program, parameters, {

@@ -50,8 +50,8 @@ const capabilitiesMs = 300_000;
  */
 const lastPagesMs = 60_000;
 /**
- * The most recent conversion is kept for each of this many owners, so that one owner's files do not displace another
- * owner's.
+ * The most recent conversion is kept per owner, for up to this many owners, so that one owner's files do not displace
+ * another owner's files.
  */
 const lastPagesOwnersMax = 3;
 
@@ -221,8 +221,8 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   /**
-   * Keeps a worker for reuse. If too many workers are idle, one is stopped. An owner with several idle workers loses
-   * one first, because starting a worker is slow.
+   * Keeps a worker for reuse. If too many workers are idle, one of them is stopped, preferably a worker whose owner has
+   * other idle workers, because starting a worker is slow.
    */
   #keepIdle(worker: Worker): void {
     const { clock, limits } = this.#deps;
@@ -234,7 +234,7 @@ export class ThumbnailMaker implements Thumbnails {
       this.#idle.splice(Math.max(0, duplicate), 1)[0]?.worker.kill();
   }
 
-  /** Returns a worker that is ready. Errors: precondition if workers cannot start on this machine, cancelled. */
+  /** Returns a worker that is ready. Throws `precondition` if workers cannot start on this machine, or `cancelled`. */
   async #readyWorker(owner: string): Promise<Worker> {
     for (let attempt = 1; ; attempt++) {
       if (this.#stopping.signal.aborted)
@@ -246,7 +246,7 @@ export class ThumbnailMaker implements Thumbnails {
         return worker;
       } catch (thrown) {
         this.#working.delete(worker);
-        // The worker may have been killed during its start, so try once more.
+        // The worker may have been killed during startup, so try once more.
         if (attempt === 2) throw thrown;
       }
     }

@@ -16,7 +16,7 @@ export interface WorkerLimits extends KernelLimits {
   readonly residentBytesMax: number;
   /** CPU time for one file. */
   readonly cpuMsMax: number;
-  /** Wall-clock time for one file, without the time for reading it. */
+  /** The wall-clock time limit for one file, excluding the time spent reading it. */
   readonly workMsMax: number;
 }
 
@@ -43,14 +43,14 @@ export class Worker {
   #isDemoted = false;
   #errorOutput = "";
 
-  /** The worker only gets files of `owner`. */
+  /** The worker receives only files that belong to `owner`. */
   constructor(owner: string, limits: WorkerLimits) {
     this.owner = owner;
     this.#limits = limits;
     this.#child = spawnWorker(limits);
     this.#channel = must(this.#child.stdio[3], "a worker has a channel") as Duplex;
     this.#frames = receiveFrames<FromWorker>(this.#channel, answerBytesMax);
-    // Writes to a dead worker fail. The reading side notices its end.
+    // Writes to a dead worker fail. The error is ignored, because the reading side detects that the worker has exited.
     this.#channel.on("error", () => undefined);
     this.ended = new Promise((resolve) => {
       const end = (): void => {
@@ -69,7 +69,7 @@ export class Worker {
     return !this.#hasEnded && this.#killReason === undefined && !this.#isDemoted;
   }
 
-  /** Waits until the process has started. Errors: precondition with its last output if it cannot start. */
+  /** Waits until the process has started. If it cannot start, throws `precondition` with the process's last output. */
   async ready(): Promise<void> {
     const overtime = setTimeout(() => this.kill(), this.#limits.workMsMax);
     this.#isReady ||= (await this.#receive())?.message.kind === "ready";
@@ -82,8 +82,8 @@ export class Worker {
   }
 
   /**
-   * Runs a job. Errors: the errors of reading the source. A crash or an exceeded limit is returned as an outcome
-   * instead.
+   * Runs a job. Errors from reading the source are thrown, whereas a crash or an exceeded limit is returned as an
+   * outcome.
    */
   async make(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal): Promise<Outcome> {
     const { name, sizeBytes } = source;

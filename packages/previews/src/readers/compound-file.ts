@@ -14,8 +14,8 @@ interface Container {
 }
 
 /**
- * Opens a compound file (MS-CFB), or returns undefined if it is not a document. Errors: `DecodeFailure` if it has a
- * password.
+ * Opens a compound file (MS-CFB), or returns undefined if it is not a document. Throws `DecodeFailure` if the file is
+ * password-protected.
  */
 export function openCompoundFile(
   bytes: Uint8Array,

@@ -22,7 +22,7 @@ export async function readWordDocument(
   await readAttachedParts(parts, main, new Set());
 }
 
-/** Writes the text of a PowerPoint file, in the order of the show. */
+/** Writes the text of a PowerPoint file, in slide show order. */
 export async function readPresentation(parts: ZippedParts, main: string): Promise<void> {
   const pathById = new Map((await relationshipsOf(parts, main)).map(({ id, path }) => [id, path]));
   // PowerPoint's sections list the slides a second time, but without a relationship id, so those entries are dropped.

@@ -54,7 +54,7 @@ export function readPpt(streams: Streams, collector: TextCollector): void {
   }
 }
 
-/** Writes the text of an RTF file. Errors: those of the library. */
+/** Writes the text of an RTF file. Errors from the library are passed on. */
 export async function readRtf(bytes: Uint8Array, collector: TextCollector): Promise<void> {
   const anydoc = await import("@firecrawl/anydoc-wasm");
   anydoc.initSync({ module: await readInstalledFile("@firecrawl/anydoc-wasm/anydoc_wasm_bg.wasm") });

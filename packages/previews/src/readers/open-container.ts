@@ -14,7 +14,7 @@ export type OpenedDocument =
   | { readonly kind: "doc" | "xls" | "ppt" | "msg"; readonly streams: Streams; readonly bytes: Uint8Array }
   | { readonly kind: "xlsb" | "pdf" | "rtf" | "picture" | "archive" | "other" };
 
-/** Finds out a file's format by its content. Errors: `DecodeFailure` if it is locked or damaged. */
+/** Detects a file's format from its content. Throws `DecodeFailure` if the file is locked or damaged. */
 export async function openDocument(file: SourceFile, collector: TextCollector): Promise<OpenedDocument> {
   const container = recogniseContainer(file.head, file.name);
   if (container === "compound") {

@@ -68,7 +68,7 @@ export function openDocumentHandler(collector: TextCollector): MarkupHandler {
       handler.close(name);
       if (!openDocument.cells.has(name)) return;
       if (cell.value !== "" && cell.value !== cell.text.trim()) collector.addHiddenWord(cell.value);
-      // Equal adjacent cells are stored once, with a repeat count.
+      // Identical adjacent cells are stored once, with a repeat count.
       for (; cell.repeats > 1; cell.repeats--) {
         collector.write(cell.text.trim());
         collector.separate("cell");

@@ -23,7 +23,7 @@ const numberIds = { sentAt: 0x0039, attachmentFlags: 0x3714, codePage: 0x3ffd } 
 
 /** The flag of an image that is a part of the HTML body. */
 const renderedInBody = 4n;
-/** The size of the header before a table of properties depends on what they describe. */
+/** The size of the header before a property table depends on the kind of object that the table describes. */
 const propertyHeaderBytes = { message: 32, embeddedMessage: 24, attachment: 8 } as const;
 const timeType = 0x40;
 const asianCodePages: Readonly<Record<string, Encoding>> = {
@@ -86,7 +86,7 @@ function storagesOf(streams: Streams, prefix: string): Streams[] {
   return [...storages].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, storage]) => storage);
 }
 
-/** The properties that are numbers of 32 bits or times, by their ids. */
+/** Returns the 32-bit integer properties and the time properties, by id. */
 function numbersOf(streams: Streams, headerBytes: number): ReadonlyMap<number, bigint> {
   const table = Buffer.from(streams.get("__properties_version1.0") ?? []);
   const numbers = new Map<number, bigint>();

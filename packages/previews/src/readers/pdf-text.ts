@@ -59,7 +59,8 @@ export async function readPdf(file: SourceFile, collector: TextCollector): Promi
       const text = page.getText();
       collector.needsOcr ||= mayBeScan(text);
       collector.beginSection("page", String(index + 1));
-      // "hyphen-ated" cannot be told from "well-known", so both the halves and the whole word are searchable.
+      // A line-break hyphen ("hyphen-ated") cannot be distinguished from a real hyphen ("well-known"), so both the
+      // halves and the whole word are searchable.
       for (const paragraph of [text.replaceAll("\ufffe", "-\n"), ...annotationsOf(internals)]) {
         collector.write(paragraph.trim());
         collector.separate("paragraph");

@@ -58,7 +58,8 @@ async function collectEmbedded(file: SourceFile, collector: TextCollector, depth
     if (depth <= depthMax) await collect(file, collector, depth);
     else collector.isTruncated = true;
   } catch {
-    // An unreadable attachment must not lose the rest of the text, so the result is only marked as incomplete.
+    // An unreadable attachment must not cause the rest of the text to be lost, so the result is only marked as
+    // incomplete.
     collector.isTruncated = true;
   }
   collector.isInAttachment = depth > 1;

@@ -1,7 +1,10 @@
 import type { SourceFile } from "../decoders/source-file.ts";
 import type { DocumentJob } from "../jobs.ts";
 
-/** Readers stop after half of the time limit that would get their worker killed, and return the text found so far. */
+/**
+ * Readers stop after this much CPU time and return the text found so far. This is half the limit at which their worker
+ * is killed.
+ */
 const cpuMsMax = 10_000;
 const workMsMax = 60_000;
 

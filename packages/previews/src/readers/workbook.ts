@@ -11,13 +11,13 @@ const numberFormats = sheetJs.SSF as {
 };
 /** The built-in date format that depends on the reader's locale. It is shown as in ISO 8601. */
 const localDate = { id: 14, code: "yyyy-mm-dd" };
-/** Shared strings need not be in the order of the cells, so more are kept than can be shown. */
+/** Shared strings are not necessarily in cell order, so more of them are kept than can be shown. */
 const sharedLengthMax = 16 * textLengthMax;
 const skippedCellsMax = 64;
 
 interface Workbook {
   readonly strings: readonly string[];
-  /** By the index of a cell's style: a format code, or the id of a built-in one. */
+  /** The number format for each cell style index: either a format code or the id of a built-in format. */
   readonly formats: readonly (string | number)[];
   readonly date1904: boolean;
 }
@@ -154,7 +154,7 @@ function writeNumber(
   if (shown !== plain && !(typeof format === "string" && numberFormats.is_date(format))) collector.addHiddenWord(plain);
 }
 
-/** Writes the text of an XLS or XLSB file. Errors: those of SheetJS. */
+/** Writes the text of an XLS or XLSB file. Errors from SheetJS are passed on. */
 export async function readBinaryWorkbook(bytes: Uint8Array, collector: TextCollector): Promise<void> {
   sheetJs.set_cptable(await import("@e965/xlsx/dist/cpexcel.full.mjs"));
   const wanted = { cellFormula: false, cellHTML: false, cellText: false, cellNF: true };

@@ -17,7 +17,10 @@ export class ZippedParts {
     this.collector = collector;
   }
 
-  /** Streams a part to `handler` until a limit is reached. A missing part is empty. Errors: as `ZipArchive.unpack`. */
+  /**
+   * Streams a part to `handler` until a limit is reached. A missing part is treated as empty. Throws the same errors as
+   * `ZipArchive.unpack`.
+   */
   async parse(partPath: string, handler: MarkupHandler, syntax: "xml" | "html" = "xml"): Promise<void> {
     const entry = this.zip.find(partPath);
     if (entry === undefined || !this.#wantsMore()) return;

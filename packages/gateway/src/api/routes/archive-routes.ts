@@ -42,7 +42,8 @@ export async function getArchive(
 }
 
 /**
- * Answers `GET` or `HEAD` with a zip. `open` is called once memory has been reserved. Errors: those of `open`, tooBusy.
+ * Answers `GET` or `HEAD` with a zip. `open` is called once memory has been reserved. Throws `tooBusy` or any error
+ * from `open`.
  */
 export function sendArchive(exchange: Exchange, open: () => Promise<OpenArchive>): Promise<void> {
   const { response, usage, scope } = exchange;

@@ -31,7 +31,7 @@ export function visitorRequestOf({ request, info }: Exchange, token: string): Vi
   return { token, cookie: info.visit, password, ip: info.ip, client: info.client, intent };
 }
 
-/** Returns the visitor as a caller. Errors: unauthenticated, if the link's password has not been entered. */
+/** Returns the visitor as a caller. Throws `unauthenticated` if the visitor has not entered the link's password. */
 export function requireCaller({ caller }: Visit): Caller {
   if (caller === undefined)
     throw new HoldfastError("unauthenticated", phrase("This link is protected. Enter its password to continue."));

@@ -5,7 +5,7 @@ import { parentPort } from "node:worker_threads";
 
 /**
  * This worker thread computes one Argon2id tag for each message. To start quickly, it imports no project code and is
- * plain JavaScript, for which Node need not load its TypeScript parser.
+ * written in plain JavaScript, so that Node does not have to load its TypeScript parser.
  */
 const port = parentPort;
 if (port === null) throw new Error("This module is started as a worker thread.");
@@ -19,7 +19,7 @@ function yieldToTransfers() {
   try {
     setPriority(Number(readlinkSync("/proc/thread-self").split("/").at(-1)), niceness);
   } catch {
-    // Other systems have no such priority, so there hashing competes with the rest of the gateway.
+    // Other systems have no per-thread priorities, so on those systems hashing competes with the rest of the gateway.
   }
 }
 

@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads";
 
 export type Argon2Parameters = Parameters<typeof argon2Sync>[1];
 
-/** How long an idle thread is kept. It holds 10 MiB, but starting a new one delays a sign-in by 30 ms. */
+/** How long an idle thread is kept. An idle thread uses 10 MiB, but starting a new thread delays a sign-in by 30 ms. */
 const idleMsMax = 5_000;
 
 /**

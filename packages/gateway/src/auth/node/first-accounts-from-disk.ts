@@ -17,8 +17,8 @@ export interface FirstAccountsSource {
 }
 
 /**
- * Reads the accounts to create at startup. A missing accounts file is ignored. Errors: invalidArgument, so that the
- * gateway does not start with invalid accounts.
+ * Reads the accounts to create at startup. A missing accounts file is ignored. Throws `invalidArgument` if the accounts
+ * are invalid, so that the gateway does not start with them.
  */
 export async function readFirstAccounts(source: FirstAccountsSource): Promise<FirstAccounts> {
   return {

@@ -42,7 +42,7 @@ interface Logout {
   readonly subject: string | undefined;
   readonly providerSession: string | undefined;
 }
-/** An OpenID Connect provider, such as Keycloak or Authelia. Errors of all methods: unavailable, precondition. */
+/** An OpenID Connect provider, such as Keycloak or Authelia. Every method can throw `unavailable` or `precondition`. */
 export interface OpenidProvider {
   /** See `ProviderConfig.issuer`. */
   readonly issuer: string;
@@ -169,7 +169,7 @@ function invalidLogoutToken(cause?: unknown): HoldfastError {
   return new HoldfastError("denied", "The logout token is not valid. Nobody was signed out.", { cause });
 }
 
-/** The OAuth errors that mean that one person's sign-in failed, rather than that the configuration is wrong. */
+/** These OAuth errors indicate a single failed sign-in rather than a configuration problem. */
 const refusedCodes: ReadonlySet<string> = new Set(["access_denied", "invalid_grant", "login_required"]);
 
 const secretAdvice = "Check the client's id and secret, and --oidc-client-authentication.";

@@ -1,7 +1,7 @@
-/** What the provider says about a person who has signed in. */
+/** The information that the provider supplies about a person who has signed in. */
 export interface ProviderIdentity {
   readonly issuer: string;
-  /** The person's constant id at this provider. */
+  /** The person's permanent id at this provider. */
   readonly subject: string;
   /** Empty if the provider does not send it. */
   readonly email: string;

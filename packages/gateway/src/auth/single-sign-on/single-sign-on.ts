@@ -65,7 +65,7 @@ export interface JourneyStart {
 export interface JourneyEnd extends SignInOrigin {
   /** The redirect URI, with the provider's answer in its query. */
   readonly callbackUrl: URL;
-  /** What `begin` returned. */
+  /** The encrypted state that `begin` returned. */
   readonly journey: string;
 }
 
@@ -87,9 +87,11 @@ export interface SingleSignOn {
   finish(end: JourneyEnd, scope: RequestScope): Promise<SignOnResult>;
   /** Whether an account is connected to an identity at the provider. */
   isConnected(userId: bigint, scope: RequestScope): Promise<boolean>;
-  /** Disconnects an account from the provider, and signs out its other sessions that the provider started. */
+  /**
+   * Disconnects an account from the provider, and signs out any other sessions that were started through the provider.
+   */
   disconnect(caller: Pick<Caller, "userId" | "tokenSha256">, scope: RequestScope): Promise<void>;
-  /** Returns the provider's sign-out URL, or undefined if it has none or did not start the session. */
+  /** Returns the provider's sign-out URL, or undefined if the provider has no such URL or did not start the session. */
   signOutAddress(caller: Pick<Caller, "tokenSha256">, scope: RequestScope): Promise<string | undefined>;
   /** Signs out the sessions that a back-channel logout token names. Errors: denied (invalid token), unavailable. */
   endSessions(logoutToken: string, scope: RequestScope): Promise<void>;

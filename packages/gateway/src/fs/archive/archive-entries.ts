@@ -59,7 +59,9 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
 
 /** Assigns unique names to the files and subfolders of one folder. */
 class FolderNames {
-  /** The last number that was tried for each collision key, so that numbering many equal names stays fast. */
+  /**
+   * The last number that was tried for each collision key, so that numbering stays fast when many names are identical.
+   */
   readonly #lastNumbers = new Map<string, number>();
   /**
    * The first character of each name so far. A short alias always begins with the same character as its file's name.

@@ -66,7 +66,10 @@ export interface OpenArchive extends Omit<Archive, "archiveId"> {
   readonly tag: string;
   /** An estimate of the memory that its list of files and one reader need. */
   readonly memoryBytes: number;
-  /** Errors (while iterating): notFound (a file was purged), dataLoss, unavailable, cancelled. */
+  /**
+   * Reads a range of the zip. The iterator can throw `notFound` (a file was purged), `dataLoss`, `unavailable` or
+   * `cancelled`.
+   */
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
 }
 
@@ -76,8 +79,8 @@ export interface OpenArchive extends Omit<Archive, "archiveId"> {
  */
 export interface Archives {
   /**
-   * Fixes the list of files and stores it. Errors: notFound, invalidArgument, tooLarge; dataLoss or unavailable if a
-   * file cannot be read.
+   * Takes a snapshot of the file list and stores it. Throws `notFound`, `invalidArgument` or `tooLarge`. If a file
+   * cannot be read, it throws `dataLoss` or `unavailable`.
    */
   make(
     caller: Caller,
@@ -85,8 +88,8 @@ export interface Archives {
     scope: RequestScope,
   ): Promise<Archive & { readonly leftOut: readonly LeftOut[] }>;
   /**
-   * Opens a stored zip. Errors: notFound, if it has expired, if something in it is no longer shared, or if a viewer's
-   * file has changed.
+   * Opens a stored zip. Throws `notFound` if the zip has expired, if an item in it is no longer shared, or if a file
+   * that the caller may only view has changed.
    */
   open(caller: Caller, archiveId: string, scope: RequestScope): Promise<OpenArchive>;
   /**

@@ -9,9 +9,9 @@ const filesAtOnce = 8;
 const keptAtOnce = 500;
 
 /**
- * Adds CRC-32 checksums to the files in a tree that were stored without one by early releases. The nodes compute each
- * checksum from their block checksums, and the masters store it, so that it is computed only once. Errors: notFound,
- * unavailable, dataLoss.
+ * Fills in the missing CRC-32 checksums in a tree, because early releases stored files without them. The nodes compute
+ * each checksum from their block checksums, and the masters store the result so that it is computed only once. Errors:
+ * notFound, unavailable, dataLoss.
  */
 export async function fillChecksums(
   { bytes, random }: FileSystemDeps,

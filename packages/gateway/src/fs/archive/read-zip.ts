@@ -6,7 +6,7 @@ import type { ZipLayout, ZipPiece } from "./zip-layout.ts";
 /** This many pieces are prepared in advance. Otherwise many small files would be read one after another. */
 const piecesAheadMax = 24;
 const readAheadBytesMax = 128 * 1024;
-/** Small pieces are joined to at least this size. */
+/** Small pieces are merged until they reach at least this size. */
 const joinedBytesMin = 64 * 1024;
 
 export interface ReadableEntry {
@@ -17,8 +17,8 @@ export interface ReadableEntry {
 export type OpenEntry = (entryIndex: number, scope: RequestScope) => Promise<ReadableEntry>;
 
 /**
- * Yields a range of a zip. Errors: those of the files; `dataLoss` if a file has fewer or more bytes than the zip's
- * layout says.
+ * Yields a range of a zip. Errors from reading the files are passed on. Throws `dataLoss` if a file's length differs
+ * from its length in the zip's layout.
  */
 export async function* readZip(
   zip: { readonly layout: ZipLayout; readonly open: OpenEntry },
@@ -69,7 +69,7 @@ async function prepare(
   return piece.range.lengthBytes <= readAheadBytesMax ? collect(content) : content;
 }
 
-/** The zip's layout is already fixed, so a file with another length would corrupt everything after it. */
+/** The zip's layout is already fixed, so a file with a different length would corrupt everything after it. */
 function wrongLength(): HoldfastError {
   return new HoldfastError(
     "dataLoss",

@@ -213,8 +213,8 @@ function writeCommon(header: Buffer, at: number, entry: ZipEntry, version: numbe
 }
 
 /**
- * Writes the extra fields: any Zip64 values, and the time in UTC. The normal time field has no time zone and only even
- * seconds.
+ * Writes the extra fields: any Zip64 values, and the time in UTC. The standard time field has no time zone and is
+ * accurate only to two seconds.
  */
 function writeExtra(
   header: Buffer,

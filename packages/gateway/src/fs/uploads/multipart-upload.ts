@@ -167,7 +167,10 @@ export class MultipartUpload {
     }
   }
 
-  /** Stores one segment. `requester` needs a new request id, because each attempt to store a part replaces the previous one. */
+  /**
+   * Stores one segment. `requester` needs a new request id, because each attempt to store a part replaces the previous
+   * attempt.
+   */
   #store({ execute }: Requester, segment: CommandFields<"storeMultipartSegment">, digests: PartDigests | undefined) {
     const checksum = digests?.checksum && create(ObjectChecksumSchema, digests.checksum);
     return execute("storeMultipartSegment", { ...segment, upload: this.#name, etag: digests?.etag, checksum });
@@ -231,8 +234,8 @@ export class MultipartUpload {
 }
 
 /**
- * Returns the chunks that make up a range and the position of the first, or undefined if the range begins or ends
- * inside a chunk.
+ * Returns the chunks that make up a range, and the position of the first chunk. Returns undefined if the range begins
+ * or ends inside a chunk.
  */
 function wholeChunksOf(file: OpenFile, { offsetBytes, lengthBytes }: ByteRange) {
   const all = file.hashedRanges();

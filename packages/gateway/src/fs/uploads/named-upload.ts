@@ -24,7 +24,7 @@ export interface IncomingPiece extends Pick<FileBody, "source" | "lengthBytes"> 
   readonly name: string;
 }
 
-/** What the client states about the whole file when it commits the upload. */
+/** The information that the client supplies about the whole file when it commits the upload. */
 export interface JoinedFile extends Omit<FileBody, "source" | "lengthBytes" | "sha256"> {
   /** Checks the stored pieces, and throws if it can tell that a piece is missing. */
   readonly requireComplete: (pieces: readonly StoredPiece[]) => void;
@@ -76,8 +76,8 @@ export class NamedUpload {
   }
 
   /**
-   * Stores a piece, which may be empty. It is listed, and replaces an earlier piece with the same number, only when all
-   * of it is durable. Errors: quotaExceeded, tooLarge, noSpace, tooBusy.
+   * Stores a piece, which may be empty. Only when the whole piece is durable does it appear in listings and replace any
+   * earlier piece with the same number. Errors: quotaExceeded, tooLarge, noSpace, tooBusy.
    */
   async storePiece({ number, name, ...body }: IncomingPiece): Promise<void> {
     const piece = { uploadId: await this.#id(), number: BigInt(number) };

@@ -65,7 +65,10 @@ export class ChangesWithin {
     return create(ChangeSchema, { change: { case: "entryGone", value } });
   }
 
-  /** Returns a log index since which a folder has been within the caller's folder, or undefined if it is outside. */
+  /**
+   * Returns a log index from which a folder is known to have been inside the caller's folder, or undefined if it is
+   * outside.
+   */
   async #insideSince(folderId: bigint, atLeastIndex: bigint): Promise<bigint | undefined> {
     if (folderId === 0n) return undefined;
     if (this.#known.has(folderId)) return this.#known.get(folderId);

@@ -6,8 +6,8 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Requester } from "../requester.ts";
 
 /**
- * Filters the changes of other people's entries for one account, using the shares that it held at one log index. Each
- * change names the shared entries that it happened in, so filtering needs no query.
+ * Filters changes to other people's entries for one account, using the shares that the account held at a given log
+ * index. Each change lists the shared entries that it affects, so filtering needs no query.
  */
 export class ReceivedChanges {
   readonly #userId: bigint;
@@ -51,8 +51,8 @@ export class ReceivedChanges {
   }
 
   /**
-   * Returns a change of someone else's entry as the account sees it, or undefined if it is hidden. An entry that the
-   * account can no longer access is reported as gone.
+   * Returns a change to someone else's entry as the account sees it, or undefined if the change is hidden. An entry
+   * that the account can no longer access is reported as gone.
    */
   shown({ change }: Change, atMs: bigint): Change | undefined {
     if (this.#shares.size === 0) return undefined;

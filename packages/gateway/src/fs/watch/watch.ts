@@ -22,8 +22,8 @@ export async function* watchChanges(
 ): AsyncGenerator<DriveWatchResponse> {
   const { caller, scope } = requester;
   const nowIndex = await deps.feed.whenReady(scope.signal);
-  // The feed can lag behind the leader, so an index that is ahead of the feed is compared with the leader's. An index
-  // that is ahead of the leader too comes from another log, for example from before a restore.
+  // The feed can lag behind the leader, so an index that is ahead of the feed is compared with the leader's index. If
+  // it is ahead of the leader as well, it must come from a different log, such as the log before a restore.
   const leaderIndex = fromIndex > nowIndex ? (await requester.query("resolvePath", { path: "/" })).index : nowIndex;
   const isReset = fromIndex > leaderIndex;
   let start: Start | undefined = { index: fromIndex === 0n || isReset ? leaderIndex : fromIndex, isReset };

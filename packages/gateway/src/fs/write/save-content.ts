@@ -14,8 +14,8 @@ import { openFile } from "../read-file.ts";
 import { onBehalfOf, type CommandFields, type CommandKind, type Requester } from "../requester.ts";
 
 /**
- * The time limit for comparing content. After it, the content counts as different and becomes a new version. It is
- * shorter than the 15 seconds that the web app waits for a copy or a restore.
+ * The time limit for comparing content. If the comparison takes longer, the content is treated as different and becomes
+ * a new version. The limit is shorter than the 15 seconds that the web app waits for a copy or a restore.
  */
 const comparisonMsMax = 12_000;
 const questionsMax = 3;

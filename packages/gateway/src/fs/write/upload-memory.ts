@@ -6,7 +6,8 @@ import type { Requester } from "../requester.ts";
 import type { FileBody } from "./file-commit.ts";
 
 /**
- * An upload makes progress each time that it delivers this many bytes. Until then, the waiting time counts as a stall.
+ * An upload counts as making progress each time it delivers this many bytes. Any time spent waiting in between counts
+ * as a stall.
  */
 const progressBytesMin = 16 * 1024;
 

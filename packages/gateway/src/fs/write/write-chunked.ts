@@ -11,7 +11,9 @@ import { SegmentedSource } from "./segmented-source.ts";
 import { UploadMemory } from "./upload-memory.ts";
 import { writeSegments, type OnSegment } from "./write-segments.ts";
 
-/** From this size on, the gateway asks the masters early in the upload whether they will accept the file. */
+/**
+ * For files of at least this size, the gateway asks the masters early in the upload whether they will accept the file.
+ */
 export const earlyCheckBytesMin = 1024 * 1024;
 
 /**
@@ -52,8 +54,8 @@ export async function writeChunked(
     return storedFileOf(commit, await registerChunks(saveContent(deps, requester, "commitFile", commit)));
   } finally {
     deps.bytes.release(commit.chunks);
-    // Delete any parts that are left over. After a successful commit there are none, unless an earlier attempt of the
-    // same request had already committed the file.
+    // Delete any leftover parts. A successful commit leaves no parts behind, unless an earlier attempt at the same
+    // request had already committed the file.
     long.discardParts();
   }
 }

@@ -79,7 +79,8 @@ function plainHandler(
 ): HttpHandler {
   return (request, response) => {
     const url = URL.parse(request.url ?? "", `http://${request.headers.host ?? ""}`);
-    // Apps are refused instead of redirected, or they would never notice that they send their password unencrypted.
+    // Apps are refused rather than redirected. Otherwise nobody would notice that an app is sending its password
+    // unencrypted.
     const isBrowsing = ["GET", "HEAD"].includes(request.method ?? "") && !("authorization" in request.headers);
     if (url?.protocol !== "http:" || !isBrowsing) {
       response.writeHead(400, { "Content-Type": "text/plain", Connection: "close" });

@@ -22,7 +22,9 @@ export interface TlsPlan {
   readonly httpPort: number;
 }
 
-/** Decides how HTTPS is served. Returns undefined if HTTPS is off. Errors: invalidArgument if the settings conflict. */
+/**
+ * Decides how HTTPS is served. Returns undefined if HTTPS is off. Throws `invalidArgument` if the settings conflict.
+ */
 export function planTls(settings: TlsSettings): TlsPlan | undefined {
   const { https, tlsCertificate, tlsKey, publicUrl, passkeyDomain } = settings;
   const hasFiles = tlsCertificate !== "";

@@ -43,8 +43,8 @@ const style = `
   a { display: inline-block; padding: 0.55rem 1.1rem; border-radius: 8px; background: #1f5fd0; color: #fff; text-decoration: none; }`;
 
 /**
- * Returns, by path, the certificate of the site authority and a page that explains how to trust it. The page is
- * self-contained, because it is also served over plain HTTP. Without an authority, the map is empty.
+ * Returns a map from URL paths to the site authority's certificate and a page that explains how to trust it. The page
+ * is self-contained, because it is also served over plain HTTP. Without an authority, the map is empty.
  */
 export function trustDocuments(
   authority: string | undefined,
@@ -58,8 +58,8 @@ export function trustDocuments(
 }
 
 /**
- * Renders the page. It omits the fingerprint, because an attacker who can replace the certificate could replace that
- * too.
+ * Renders the page. The fingerprint is omitted, because an attacker who can replace the certificate could also replace
+ * the fingerprint.
  */
 function page(address: PublicAddress, language: Language): string {
   const { hostname } = new URL(address.origin);

@@ -18,7 +18,10 @@ export interface MessageSettings {
   readonly smsBody: string;
 }
 
-/** Opens the configured transports. Errors: invalidArgument, so that the gateway does not start with wrong settings. */
+/**
+ * Opens the configured transports. Throws `invalidArgument` if the settings are invalid, so that the gateway does not
+ * start with them.
+ */
 export async function openMessageTransports(
   settings: MessageSettings,
   timers: Timers,

@@ -14,7 +14,7 @@ interface Match extends Pick<Word, "start" | "end"> {
 const excerptLength = 200;
 /** The context before the first match is short, so that the match is visible on a phone. */
 const leadLength = 24;
-/** A later match belongs to the excerpt if it ends within this length of the start of the first match. */
+/** A later match is included in the excerpt if it ends within this distance of where the first match starts. */
 const nearLength = excerptLength - leadLength;
 /** After the first match, this much more text is searched for a place that contains more of the phrases. */
 const laterLengthMax = 30_000;

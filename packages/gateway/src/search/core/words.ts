@@ -38,7 +38,7 @@ const ignored = /[\u0591-\u05c7\u064b-\u065f\u0670]|\u0640|\p{Variation_Selector
 const arabicLetters: Readonly<Record<string, string>> = { "\u06a9": "\u0643", "\u06cc": "\u064a", "\u0649": "\u064a" };
 /** Matches the variant letters in `arabicLetters`, and digits other than 0 to 9. */
 const otherSpelling = /[\u06a9\u06cc\u0649]|[\p{Nd}--[0-9]]/gv;
-/** Longer words are compared by their beginning. */
+/** Longer words are truncated to this length before they are compared. */
 const wordLengthMax = 64;
 
 /** Normalises a text: removes case, accents, optional vowel marks and separators, and converts all digits to 0 to 9. */

@@ -26,7 +26,10 @@ import { IndexProcess, type IndexCall } from "./index-process.ts";
  * indexes.
  */
 const recipe = 3;
-/** The index may use this share of the free space beyond the masters' reserve. Its own size counts as free. */
+/**
+ * The index may use this fraction of the free space beyond the masters' reserve. The space that the index already
+ * occupies counts as free.
+ */
 const shareOfFreeMax = 0.1;
 /** One batch may exceed the size limit by this many bytes. */
 const slackBytes = 16 * 1024 * 1024;

@@ -11,8 +11,8 @@ import type { IndexAnswer, IndexCall } from "./index-process.ts";
 import { OwnerFile } from "./owner-file.ts";
 
 /**
- * Few files stay open, and only briefly, because each open file has a cache of up to 2 MB and keeps using disk space
- * after it is deleted.
+ * Only a few files are kept open, and only briefly, because each open file has a cache of up to 2 MB and keeps using
+ * disk space after it is deleted.
  */
 const openFilesMax = 24;
 const openMs = 5000;

@@ -270,7 +270,8 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   /** Returns the number of rows that were changed. */
   #run(sql: string, ...values: SQLInputValue[]): number {
     const statement = this.#statement(sql);
-    // A second deletion in FTS5 leaves a last rowid above 2^53, and `run` throws if it has to give that as a number.
+    // A second deletion in FTS5 leaves the last rowid above 2^53, and `run` throws if it has to return that value as a
+    // number.
     statement.setReadBigInts(true);
     return Number(statement.run(...values.map(bound)).changes);
   }

@@ -18,8 +18,8 @@ export interface SignInProviderSettings {
 }
 
 /**
- * Returns the configured provider, or undefined if there is none. It is not contacted before the first sign-in. Errors:
- * invalidArgument, so that the gateway does not start with wrong settings.
+ * Returns the configured provider, or undefined if there is none. The provider is not contacted until the first
+ * sign-in. Throws `invalidArgument` if the settings are invalid, so that the gateway does not start with them.
  */
 export async function openSignInProvider(
   settings: SignInProviderSettings,
