@@ -165,7 +165,7 @@ export interface MasterConfig extends PresetConfig {
   readonly raft?: Partial<RaftSettings>;
 }
 
-/** Shorter secrets could be guessed. */
+/** The minimum length of a join secret. A shorter secret could be guessed. */
 const joinSecretLengthMin = 32;
 
 /**

@@ -39,7 +39,7 @@ import type { Fleet } from "./services/fleet-service.ts";
 import type { CertificateIssuer } from "./services/join-service.ts";
 
 export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStore" | "removeStore"> {
-  /** Issues certificates, and receives the removed nodes. Absent when the cluster does not use TLS. */
+  /** Issues certificates, and is told which nodes have been removed. Absent if the cluster does not use TLS. */
   readonly certificates?: {
     readonly issuer: CertificateIssuer;
     readonly refuseNodes: (reasons: ReadonlyMap<string, string>) => void;

@@ -39,7 +39,7 @@ export class DiskGuard {
     this.#options = options;
   }
 
-  /** Checks now and then regularly. Resolves after the first check. */
+  /** Checks the disk immediately, and then at regular intervals. Resolves after the first check. */
   async start(): Promise<void> {
     await this.#check();
     this.#timer = alignedInterval(this.#options, checkIntervalMs, () => void this.#check());

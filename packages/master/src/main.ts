@@ -51,8 +51,8 @@ async function readAddedEncryptionKeys(file: string): Promise<string> {
 }
 
 /**
- * When LevelDB opens, it rewrites its journal as a table. On a full disk the ballast is all the space there is, so the
- * journal is limited to two thirds of it.
+ * When LevelDB opens, it rewrites its journal as a table. On a full disk, only the ballast's space is available, so the
+ * journal is limited to two thirds of the ballast size.
  */
 async function openStoreWithin(ballast: MaintainedBallast, path: string): Promise<KeyValueStore> {
   const writeBufferSizeBytes = Math.floor(((await ballast.sizeBytes()) * 2) / 3);

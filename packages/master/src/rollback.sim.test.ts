@@ -34,7 +34,10 @@ async function start(seed: number) {
       const value = create(CreateFolderSchema, { ...owner, name: `folder ${++folderCount}` });
       return must((await cluster.execute({ case: "createFolder", value })).outcome, "it has an outcome").entryId;
     },
-    /** Returns a function that stops the master and puts its present log back. It rebuilds its tables from that. */
+    /**
+     * Returns a function that stops the master and restores the log that it has now. The master rebuilds its tables
+     * from that log.
+     */
     async snapshot(id: number): Promise<() => Promise<void>> {
       await world.runFor(500);
       const { disk } = must(cluster.masters.get(id), "the master runs").process;

@@ -23,7 +23,7 @@ import { repairLoneMaster } from "./recovery/recover.ts";
 
 export interface MasterReadiness {
   readonly isReady: boolean;
-  /** The reason when it is not ready. */
+  /** The reason why the master is not ready. */
   readonly reason?: string;
 }
 
@@ -51,8 +51,8 @@ export interface Master {
 
 /**
  * Starts a master: opens its log and projections, repairs them if they are damaged, serves requests, and takes part in
- * Raft. Errors: `wrongCluster`, `precondition` (the data folder or the port is in use), `dataLoss` (with the command
- * that helps), `diskFailed`, `noSpace`.
+ * Raft. Errors: `wrongCluster`, `precondition` (the data folder or the port is in use), `dataLoss` (the message names
+ * the command to run), `diskFailed`, `noSpace`.
  */
 export async function buildMaster(config: MasterConfig, givenPorts: MasterPorts): Promise<Master> {
   const ports = { ...givenPorts, logger: givenPorts.logger.child({ master: config.name }) };
@@ -115,7 +115,7 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
     return await startMaster(config, ports, { tables, store, copySets, digests, packs, hashes, names, stateMachine });
   } catch (error) {
     await names.stop();
-    // A failing disk may fail again here, but the first error says more.
+    // A failing disk may fail again here, but the first error is more informative.
     await store.close().catch(ignoreHoldfastError);
     throw error;
   }
@@ -220,7 +220,8 @@ function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }:
         return fail(cause);
       }
       logger.error("master.disk_failed", { message });
-      // After `invalidArgument` (data of a newer version) a restart does not help. After damage it does.
+      // A restart does not help after `invalidArgument`, which means data from a newer version. It does help after
+      // damage.
       fail(new HoldfastError(isHoldfastError(cause, "invalidArgument") ? cause.kind : "internal", message, { cause }));
     });
   });

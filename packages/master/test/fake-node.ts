@@ -29,7 +29,7 @@ export class FakeNode {
     trimmed: [],
   };
   obeysTrims = true;
-  /** The highest term that it reports to have seen. */
+  /** The highest term that the node claims to have seen. */
   term = 0;
   /** The nodes from which this node can fetch replicas. */
   peers: readonly FakeNode[] = [];

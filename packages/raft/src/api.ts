@@ -7,7 +7,7 @@ import type { RaftSettings } from "./node/settings.ts";
 
 export interface RaftPeer {
   readonly id: PeerId;
-  /** The host:port at which the other members reach it. */
+  /** The host:port at which the other members can reach this peer. */
   readonly address: string;
 }
 
@@ -31,9 +31,9 @@ export interface RaftConfig {
    */
   readonly mayBeRolledBack?: boolean;
   /**
-   * If true (the default), a leader serves reads without asking the others while its lease holds. This requires clocks
-   * that run within 10 % of real time. If false, this node relies on no member's clock, and no member relies on its
-   * clock.
+   * If true (the default), a leader serves reads without asking the other members while its lease is valid. This
+   * requires clocks that run within 10% of real time. If false, this node does not rely on any member's clock, and no
+   * member relies on this node's clock.
    */
   readonly hasLease?: boolean;
   /** Absolute path of the log's folder, which is created if necessary. Nothing else may write to it. */
@@ -94,7 +94,9 @@ export interface SnapshotSupport {
    * `diskFailed`.
    */
   open(): Promise<StateSnapshot>;
-  /** Begins to receive another member's state, while the current one is still used. Errors: `diskFailed`, `noSpace`. */
+  /**
+   * Starts receiving another member's state while the current state is still in use. Errors: `diskFailed`, `noSpace`.
+   */
   begin(): Promise<StateInstallation>;
 }
 
@@ -108,7 +110,7 @@ export interface SnapshotPiece {
 
 /** A consistent view of a state. */
 export interface StateSnapshot {
-  /** The last entry that it contains. */
+  /** The index of the last entry that the snapshot contains. */
   readonly index: LogIndex;
   /** Estimated total size of the pieces, for showing progress; 0 = unknown. */
   readonly sizeBytesEstimate: number;
@@ -125,9 +127,9 @@ export interface StateSnapshot {
 export interface StateInstallation {
   add(piece: SnapshotPiece): Promise<void>;
   /**
-   * Replaces the current state by the received pieces, durably and atomically: after a crash, either the old or the new
-   * state is complete. Afterwards `appliedIndex()` returns `index`. Errors: `dataLoss` when the pieces are not a
-   * complete state at `index`; nothing was changed then.
+   * Replaces the current state with the received pieces, durably and atomically: a crash leaves either the complete old
+   * state or the complete new one. Afterwards, `appliedIndex()` returns `index`. Throws `dataLoss`, without changing
+   * anything, if the pieces do not form a complete state at `index`.
    */
   install(index: LogIndex): Promise<void>;
   /** Deletes the received pieces. */
@@ -196,7 +198,7 @@ export interface RaftStatus {
   /** Members with and without a vote, as this node knows them. */
   readonly voters: readonly PeerId[];
   readonly learners: readonly PeerId[];
-  /** What the leader knows about the other members; empty on followers. */
+  /** The leader's view of the other members. It is empty on followers. */
   readonly peers: readonly Pick<PeerView, "id" | "matchIndex" | "isActive" | "state">[];
   /** Snapshots that this node is sending. */
   readonly transfers: readonly SnapshotTransfer[];
@@ -241,8 +243,8 @@ export type RaftEvent =
   /** The connection broke during a snapshot. The transfer continues when the member answers again. */
   | { readonly kind: "snapshotBroke"; readonly peer: PeerId; readonly sentBytes: number }
   /**
-   * A snapshot from the leader replaced this node's state. Everything up to here counts as applied, without calls of
-   * `apply`.
+   * A snapshot from the leader replaced this node's state. All entries up to this index count as applied, although
+   * `apply` was not called for them.
    */
   | { readonly kind: "snapshotInstalled"; readonly index: LogIndex; readonly from: PeerId }
   /** Damaged entries (bit rot, misdirected writes) were received from the leader again and are on disk. */
@@ -254,21 +256,21 @@ export type RaftEvent =
   /** The process was paused for this time (garbage collection, a paused machine, long synchronous work). */
   | { readonly kind: "loopStalled"; readonly lateMs: number };
 
-/** A requested change of the membership. The leader carries out one change at a time. */
+/** A requested membership change. The leader carries out one change at a time. */
 export type MembershipRequest =
   /** Adds a member without a vote. */
   | { readonly kind: "addLearner"; readonly peer: RaftPeer }
   /** Adds a learner that gets a vote as soon as it has caught up. */
   | { readonly kind: "addVoter"; readonly peer: RaftPeer }
-  /** Like `addVoter`, but the other member is removed at the moment in which this one gets its vote. */
+  /** Like `addVoter`, but removes the member `remove` at the same time as the new member gets its vote. */
   | { readonly kind: "replace"; readonly remove: PeerId; readonly peer: RaftPeer }
   | { readonly kind: "promote"; readonly id: PeerId }
   | { readonly kind: "demote"; readonly id: PeerId }
   | { readonly kind: "remove"; readonly id: PeerId };
 
 /**
- * A member of a Raft group. Use: `openRaftNode` opens the log; pass `services` to `network.listen`; call `start()`;
- * later call `stop()`, and then close the listener.
+ * A member of a Raft group. Open it with `openRaftNode`, pass `services` to `network.listen`, and call `start()`. To
+ * shut down, call `stop()` and then close the listener.
  */
 export interface RaftNode {
   /** The services that other members call; pass them to `network.listen`. Always the same array. */
@@ -294,11 +296,12 @@ export interface RaftNode {
   /** Resolves when this node has applied `index`. Errors: `cancelled`. */
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void>;
   /**
-   * Changes the membership; only the leader can. Several changes are made together, with a joint configuration.
-   * Resolves with the index at which the change took effect here. It can be repeated after any error; a change that
-   * already took effect is refused. Errors: `notLeader` (with the leader's address if known), `precondition` (not
-   * possible with the current membership, or another change is in progress; nothing was changed), `unavailable`
-   * (leadership was lost, so it may still happen).
+   * Changes the membership. Only the leader can do this. Multiple changes are made together, using a joint
+   * configuration. Resolves with the index at which the change took effect on this node. The call is safe to retry
+   * after any error, because a change that has already taken effect is refused. Throws `notLeader`, with the leader's
+   * address if it is known. Throws `precondition`, without changing anything, if the current membership does not allow
+   * the change or another change is in progress. Throws `unavailable` if leadership was lost, in which case the change
+   * may still take effect.
    */
   changeMembership(requests: readonly MembershipRequest[]): Promise<LogIndex>;
   /**
@@ -308,9 +311,9 @@ export interface RaftNode {
    */
   transferLeadership(to?: PeerId): Promise<void>;
   /**
-   * Discards this node's log and state, for a host that found its state to be wrong. The node ends with `diskFailed`.
-   * After the next start it joins the group again like a member that lost its folder, and receives a snapshot. Resolves
-   * when this is recorded durably and the node has ended. Does nothing if the node is not running.
+   * Discards this node's log and state. The host calls this when it finds that its state is wrong. The node ends with
+   * `diskFailed`. After the next start, it rejoins the group like a member that has lost its folder, and receives a
+   * snapshot. Resolves when the request is durable and the node has ended. Does nothing if the node is not running.
    */
   setAside(reason: string): Promise<void>;
   /**

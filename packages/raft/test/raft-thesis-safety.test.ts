@@ -103,7 +103,7 @@ describe("§3.8 persistence", () => {
     const view = cluster.node(1).view();
     expect(view.commitIndex).toBe(2);
     expect(view.durableIndex).toBe(1);
-    // Committed, but not applied here before it is durable here.
+    // The entry is committed, but this node does not apply it until it is durable locally.
     expect(view.appliedIndex).toBe(1);
     expect(cluster.node(1).replies.find((reply) => reply.ref === ref)?.kind).toBe("committed");
   });

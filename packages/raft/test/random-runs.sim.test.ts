@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { runRandomly } from "../src/testing/random-run.ts";
 
-/** Few, to keep test runs short. For more: `RAFT_SEEDS=5000 vitest run --project sim packages/raft`. */
+/**
+ * Only a few seeds are used, to keep test runs short. To run more, use `RAFT_SEEDS=5000 vitest run --project sim
+ * packages/raft`.
+ */
 const seeds = Number(process.env["RAFT_SEEDS"] ?? 30);
 
 describe("random runs", () => {

@@ -2,7 +2,9 @@ import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import type { CommittedEntry } from "@holdfast/raft";
 import { decodeBatch } from "../event-codec/event-codec.ts";
 
-/** A committed log entry made the code that applies it throw. That is a bug in Holdfast, and not a fault of the disk. */
+/**
+ * An exception was thrown while a committed log entry was being applied. This is a bug in Holdfast, not a disk fault.
+ */
 export class ApplyError extends HoldfastError {
   /** The position of the entry in the log. */
   readonly index: number;

@@ -13,7 +13,7 @@ const valueBytesMax = 64 * 1024;
  * writes. Most staged files have also moved to the nodes by then, so their bytes never reach the store.
  */
 const gatherMs = 1000;
-/** Writers wait for the store when more than this is delayed. */
+/** Writers wait for the store when more than this number of rows is delayed. */
 const gatheredRowsMax = 16_384;
 const gatheredBytesMax = 8 * 2 ** 20;
 
@@ -26,11 +26,11 @@ export interface CachedStoreOptions {
 }
 
 /**
- * A write-through cache in front of a store; all writes must go through it. It also remembers which rows don't exist.
- * Every command reads counters and folders, and a read from LevelDB costs ten times a cache hit. Eviction works with
- * two generations: rows that were not read while the young generation filled up are dropped with the next change of
- * generations. Writes that need not be durable are merged for a moment and written as one atomic batch, so a crash
- * loses all or nothing of them. If the store fails, the next write throws the error.
+ * A write-through cache in front of a store. All writes must go through it. It also remembers which rows don't exist.
+ * Every command reads counters and folders, and a read from LevelDB costs ten times as much as a cache hit. The cache
+ * has two generations: when the young generation is full, rows that were not read while it was filling are evicted.
+ * Writes that need not be durable are delayed briefly and written as one atomic batch, so a crash loses either all of
+ * them or none. If the store fails, the next write throws the error.
  */
 export class CachedStore implements KeyValueStore, LayeredView {
   private readonly store: KeyValueStore;
@@ -131,7 +131,10 @@ export class CachedStore implements KeyValueStore, LayeredView {
     return gathered === undefined ? this.readStore(text, key) : gathered.value;
   }
 
-  /** Delays again while the store is busy, so a slow store gets few large batches. The next write throws any error. */
+  /**
+   * Postpones the flush while the store is busy, so that a slow store receives fewer, larger batches. Any error is
+   * thrown by the next write.
+   */
   private flushWhenIdle(): void {
     this.timer = undefined;
     if (this.unconfirmedCount > 0 && this.timers !== undefined)

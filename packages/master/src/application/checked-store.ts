@@ -61,7 +61,8 @@ export class CheckedStore implements KeyValueStore {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    // Every new name and request id asks for a row that does not exist. The checksums tell that faster than the store.
+    // Every new name and request id causes a lookup of a missing row. The checksums answer such lookups faster than the
+    // store.
     const isKnownAbsent = this.#writtenWhileLoading === undefined && this.#checksums.get(key) === undefined;
     return isKnownAbsent ? undefined : this.#get(this.#store, key, undefined);
   }
@@ -99,7 +100,7 @@ export class CheckedStore implements KeyValueStore {
     };
   }
 
-  /** Stops reading in the background, and returns the store below, which stays open. */
+  /** Stops reading in the background and returns the underlying store, which stays open. */
   async release(): Promise<KeyValueStore> {
     this.#isClosed = true;
     await this.#loading;

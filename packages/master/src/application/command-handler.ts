@@ -21,7 +21,7 @@ import { WriteBuffer } from "./write-buffer.ts";
 
 const defaultInFlightBatchesMax = 4096;
 const inFlightBytesMax = 32 * 2 ** 20;
-/** Batches also carry the date when leader time is ahead of it by more than this. */
+/** If leader time is ahead of the correct date by more than this, batches carry the correct date as well. */
 const dateToleranceMs = 2000;
 const batchBytesMax = 8 * 2 ** 20;
 
@@ -38,7 +38,7 @@ export interface CommandHandlerOptions {
   /** Nodes as the leader sees them now. */
   readonly observedNodes: () => ReadonlyMap<number, ObservedNode>;
   readonly writeCopiesMin: number;
-  /** While this is true, commands are refused as if this master did not lead yet. */
+  /** While this returns true, commands are refused as if this master were not the leader yet. */
   readonly isHolding?: () => boolean;
   /** Beyond this number, commands are refused with `tooBusy`. */
   readonly inFlightBatchesMax?: number;
@@ -62,7 +62,7 @@ interface Group {
   readonly done: Promise<number>;
   /** The state after these batches. */
   readonly rows: DecodedRows;
-  /** A batch was applied only in part, which is a bug. Nothing of the group is proposed. */
+  /** Set if a batch was only partly applied, which is a bug. None of the group's batches is then proposed. */
   failure?: { readonly error: unknown };
 }
 
@@ -261,7 +261,8 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Applies a batch's events, but not its outcome, before it is proposed. If that throws, it cannot stop other masters.
+   * Applies a batch's events, but not its outcome, before the batch is proposed. An exception at this stage cannot stop
+   * the other masters.
    */
   private evolveAhead(tables: Tables, batch: EventBatch): void {
     const { atMs, actor } = batch;

@@ -23,7 +23,7 @@ export function readProgress(tables: TableReader): ProgressRecord {
   return tables.get(progressTable, []) ?? noProgress;
 }
 
-/** Returns the current leader time, which is never before that of the last batch in the tables. */
+/** Returns the current leader time, which is never earlier than the time of the last batch in the tables. */
 export function leaderTimeMs(clock: Clock, tables: TableReader): number {
   return Math.max(Math.floor(clock.wallMs()), readProgress(tables).atMs);
 }

@@ -2,7 +2,8 @@ import type { Clock } from "@holdfast/runtime";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 
 /**
- * How long nodes may take to report freed space: a step of the garbage controller, the trims, a heartbeat and a margin.
+ * How long nodes may take to report freed space. This allows for one garbage controller step, the trims, a heartbeat
+ * and a safety margin.
  */
 const arrivalMs = 5000;
 
@@ -26,7 +27,7 @@ export class FreedSpace {
   }
 }
 
-/** Reasons of trim commands that free space. Replicas that were replaced by others free nothing. */
+/** The trim reasons that indicate freed space. Trimming a replica that another replica has replaced frees nothing. */
 const freeingReasons: readonly string[] = ["purged", "upload-ended", "grant-expired", "grant-released"];
 
 function freesSpace(event: DomainEvent): boolean {

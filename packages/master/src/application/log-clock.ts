@@ -10,12 +10,12 @@ export interface TimeSource extends Clock {
 }
 
 /**
- * Leader time: the clock that stamps batches. It follows the masters' common clock, but never goes behind the newest
- * timestamp in the log. If the log is ahead (most clocks were fast and were set back), time runs at half speed until
- * the clock has caught up, as adjtime(3) does. It must not stop: otherwise everything until then would have the same
- * timestamp, and two nodes that die an hour apart would look like one broken switch. Until the clock was compared with
- * the other masters' clocks, time continues from the newest timestamp, because one wrong clock would expire sessions,
- * uploads and tokens.
+ * Leader time: the clock that provides batch timestamps. It follows the masters' common clock, but never falls behind
+ * the newest timestamp in the log. If the log is ahead, because most clocks were fast and were then set back, leader
+ * time runs at half speed until the clock catches up, as with adjtime(3). It must not stop, or all events in that
+ * period would have the same timestamp, and two nodes that failed an hour apart would look like one broken switch.
+ * Until this master's clock has been compared with the other masters' clocks, leader time continues from the newest
+ * timestamp, because a single wrong clock would otherwise expire sessions, uploads and tokens.
  */
 export class LogClock implements Clock {
   readonly #machine: TimeSource;

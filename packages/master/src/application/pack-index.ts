@@ -33,7 +33,7 @@ export class PackIndex {
     return this.#startOrGetScan()?.packs.values();
   }
 
-  /** Dead bytes of all packs, over all replicas. */
+  /** Returns the total dead bytes in all replicas of all packs. */
   deadBytes(): number | undefined {
     return this.#startOrGetScan()?.deadBytes;
   }
@@ -63,7 +63,7 @@ export class PackIndex {
     return this.#scan.changedIds === undefined ? this.#scan : undefined;
   }
 
-  /** Scans the table. After an error of the store, which reports damage itself, the next query starts a new scan. */
+  /** Scans the table. If the store fails, the next query starts a new scan. The store reports any damage itself. */
   async #read(scan: Scan): Promise<void> {
     try {
       for await (const [[chunkId], row] of tableRange(this.#store, chunkTable)) {

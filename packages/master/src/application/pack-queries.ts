@@ -44,7 +44,9 @@ export function listSparsePacks(
 /** The maximum number of damaged chunks that one call examines. */
 const damagedChunksMax = 500;
 
-/** Returns the extents of the next pack that has only damaged replicas, with the nodes of those replicas as places. */
+/**
+ * Returns the extents of the next pack that has only damaged replicas, located on the nodes that hold those replicas.
+ */
 export async function findDamagedPack(
   store: KeyValueStore,
   request: FindDamagedPackRequest,

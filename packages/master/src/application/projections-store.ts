@@ -20,7 +20,8 @@ import { digestKey } from "./table-digest.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
 /**
- * The lowest data format that may open the projections. It is stored among them, so that a copied state contains it.
+ * The lowest data format that may open the projections. It is stored as a row, so that it is included when the state is
+ * copied.
  */
 const formatTable = defineTable({
   name: "dataFormat",
@@ -66,9 +67,9 @@ export interface Replacement {
 }
 
 /**
- * The store of the projections, whose whole content can be replaced. The new state is written to the inactive folder,
- * and renaming one file makes it active. After a crash the old or the new state is there, complete. All reads
- * are checked; see `CheckedStore`.
+ * The store that holds the projections. Its entire content can be replaced: the new state is written to the inactive
+ * folder, and renaming one file makes it active. A crash leaves either the complete old state or the complete new one.
+ * All reads are verified by `CheckedStore`.
  */
 export class ProjectionsStore implements KeyValueStore {
   readonly #place: ProjectionsPlace;
@@ -105,7 +106,8 @@ export class ProjectionsStore implements KeyValueStore {
       const pointer = { slot, format: Math.max(written?.format ?? oldestDataFormat, formatOf(store) ?? 0) };
       requireKnownFormat(place, pointer.format);
       if (pointer.format !== written?.format) await writePointer(place, pointer);
-      // New tables lack the row, and a power cut after `raiseFormat` can lose it. Snapshots are only checked if they have it.
+      // New tables lack the format row, and a power cut after `raiseFormat` can lose it. A snapshot's format is checked
+      // only if the snapshot has this row.
       if (formatOf(store) !== pointer.format) await writeFormat(store, pointer.format);
       return new ProjectionsStore(place, pointer, store, onDamage);
     } catch (error) {
@@ -115,8 +117,8 @@ export class ProjectionsStore implements KeyValueStore {
   }
 
   /**
-   * Makes the rows in the pieces of a snapshot the active state, without opening the present one, which stays in its
-   * folder. Errors: `dataLoss` when the pieces are damaged or incomplete, and those of `open`.
+   * Builds a new active state from the pieces of a snapshot. The current state is not opened, and stays in its folder.
+   * Throws `dataLoss` if the pieces are damaged or incomplete, and passes on errors from `open`.
    */
   static async rebuild(place: ProjectionsPlace, pieces: AsyncIterable<Uint8Array>): Promise<void> {
     const slot = otherSlot((await readPointer(place))?.slot ?? (await findActiveSlot(place)));
@@ -146,8 +148,8 @@ export class ProjectionsStore implements KeyValueStore {
   }
 
   /**
-   * Keeps older versions from opening this state. Durable when it resolves; call it before rows of the new format are
-   * written.
+   * Prevents older versions from opening this state. The change is durable when the promise resolves. Call this before
+   * writing rows in the new format.
    */
   async raiseFormat(format: number): Promise<void> {
     if (format <= this.#format) return;
@@ -179,8 +181,8 @@ export class ProjectionsStore implements KeyValueStore {
   }
 
   /**
-   * Begins to write a new state and cancels an earlier replacement. If that one is being activated, this waits for the
-   * end of the activation.
+   * Starts writing a new state, and cancels any earlier replacement. If the earlier replacement is being activated,
+   * waits for the activation to finish.
    */
   replace(): Promise<Replacement> {
     const id = Symbol("replacement");
@@ -349,7 +351,10 @@ function writePointer({ disk, data }: ProjectionsPlace, pointer: Pointer): Promi
   return replaceFile(disk, `${data}/${pointerName}`, new TextEncoder().encode(pointerText(pointer)));
 }
 
-/** Data format 1 had no format in this file. Its form is still recognised, so that it is refused as too old. */
+/**
+ * In data format 1, the pointer file did not state a format. Such files are still recognised, so that they can be
+ * refused as too old.
+ */
 function pointerText({ slot, format }: Pointer): string {
   const content = format === 1 ? slot : `${slot} format ${format}`;
   return `${content} ${crc32(content).toString(16).padStart(8, "0")}\n`;

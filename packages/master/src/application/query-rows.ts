@@ -21,7 +21,7 @@ export class QueryRows {
     this.#store = store;
   }
 
-  /** The tables as they are now. Use them before the next `await`, and change no row that they return. */
+  /** Returns the current tables. Use them before the next `await`, and do not modify the rows that they return. */
   current(): TableReader {
     const progress = this.#store.get(this.#progressKey);
     if (progress !== undefined && this.#kept?.progress === progress && this.#keptBytes <= keptBytesMax)

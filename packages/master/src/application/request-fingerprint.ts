@@ -14,12 +14,12 @@ export type RequestFingerprint = readonly number[];
 /** Computes the fingerprint from the values that the command's `identify` rule returns. */
 export function fingerprintOf(command: DomainCommand): RequestFingerprint {
   const identity = rulesOfCommand(command).identify(command);
-  // The kind stands in for the content, so that no other command passes as the commit of a file.
+  // The command kind is used in place of the content, so that no other command can be mistaken for a file commit.
   const aspects = "aspects" in identity ? identity.aspects : [identity, [command.kind]];
   return aspects.map((values) => (values === undefined ? 0 : checksum(values)));
 }
 
-/** Whether two requests agree in every aspect that both state. */
+/** Whether two requests match in every aspect that both of them specify. */
 export function isSameRequest(one: RequestFingerprint, other: RequestFingerprint): boolean {
   return one.every((aspect, position) => {
     const otherAspect = other[position] ?? 0;

@@ -6,9 +6,10 @@ import type { Random } from "@holdfast/runtime";
 const smallValueBytesMax = 64;
 
 /**
- * Returns the checksum of a row, or of its absence if the value is undefined. It has 32 bits, is never 0, and is the
- * same on every master. Like all numbers in this file it is signed, because V8 allocates for integers from 2^31 on.
- * CRCs are linear, so they are mixed; otherwise equal damage to two rows could cancel out in a sum.
+ * Returns the checksum of a row, or of its absence if the value is undefined. The checksum has 32 bits, is never 0, and
+ * is the same on every master. Like all numbers in this file it is signed, because V8 allocates memory for integers of
+ * 2^31 and above. CRCs are linear, so their bits are mixed. Otherwise, identical damage to two rows could cancel out in
+ * a sum.
  */
 export function checksumOfRow(key: Uint8Array, value: Uint8Array | undefined): number {
   const ofKey = mix(crc32OfSmall(key));
@@ -37,9 +38,10 @@ const growth = 1.25;
 const firstSlotCount = 32;
 
 /**
- * The checksums of all rows by key, in about 15 bytes a row: hash tables with linear probing, in which 64 bits of hash
- * stand for the key. People choose parts of keys, so the hash is drawn at random from a universal family (the sum of
- * each byte times a random factor); nobody can choose two keys that collide.
+ * Stores the checksum of every row by key, using about 15 bytes per row. It consists of hash tables with linear
+ * probing, in which a 64-bit hash represents the key. Users control parts of the keys, so the hash function is chosen
+ * at random from a universal family (the sum of each byte times a random factor). This prevents anyone from choosing
+ * two keys that collide.
  */
 export class RowChecksums {
   readonly #seed: DataView;
@@ -61,7 +63,7 @@ export class RowChecksums {
     return slots[find(slots, this.#high, this.#low) + 2] || undefined;
   }
 
-  /** Sets a row's checksum, or with undefined removes the row. Returns the checksum that it had. */
+  /** Sets a row's checksum, or removes the row if the checksum is undefined. Returns the previous checksum. */
   set(key: Uint8Array, checksum: number | undefined): number | undefined {
     let slots = this.#hash(key);
     const shard = shardOf(this.#high);
@@ -112,7 +114,7 @@ function homeOf(slots: Int32Array, low: number): number {
   return ((low >>> 1) % (slots.length / slotWords)) * slotWords;
 }
 
-/** The position of the slot with this hash, or of the free one in which it belongs. */
+/** Returns the position of the slot that holds this hash, or of the free slot where the hash belongs. */
 function find(slots: Int32Array, high: number, low: number): number {
   let at = homeOf(slots, low);
   while (slots[at + 2] !== 0 && (slots[at] !== high || slots[at + 1] !== low)) at = (at + slotWords) % slots.length;

@@ -41,7 +41,7 @@ export class StateHashes {
     return this.#hashes;
   }
 
-  /** Whether the digest is compared at an index from `appliedIndex` on, before the next application entry. */
+  /** Whether a digest comparison falls at or after `appliedIndex` and before the next application entry. */
   isDigestDue(appliedIndex: number, nextIndex: number): boolean {
     return lastMultipleBefore(nextIndex, comparedDigestIndexes) >= Math.max(1, appliedIndex);
   }

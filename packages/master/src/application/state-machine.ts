@@ -29,7 +29,7 @@ export interface ProjectionsOptions {
   readonly pause: () => Promise<void>;
   /** Called in this order for every batch, before the changes are written. May add rows of its own. */
   readonly projections?: readonly Projection[];
-  /** The data format that may open the store. It is raised before newer data is written. */
+  /** The lowest data format that may open the store. It is raised before data in a newer format is written. */
   readonly formats?: { readonly format: number; raiseFormat(format: number): Promise<void> };
   /** Records state hashes for the comparison with other masters. */
   readonly hashes?: StateHashes;

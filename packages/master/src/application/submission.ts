@@ -28,9 +28,10 @@ export interface SubmitResult {
 
 export interface Submitter {
   /**
-   * Resolves when the events are committed and applied here. Errors: the kind of the refusal; `notLeader` with the
-   * leader's address; `unavailable` (it may have happened: retry with the same request id); `tooBusy` (nothing
-   * happened); `invalidArgument` for a request id that is malformed or belongs to another request.
+   * Resolves when the events have been committed and applied on this master. A refused command throws an error of the
+   * refusal's kind. Other errors are `notLeader` (with the leader's address), `tooBusy` (nothing was changed) and
+   * `invalidArgument` (the request id is malformed or belongs to another request). After `unavailable`, the change may
+   * have been made, so retry with the same request id.
    */
   submit(submission: Submission): Promise<SubmitResult>;
 }

@@ -23,7 +23,7 @@ export class TableDigest {
   #sharedSum = 0;
   #otherSum = 0;
 
-  /** Malformed bytes give a digest that fits no rows. */
+  /** Decodes a digest. Malformed bytes produce a digest that matches no set of rows. */
   static decode(bytes: Uint8Array): TableDigest {
     const reader = new ByteReader(bytes);
     const digest = new TableDigest();
@@ -44,7 +44,8 @@ export class TableDigest {
   }
 
   /**
-   * Returns 6 bytes with the sum for the rows that the state hash covers. It is equal on all masters at one log index.
+   * Returns the 6-byte sum for the rows that the state hash covers. At a given log index, it is the same on all
+   * masters.
    */
   sharedBytes(): Uint8Array {
     const bytes = Buffer.alloc(6);

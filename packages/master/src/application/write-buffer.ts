@@ -13,7 +13,8 @@ export function keyText(key: Uint8Array): string {
 }
 
 /**
- * A change that may carry the `keyText` of its key. V8 finds the same string in a map much faster than an equal one.
+ * A change that may include the `keyText` of its key. V8 looks up a map key much faster if it is given the same string
+ * instance instead of an equal string.
  */
 export type RowChange = KeyValueChange & { readonly text?: string };
 

@@ -67,8 +67,8 @@ export function isSnapshotDue(situation: SnapshotSituation): boolean {
 }
 
 /**
- * Returns the time between two scrubs: 5 ms for each row, which is a thousand times as long as reading it takes, but at
- * most a day.
+ * Returns the time between two scrubs: 5 ms per row, up to a maximum of one day. This is a thousand times as long as it
+ * takes to read a row.
  */
 export function scrubIntervalMs(rowCount: number, intervalMsMin = minuteMs): number {
   return Math.min(Math.max(5 * rowCount, intervalMsMin), dayMs);

@@ -14,7 +14,7 @@ import { judge, type Verdict } from "./plan.ts";
 import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
 
 const auditIntervalMs = 5000;
-/** A master that takes longer is skipped until the next comparison. */
+/** A master that takes longer than this to answer is skipped until the next comparison. */
 const answerTimeoutMs = 2000;
 /** The minimum time between two log lines about a dispute. */
 const disputeLoggedMs = minuteMs;
@@ -34,10 +34,10 @@ export interface StateAuditorOptions {
 }
 
 /**
- * Compares this master's tables with those of the other masters after they have changed. Raft keeps the logs equal, but
- * a bug, a memory error or damage from before the tables had a digest could make the tables differ. A master that a
- * majority contradicts hands over its leadership and exits; after the restart it gets a snapshot from the others.
- * Without a majority, the difference is only reported.
+ * Compares this master's tables with the other masters' tables after they change. Raft keeps the logs identical, but
+ * the tables could still differ because of a bug, a memory error, or damage that occurred before they had a digest. If
+ * a majority disagrees with this master, it hands over its leadership and exits. After restarting, it receives a
+ * snapshot from the others. If there is no majority, the difference is only reported.
  */
 export class StateAuditor {
   readonly #options: StateAuditorOptions;

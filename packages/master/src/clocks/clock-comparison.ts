@@ -32,8 +32,9 @@ interface Answer {
   readonly id: number;
   readonly master: Master | undefined;
   /**
-   * How far its clock is ahead of this machine's monotonic clock. The wall clock is no suitable reference, because it
-   * may be set while answers are outstanding. Undefined if the master is too old to report its time.
+   * How far the other master's clock is ahead of this machine's monotonic clock, or undefined if that master's version
+   * does not report its time. The wall clock is not a suitable reference, because it may be adjusted while answers are
+   * outstanding.
    */
   readonly baseMs: number | undefined;
 }
@@ -48,8 +49,9 @@ const jumpCheckMs = 1000;
 const answerTimeoutMs = 1000;
 
 /**
- * Compares this machine's clock with those of the other masters: when it was set, whenever the masters are asked for
- * their status, and from time to time. Followers do so too, because any of them may become leader.
+ * Compares this machine's clock with the other masters' clocks. A comparison runs periodically, after the clock is
+ * adjusted, and whenever the masters are asked for their status. Followers compare their clocks too, because any
+ * follower may become the leader.
  */
 export class ClockComparison {
   readonly #options: ClockComparisonOptions;
@@ -57,7 +59,7 @@ export class ClockComparison {
   #jumpCheck: Timer | undefined;
   /** How far each master's clock is ahead of the correct time, by master id. */
   #aheadMs: ReadonlyMap<number, number> = new Map();
-  /** Whether the last comparison found a majority, and this clock in it. */
+  /** Whether the last comparison found a majority that included this clock. */
   #isAgreed = false;
   #comparedAtMs = Number.NEGATIVE_INFINITY;
   #warning: string | undefined;

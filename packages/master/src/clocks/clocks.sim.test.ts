@@ -22,7 +22,7 @@ function leap(cluster: SimMasters, ids: readonly number[], ms: number): Promise<
 
 let folders = 0;
 
-/** Creates a folder and returns how far its date and that of its event are off. */
+/** Creates a folder, and returns how far the folder's date and its event's date are from the correct time. */
 async function datesOff(cluster: SimMasters): Promise<readonly number[]> {
   const owner = await userOf(cluster);
   const value = create(CreateFolderSchema, { ...owner, name: `folder ${folders++}` });

@@ -1,6 +1,6 @@
 import { spanText } from "@holdfast/base";
 
-/** Clocks that differ by less count as equal, because the duration of the call makes the comparison inexact. */
+/** Clocks that differ by less than this count as equal, because network latency makes the comparison inexact. */
 export const clockToleranceMs = 2000;
 
 /** The status shows a warning for a clock that is off by at least this much. */

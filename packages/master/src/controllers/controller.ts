@@ -102,9 +102,9 @@ export class ControllerRunner {
   }
 
   /**
-   * Repeats a step that was refused, for example because the master is too busy. Any other error is a bug and ends the
-   * process. `StatelessStepError` is the exception: it follows from the tables alone, so it would end every leader in
-   * turn.
+   * Runs a step. A step that is refused, for example because the master is too busy, is retried. Any other error is a
+   * bug and ends the process, except for `StatelessStepError`. That error depends only on the tables, so it would crash
+   * every leader in turn.
    */
   async #step(controller: Controller, isLeading: () => boolean): Promise<number> {
     try {

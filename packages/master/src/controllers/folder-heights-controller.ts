@@ -6,7 +6,7 @@ import { readerOf } from "../domain/store/tables.ts";
 import { submitEvents, type Controller } from "./controller.ts";
 import type { StepControllerOptions } from "./step-controller.ts";
 
-/** One batch covers at most this many entries, and this many folders among them. */
+/** The maximum number of entries in one batch, and the maximum number of folders among those entries. */
 const batchEntriesMax = 2000;
 const batchFoldersMax = 100;
 

@@ -26,7 +26,7 @@ test("lowering a rate extends the copy timeout by the duration of a full queue; 
   };
   expect(giveUpAfterMs(0, 0)).toBe(30_000);
   expect(giveUpAfterMs(80_000_000, 80_000_000)).toBe(30_000);
-  // One chunk a second, or 40 % of that beside readers. A node has up to 16 repairs and 8 moves.
+  // The rate is one chunk per second, or 40% of that while there are readers. A node has up to 16 repairs and 8 moves.
   expect(giveUpAfterMs(testChunkSizeBytes, 0)).toBe(30_000 + 40_000);
   expect(giveUpAfterMs(0, testChunkSizeBytes)).toBe(30_000 + 20_000);
 });

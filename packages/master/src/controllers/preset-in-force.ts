@@ -10,7 +10,7 @@ import { presets, type Preset } from "./presets.ts";
 /** The settings of a master that select and adjust its preset. */
 export interface PresetConfig {
   readonly preset: PresetChoice;
-  /** The settings that override single numbers of whichever preset is in force. */
+  /** The settings that override individual values in the active preset. */
   readonly presetValues?: PresetValues;
   /** Overrides of whole parts, for simulations. */
   readonly presetChanges?: Partial<Preset>;

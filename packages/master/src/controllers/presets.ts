@@ -6,7 +6,7 @@ import type { BalanceLimits } from "./balance/plan.ts";
 import type { YieldLimits } from "./replication/reader-pace.ts";
 import type { RepairLimits } from "./repair/copy-loads.ts";
 
-/** Times and rates that differ between trying the product out and running it. */
+/** The times and rates that differ between a trial and a production installation. */
 export interface Preset {
   readonly liveness: LivenessLimits;
   readonly warning: WarningLimits;

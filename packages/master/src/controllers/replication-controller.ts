@@ -123,7 +123,7 @@ class Replication {
     return isBusy || copies.length > 0 || this.#balancer.hasWork ? 0 : this.#dueInMs(clusterView);
   }
 
-  /** Returns how soon the passing of time alone changes the plans or the status. */
+  /** Returns how soon the plans or the status will change merely because time has passed. */
   #dueInMs({ wanting, over, memory, ageMs }: ClusterView): number {
     const { delayMs, extraGraceMs } = this.#options.preset.repair;
     // The status shows a countdown until repair begins, and rates that decay over time.

@@ -9,7 +9,10 @@ import { resolutions, type SampleStore } from "./sample-store.ts";
 
 /** Each record starts with the length and the CRC-32 of its body, both as big-endian 32-bit numbers. */
 const headerBytes = 8;
-/** The file is rewritten once the appended records are larger than both this size and the snapshot before them. */
+/**
+ * The file is rewritten when the total size of the appended records exceeds both this limit and the size of the
+ * snapshot.
+ */
 const rewriteAfterBytes = 256 * 1024;
 /** The `intervalMs` of an appended record. Its samples are new, and belong to every resolution. */
 const appendedIntervalMs = 0;

@@ -16,8 +16,8 @@ const saveIntervalMs = 60_000;
 /** Samples further in the future than this are dropped, because they would block all new samples until then. */
 export const clockToleranceMs = 60_000;
 /**
- * If more than this much history lies in the future, the clock may be wrong, as it can be after a boot. The samples are
- * then dropped only if the clock is still behind after the same amount of time.
+ * If more than this much history lies in the future, the clock may be wrong, as can happen after a reboot. Those
+ * samples are then dropped only if the clock is still behind after this much time has passed.
  */
 const clockGraceMs = 3_600_000;
 /** The timeout for fetching samples from another master. */

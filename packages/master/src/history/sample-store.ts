@@ -21,8 +21,8 @@ export const resolutions = [
 type Resolution = (typeof resolutions)[number];
 
 /**
- * How many per-node samples each resolution keeps; the oldest are dropped first. At ten minutes per sample, that is 24 hours
- * of 80 nodes, or two hours of 1,000 nodes.
+ * The number of per-node samples that each resolution keeps. The oldest are dropped first. At ten minutes per sample,
+ * this covers 24 hours for 80 nodes, or two hours for 1,000 nodes.
  */
 export const nodeSamplesMax = 12_000;
 /** Gaps and failures split an interval into several samples. This limits their average number per interval. */

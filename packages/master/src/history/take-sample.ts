@@ -30,8 +30,9 @@ export interface SampleSources {
 }
 
 /**
- * Returns the current state of the cluster as a sample without timestamps. Errors: `unavailable` after an election, until
- * every node has reported to the new leader or is considered dead. An earlier sample would show those nodes as empty.
+ * Returns the current state of the cluster as a sample without timestamps. After an election, throws `unavailable`
+ * until every node has reported to the new leader or is considered dead, because a sample would show the other nodes as
+ * empty.
  */
 export function takeSample(sources: SampleSources): HistorySample {
   const { status, observer } = sources;

@@ -1,7 +1,8 @@
 /**
- * Detects that a master's folder was rolled back. The master counts its starts and stops in a file in that folder, and in a
- * second file outside it. A snapshot of the folder brings back a lower count, and a copy has another creation time. A snapshot
- * of the whole machine shows neither, so an administrator states it with `--rolled-back` (ADR 81).
+ * Detects that a master's folder was rolled back. The master counts its starts and stops in two files, one inside that
+ * folder and one outside it. Restoring a snapshot of the folder brings back a lower count, and a copied folder has a
+ * different creation time. Restoring a snapshot of the whole machine leaves neither sign, so an administrator must
+ * report it with `--rolled-back` (ADR 81).
  */
 import { hash } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -46,7 +47,7 @@ export class StartRecord {
     if (existsSync(path.join(data, flagName))) return RollbackEvidence.FLAG;
     if (!existsSync(path.join(data, "raft"))) return undefined;
     const outsideCount = await this.#readOutsideCount();
-    // The folder is from a version that kept no record, although a later one has run here.
+    // The folder comes from a version that kept no start record, although a later version has run on this machine.
     if (!existsSync(this.#insidePath)) return outsideCount > 0 ? RollbackEvidence.COPIED_FOLDER : undefined;
     const inside = await readRecord(this.#insidePath);
     if (inside === undefined) return undefined;

@@ -61,8 +61,8 @@ const breaksMax = 32;
 const cacheMs = 100;
 
 /**
- * The leader's view of the nodes from their heartbeats: liveness and load. Kept in memory only; what must survive a
- * change of leader is stored as events. A new leader starts with an empty view.
+ * The leader's view of each node's liveness and load, based on heartbeats. It is kept only in memory, so a new leader
+ * starts with an empty view. Anything that must survive a leader change is stored as an event.
  */
 export class FleetObserver {
   readonly #clock: Clock;
@@ -106,7 +106,8 @@ export class FleetObserver {
   }
 
   /**
-   * Call it when leadership begins. Forgets everything, so that all nodes get the full time before they count as dead.
+   * Call this when leadership begins. It clears the view, so that every node has the full timeout before it counts as
+   * dead.
    */
   restart(): void {
     this.#observed.clear();
@@ -118,16 +119,16 @@ export class FleetObserver {
     this.forgive();
   }
 
-  /** Call it after this process was paused. Heartbeats may have been missed, so all nodes get the full time again. */
+  /** Call this after the process was paused. Heartbeats may have been missed, so every node's timeout starts again. */
   forgive(): void {
     this.#watchingSinceMs = this.#clock.monotonicMs();
   }
 
   /**
-   * Returns why a stream may not be opened, or undefined if it may. While a process is live, a second one with the same
-   * identity is refused, because it must be using a copy of the data folder. The same address proves that the older
-   * process is gone. A new leader has heard from no node yet, so a process whose address differs from the one in the
-   * log must wait until the node has had time to reconnect.
+   * Returns the reason why a stream may not be opened, or undefined if it may. While a node's process is live, a second
+   * process with the same identity is refused, because it must be using a copy of the data folder. If the second
+   * process has the same address, however, the older process must have exited. A new leader has not heard from any node
+   * yet, so a process whose address differs from the logged address must wait until the node has had time to reconnect.
    */
   doubtOf(claim: StreamClaim): Refusal | undefined {
     const present = this.#observed.get(claim.nodeId);
@@ -251,7 +252,7 @@ export class FleetObserver {
   observedNodes(): ReadonlyMap<number, ObservedNode> {
     const nowMs = this.#clock.monotonicMs();
     if (this.#cache !== undefined && nowMs - this.#cache.atMs < cacheMs) {
-      // The caller may be a controller that was woken for a change which the cache lacks, so it is woken again.
+      // The caller may be a controller that was woken by a change that is not in the cache yet, so wake it again.
       if (this.#cache.isOutdated) this.#noteChange();
       return this.#cache.nodes;
     }

@@ -24,7 +24,7 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
   const load = last?.load;
   const warning = observer?.warningOf(row.nodeId);
   const heard = observer?.livenessOf(row) ?? (row.isDown ? "dead" : "unknown");
-  // Its replicas count until NodeDown is committed, and "dead" would contradict the numbers of chunks.
+  // The node's replicas count until NodeDown is committed, so showing it as "dead" would contradict the chunk counts.
   const liveness = heard === "dead" && !row.isDown ? "suspect" : heard;
   const isSilent = load === undefined || liveness === "dead";
   const observed = observer?.observedNodes().get(row.nodeId);

@@ -46,8 +46,8 @@ export const accountHistoryProjection: Projection = (view, { batch }) => {
 };
 
 /**
- * Adds an incident. If it repeats the latest one, with the same address and subject, it only increases that one's
- * count.
+ * Adds an incident. If it repeats the latest incident, with the same address and subject, the count of that incident is
+ * increased instead.
  */
 function keep(tables: Tables, userId: number, incident: IncidentRecord): void {
   const before = tables.get(accountHistoryTable, [userId])?.incidents ?? [];

@@ -66,7 +66,9 @@ function defineRing(name: string, tag: number): LedgerRing {
   };
 }
 
-/** Records how replicas were added. Removals are far fewer, so a ring of their own keeps them much longer. */
+/**
+ * Records how replicas were added. Removals are much rarer and have a separate ring, so that they are kept much longer.
+ */
 export const arrivalsRing = defineRing("ledgerArrivals", 0x62);
 /** Records how replicas were removed. */
 export const removalsRing = defineRing("ledgerRemovals", 0x64);

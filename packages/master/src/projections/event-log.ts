@@ -19,7 +19,8 @@ export interface ListedBatch {
   readonly actor: string;
   readonly items: readonly ListedEvent[];
   /**
-   * The drill that each item is about or was caused by, stored as 0 if there is none. It is empty if no item has one.
+   * The id of the drill that each item concerns or was caused by, or 0 if there is none. The list is empty if no item
+   * involves a drill.
    */
   readonly drillIds: readonly number[];
 }

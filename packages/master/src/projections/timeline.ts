@@ -69,7 +69,10 @@ export const timelineCursorTable = defineTable({
   value: record<{ readonly next: number }>({ next: uint }),
 });
 
-/** Records the events that declare `timeline`. Unlike in the event log, events about files cannot push them out. */
+/**
+ * Records the events that declare `timeline`. The timeline is separate from the event log, so file events cannot push
+ * them out.
+ */
 export const timelineProjection: Projection = (view, { index, batch, tables: after }) => {
   for (const [position, event] of batch.events.entries()) {
     const { timeline, describe } = rulesOfEvent(event);
@@ -115,7 +118,7 @@ export function byPerson(tables: TableReader, actor: string, summary: string): s
   const userId = userIdOfActor(actor);
   const user = userId === undefined ? undefined : tables.get(usersTable, [userId]);
   if (user === undefined || summary.split(/[ ,;]/).includes(user.email)) return "";
-  // People choose their names, so a name alone could be somebody else's.
+  // Users choose their own names, so a name alone could be used to impersonate someone else.
   return `by ${user.name && !user.name.includes("@") ? `${user.name} (${user.email})` : user.email}`;
 }
 

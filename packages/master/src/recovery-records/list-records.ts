@@ -28,12 +28,15 @@ import { recordedPrefixes, watchedPrefixes } from "../domain/recorded-rows.ts";
 import { parseTableKey, readerOf, type TableReader } from "../domain/store/tables.ts";
 import { FolderPaths, namesOf } from "./folder-paths.ts";
 
-/** After this many rows, the leader's other work gets a turn. */
+/** The listing yields to the leader's other work after this many rows. */
 const stepRowsMax = 200;
-/** Other work also gets a turn after this many bytes of large rows, such as the metadata of objects. */
+/** The listing also yields after this many bytes, because some rows, such as object metadata, are large. */
 const stepBytesMax = 1 << 20;
 
-/** How far a machine's recovery records are current. Version 0 without a change number means that it has none. */
+/**
+ * The position up to which a machine's recovery records are current. Version 0 without a change number means that the
+ * machine has no records.
+ */
 export interface RecoveryPosition {
   readonly versionId: number;
   /** The last row of the change journal that they cover; undefined if they don't follow it. */
@@ -127,7 +130,7 @@ async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncG
 }
 
 async function* allEntries(snapshot: Snapshot, builder: RecoveryRecordBuilder): AsyncGenerator<RecordsOfRow> {
-  // Earlier releases would take the record of an older version for that of a file.
+  // Earlier releases would mistake an older version's record for a file's record.
   const withListedVersions = hasLevel(readerOf(snapshot), featureLevels.isolation);
   for await (const [[entryId], entry] of tableRange(snapshot, entryTable))
     yield builder.record(entryId, entry, { withListedVersions });
@@ -148,8 +151,8 @@ async function* newVersions(
 }
 
 /**
- * Yields the records for the change journal. Deletions come last, so that if the stream breaks, a deleted folder does
- * not take with it what was moved out of it before.
+ * Yields the records for the change journal. Deletions come last, so that if the stream breaks, deleting a folder does
+ * not also delete items that had been moved out of it.
  */
 async function* changesAfter(
   snapshot: Snapshot,
@@ -188,7 +191,8 @@ async function* changesAfter(
 }
 
 /**
- * Yields the records of a compaction. Older versions are included, because a backup has them in a pack that is gone.
+ * Yields the records for a compaction. Older versions are included, because a backup still locates them in a pack that
+ * no longer exists.
  */
 function* movesInto(tables: TableReader, chunkId: number, compactionId: number): Generator<Label> {
   const chunks = [recordedChunk(tables, chunkId)];

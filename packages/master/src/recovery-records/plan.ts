@@ -22,7 +22,7 @@ export interface RecordedOwner extends Pick<Label, "ownerEmail" | "isOwnerAdmin"
   readonly ownerId: number;
 }
 
-/** A batch of events, with the date that people are shown if that is not the time of the restore. */
+/** A batch of events. It includes the date to show to users if that differs from the time of the restore. */
 export type Step = readonly DomainEvent[] | { readonly events: readonly DomainEvent[]; readonly datedAtMs: number };
 
 /** A sequence of steps. Each step must be applied to the tables before the next one is requested. */
@@ -73,8 +73,8 @@ function* createOwner(tables: TableReader, owner: RecordedOwner): Steps<number> 
 }
 
 /**
- * Runs steps that need a name only briefly, and leave nothing behind in the folder that they are given. They get the
- * wanted folder, or a temporary subfolder if the name is taken there.
+ * Runs steps that need a name only temporarily and leave nothing behind. The steps run in the requested folder, or in a
+ * temporary subfolder if the name is already taken there.
  */
 export function* withFreeName(
   tables: TableReader,

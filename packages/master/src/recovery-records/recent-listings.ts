@@ -27,8 +27,8 @@ export class RecentListings {
   /** The cached listings by their starting position, oldest first. */
   readonly #listings = new Map<string, KeptListing>();
   /**
-   * Listings are made one at a time. Two from the same position would end at different ones, and share nothing
-   * afterwards.
+   * Listings are created one at a time. Two concurrent listings from the same position would end at different
+   * positions, and their machines could not share later listings.
    */
   readonly #lock = new Semaphore(1);
   #sizeBytes = 0;

@@ -18,8 +18,8 @@ export function positionOf(tables: TableReader): LogPosition {
 }
 
 /**
- * The recorded rows (`domain/recorded-rows.ts`) as they were at one moment: the end of the last listing up to which no
- * row is missing. Give it all recovery records in order with `add`.
+ * The recorded rows (`domain/recorded-rows.ts`) as of the last listing up to which no row is missing. Pass all recovery
+ * records to `add`, in order.
  */
 export class RecordedState {
   /** A reader that sees only the recorded rows. */
@@ -32,7 +32,10 @@ export class RecordedState {
   #isDamaged = false;
   #hasGap = false;
 
-  /** Takes the next recovery record; undefined stands for a damaged one. Errors: `invalidArgument` (of a newer version). */
+  /**
+   * Adds the next recovery record. Pass undefined for a damaged record. Throws `invalidArgument` if the record comes
+   * from a newer version.
+   */
   add(record: Label | undefined): void {
     if (record === undefined) this.#isDamaged = true;
     else if (record.row !== undefined) this.#pending.push(record.row);
@@ -81,7 +84,7 @@ export class RecordedState {
     for (const row of this.#rows.values()) if (prefix.every((byte, at) => row.key[at] === byte)) yield row;
   }
 
-  /** The decoded rows of a table, each also as it is stored. */
+  /** Yields each row of a table in both decoded and stored form. */
   *rowsOf<K extends readonly unknown[], V>(table: Table<K, V>): Generator<readonly [K, V, StoredRow]> {
     for (const row of this.withPrefix(Uint8Array.of(table.tag)))
       yield [parseTableKey(table, row.key), table.value.decode(row.value), row];

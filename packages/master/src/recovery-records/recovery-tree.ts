@@ -32,26 +32,28 @@ export interface Location {
 }
 
 /**
- * What a file of recovery records says about the time after a backup. Call `read` before any other method and before
- * the tables change. It keeps all folders and changed files in memory, but only one bit for any other file.
+ * Describes the changes since a backup, according to a file of recovery records. Call `read` before any other method
+ * and before the tables change. All folders and changed files are kept in memory, but any other file takes only one
+ * bit.
  */
 export class RecoveryTree {
   /** The number of records that could not be read. */
   damagedCount = 0;
-  /** By version, the last compaction since the backup. */
+  /** The last compaction of each version since the backup. */
   readonly compactions = new Map<bigint, Label>();
   /**
-   * For each file that differs from the backup, the zero-based position of the last record of the file or its versions.
+   * Maps each file that differs from the backup to the zero-based position of its last record, including its versions'
+   * records.
    */
   readonly lastRecordPositions = new Map<bigint, number>();
   /** The recorded rows; undefined unless they are at least as new as the backup's. */
   rows: RecordedState | undefined;
   /** Why revocations may be missing; undefined if the records show no reason. */
   flaw: SuspensionReason | undefined;
-  /** Entries of the backup that have a recovery record from after it. */
+  /** The entries in the backup that have a newer recovery record. */
   readonly changedIds = new Set<number>();
   readonly deletedIds = new Set<number>();
-  /** By account, the log index at which it last emptied its trash. */
+  /** The log index at which each account last emptied its trash. */
   readonly emptiedAt = new Map<number, number>();
 
   readonly #backup: TableReader;
@@ -85,7 +87,7 @@ export class RecoveryTree {
     this.flaw = rows.flawFor(this.#backup);
   }
 
-  /** Whether the last record of everything is its final state, and is no older than the backup. */
+  /** Whether each item's last record describes its final state, and is no older than the backup. */
   isComplete(): boolean {
     return this.flaw === undefined;
   }
@@ -96,12 +98,14 @@ export class RecoveryTree {
     return hasNewFolders || this.compactions.size + this.lastRecordPositions.size + this.changedIds.size > 0;
   }
 
-  /** Whether a record is of a version that was stored after the backup. */
+  /** Whether a record describes a version that was stored after the backup. */
   isNewVersion({ versionId }: Label): boolean {
     return versionId > this.#backupVersionId;
   }
 
-  /** The ids of all recorded folders. With `onlyNew`, of those that were created after the backup. */
+  /**
+   * Yields the ids of all recorded folders. With `onlyNew`, yields only the folders that were created after the backup.
+   */
   *folderIds({ onlyNew = false } = {}): Generator<number> {
     for (const [entryId, { isFolder }] of this.#places)
       if (isFolder && (!onlyNew || entryId > this.#backupEntryId)) yield entryId;
@@ -156,8 +160,8 @@ export class RecoveryTree {
   }
 
   /**
-   * Returns the backup's older versions that were deleted since. Records from another log prove nothing by what they
-   * lack, because that log may have begun with an older backup.
+   * Returns the older versions in the backup that have since been deleted. If the records come from another log, a
+   * missing record proves nothing, because that log may have begun with an older backup.
    */
   deletedVersionIds(): Iterable<number> {
     return this.#isSameLog ? this.#deletedVersionIds : [];
@@ -171,7 +175,8 @@ export class RecoveryTree {
   }
 
   /**
-   * Whether an entry of the backup is missing from an undamaged full listing, which means that it was deleted before.
+   * Whether an entry in the backup is missing from an undamaged full listing, which means that it was deleted before
+   * that listing.
    */
   isAbsent(entryId: number): boolean {
     if (!this.#isSameLog || this.damagedCount > 0) return false;
@@ -179,7 +184,8 @@ export class RecoveryTree {
   }
 
   /**
-   * Returns the version up to which nothing is missing. Another machine's records know more only if they go further.
+   * Returns the version up to which nothing is missing. Another machine's records add information only if they go
+   * beyond this version.
    */
   knownVersionId(): number {
     const isWhole = this.damagedCount === 0 && this.#completeThroughEntryId > 0;
@@ -200,7 +206,7 @@ export class RecoveryTree {
       if (current === undefined) return undefined;
       // A hidden file shares the fate of its bucket.
       if (current.isTrashed && !current.isHidden) {
-        // What was trashed and deleted within one log entry is in `deletedIds`.
+        // Entries that were trashed and deleted within a single log entry are in `deletedIds`.
         const isEmptied = current.revision < (this.emptiedAt.get(current.ownerId) ?? 0);
         return { state: isEmptied ? "deleted" : "trashed", folders: [], owner: current };
       }

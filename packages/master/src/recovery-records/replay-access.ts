@@ -1,4 +1,4 @@
-/** Makes the accounts, credentials, shares and links of a backup equal to those in the recovery records (ADR 80). */
+/** Updates a backup's accounts, credentials, shares and links to match the recovery records (ADR 80). */
 import { equalBytes, toHex } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { rowsWithPrefix, tableRange } from "../application/table-range.ts";
@@ -77,7 +77,7 @@ export async function* replaySharing(store: KeyValueStore, recorded: RecordedSta
 
   for await (const [[entryId], offer] of tableRange(store, offerTable))
     if (recorded.tables.get(offerTable, [entryId])?.expiresAtMs !== offer.expiresAtMs) yield endOffer(tables, entryId);
-  // The events of the restore have added to the history of shares.
+  // The restore's own events have added rows to the share history.
   for (const prefix of copiedPrefixes) yield* copyRows(store, recorded, prefix);
 }
 

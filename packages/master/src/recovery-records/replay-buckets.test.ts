@@ -22,7 +22,7 @@ function itemsOf(tables: TableReader, rootId: number, name: string, key: string)
   return bucket === undefined ? [] : [...historyOf(tables, keyIn(tables, bucket, key))];
 }
 
-/** All that S3 shows of both buckets. */
+/** Returns everything that S3 shows about both buckets. */
 function shownBy({ tables }: TestMaster, rootId: number) {
   return buckets.map((name) => {
     const bucket = childNamed(tables, rootId, name);

@@ -1,4 +1,4 @@
-/** Makes the settings, folder markers and delete markers of a backup's buckets equal to those in the recovery records. */
+/** Updates a backup's bucket settings, folder markers and delete markers to match the recovery records. */
 import { equalBytes, toHex } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
 import {
@@ -37,7 +37,8 @@ export async function* replayBucketSettings(store: KeyValueStore, recorded: Reco
 }
 
 /**
- * Replays delete markers and folder markers. Call it after the files, which wait in the trash if they are to be hidden.
+ * Replays delete markers and folder markers. Call this after the files have been replayed. Until then, files that must
+ * be hidden stay in the trash.
  */
 export function* replayMarkers(tables: TableReader, tree: RecoveryTree, recorded: RecordedState): Steps<void> {
   for (const bucketId of tree.folderIds()) {
@@ -77,7 +78,7 @@ function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden
   yield* withFreeName(tables, { parentId: bucketId, name: place.name }, function* (parentId) {
     yield [
       { kind: "entryRestored", entryId, targetParentId: parentId, targetName: place.name },
-      // Arriving in the bucket may have given it the default retention.
+      // The file may have received the default retention when it was moved into the bucket.
       { kind: "versionLockSet", entryId, versionId: file.versionId, retentionMode, retainUntilMs, hasLegalHold },
       { kind: "fileHidden", entryId, sourceParentId: parentId, ownerId, bucketId, key, markerId },
     ];

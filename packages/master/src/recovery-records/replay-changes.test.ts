@@ -61,7 +61,7 @@ it("after any history, a restore has every file where it was last, with or witho
         const known = backedUp.get(entryId) ?? [];
         return [`${path}=${contents.filter((one) => known.includes(one) || one === contents.at(-1)).join()}`];
       });
-      // In the trash a name may have got a number, when its former folder has another entry of that name.
+      // A trashed entry may have had a number added to its name, if its former folder has another entry with that name.
       const plain = (lines: string[]) => lines.map((line) => line.replace(/^(trash:.)( \(\d+\))+/, "$1")).toSorted();
       const restored = await history.restore(backup);
       expect(plain(restored)).toEqual(plain(expected));

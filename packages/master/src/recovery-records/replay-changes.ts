@@ -15,7 +15,7 @@ import { idAtEnd } from "../domain/store/time-key.ts";
 import { findOwnerId, freeName, planOwner, planRecoveredFolder, untilDone, type Steps } from "./plan.ts";
 import type { Place, RecoveryTree } from "./recovery-tree.ts";
 
-/** What the steps of a restore work with. */
+/** The shared state that the restore steps use. */
 export interface Replay {
   readonly tables: TableReader;
   readonly tree: RecoveryTree;
@@ -51,7 +51,7 @@ export function* replayMoves(
       continue;
     if (entry.hiddenKey !== undefined || !isAt(entry, place)) moves.push({ entryId, place });
   }
-  // A running copy relies on its source staying as it is.
+  // A copy in progress requires its source to stay unchanged.
   if (moves.length + deletedIds.size > 0)
     for (const { entryId } of runningCopies(tables))
       yield [{ kind: "copyEnded", entryId, failure: "the cluster was restored from a backup meanwhile" }];
@@ -60,7 +60,7 @@ export function* replayMoves(
     if (!lineageOf(tables, entryId).some((above) => above.entryId !== entryId && deletedIds.has(above.entryId)))
       yield* trash(tables, entryId);
   for (const move of moves) yield* transfer(tables, tree, move);
-  // What ends in the trash goes first, because its name may be that of another entry in the end.
+  // Entries that end up in the trash are moved first, because another entry may end up with the same name.
   for (const move of moves.toSorted((one, other) => Number(other.place.isTrashed) - Number(one.place.isTrashed)))
     yield* putBack({ tables, tree, deletedIds }, move);
   // Following a transfer removes the default retention of buckets, so it must end before their settings are restored.
@@ -69,9 +69,9 @@ export function* replayMoves(
 }
 
 /**
- * Returns the backup's entries that were permanently deleted since; `absentIds` are those for which
- * `RecoveryTree.isAbsent` holds. Unless the records are complete, entries under Object Lock and the folders above them
- * are kept. Only complete records can show that a lock was lifted, or that a delete marker removed the folders.
+ * Returns the entries in the backup that have since been permanently deleted. `absentIds` lists the entries for which
+ * `RecoveryTree.isAbsent` is true. Unless the records are complete, entries under Object Lock and the folders above
+ * them are kept. Only complete records can show that a lock was lifted, or that a delete marker removed the folders.
  */
 export function findDeleted(
   tables: TableReader,
@@ -162,14 +162,15 @@ function* trash(tables: TableReader, entryId: number): Steps<void> {
   if (parentId !== 0) yield [{ kind: "entryTrashed", entryId, sourceParentId: parentId }];
 }
 
-/** Gives an entry that waits in the trash to the owner that it had in the end. */
+/** Transfers an entry that is temporarily in the trash to its final owner. */
 function* transfer(tables: TableReader, tree: RecoveryTree, { entryId, place }: Move): Steps<void> {
   const entry = must(tables.get(entryTable, [entryId]), "a moved entry waits in the trash");
   const formerOwnerId = ownerOf(tables, entry);
   const recorded = tree.locate(entryId, place)?.owner ?? place;
   const formerRootId = tables.get(usersTable, [formerOwnerId])?.rootEntryId;
   if (formerRootId === undefined || recorded.ownerId === formerOwnerId) return;
-  // Without recorded rows, the removal of an account is not repeated. Its root folder has the heir as the owner.
+  // Without recorded rows, account removals are not replayed. The removed account's root folder is recorded as owned by
+  // the heir.
   if (tree.placeOf(formerRootId)?.ownerId === recorded.ownerId) return;
   const { ownerId, rootEntryId } = yield* planOwner(tables, recorded);
   if (ownerId === formerOwnerId) return;
@@ -206,7 +207,7 @@ function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
   if (parentId === undefined) {
     if (place.isTrashed) return;
     const { rootEntryId } = must(tables.get(usersTable, [ownerId]), "an entry has an owner");
-    // A folder gets no path, because what is below it might then be nested too deeply.
+    // A folder gets no path, because its contents might then be nested too deeply.
     const folders = (entry.kind === entryKind.file ? tree.locate(entryId, place)?.folders : undefined) ?? [];
     parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders });
   }
@@ -219,13 +220,13 @@ function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
 interface WantedFolder {
   readonly folderId: number;
   readonly ownerId: number;
-  /** The entry that is to go into it, if that exists already. */
+  /** The entry that will be moved into the folder, if the entry already exists. */
   readonly childId?: number;
 }
 
 /**
- * Returns the id of a folder, which is created from the recovery records if the backup lacks it. Undefined if it was
- * deleted, has no recovery record, is another account's, or lies in `childId`.
+ * Returns a folder's id, and creates the folder from the recovery records if the backup lacks it. Returns undefined if
+ * the folder was deleted, has no recovery record, belongs to another account, or is inside `childId`.
  */
 export function* provideFolder(replay: Replay, wanted: WantedFolder): Steps<number | undefined> {
   const { tables } = replay;

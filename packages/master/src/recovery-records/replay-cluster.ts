@@ -1,4 +1,4 @@
-/** Repeats in a backup the removals of machines and nodes, and the settings that protect data (ADR 80). */
+/** Replays machine removals, node removals and data protection settings on top of a backup (ADR 80). */
 import { toHex } from "@holdfast/base";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
 import { listNodes, nodeByUuidTable, nodeIntent, nodeTable, type NodeRow } from "../domain/cluster/nodes/tables.ts";
@@ -19,7 +19,8 @@ export function* replayCluster(tables: TableReader, recorded: RecordedState): St
   if (trash !== undefined && trash.days !== tables.get(trashRetentionTable, [])?.days)
     yield [{ kind: "trashRetentionChanged", days: trash.days, sinceMs: trash.sinceMs }];
 
-  // A lower number would delete replicas just when some may be lost. A number above the known nodes could block uploads.
+  // A lower factor would delete replicas just when some may have been lost. A factor above the number of known nodes
+  // could block uploads.
   const replication = Math.min(recorded.tables.get(clusterTable, [])?.replication ?? 0, listNodes(tables).length);
   if (replication > (tables.get(clusterTable, [])?.replication ?? Infinity))
     yield [{ kind: "replicationChanged", replication }];
@@ -47,8 +48,9 @@ function* replayMachines(tables: TableReader, recorded: RecordedState): Steps<vo
 function nodeRemoval(tables: TableReader, node: NodeRow): readonly DomainEvent[] {
   const known = tables.get(nodeByUuidTable, [node.nodeUuid]);
   if (known !== undefined) {
-    // The backup may know a chunk only on this node. The node could not have been removed with a last replica, so that
-    // chunk was copied or given up later. Other nodes report their copies when they connect.
+    // According to the backup, this node may hold a chunk's only replica. A node cannot be removed while it holds a
+    // last replica, so that chunk must have been copied or abandoned later. Other nodes report their replicas when they
+    // connect.
     const { nodeId } = known;
     const isRemoved = tables.get(nodeTable, [nodeId])?.intent === nodeIntent.removed;
     return isRemoved ? [] : [{ kind: "nodeRemoved", nodeId, copiesLeft: 0 }];

@@ -1,4 +1,6 @@
-/** Brings back the files and versions that a backup lacks, and repeats changes to the locks and metadata of the others. */
+/**
+ * Restores the files and versions that a backup lacks, and replays lock and metadata changes for the files that it has.
+ */
 import { equalBytes } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { recordedFields } from "../domain/files/changes/evolve-versions.ts";
@@ -58,7 +60,7 @@ export function* replayFile(replay: Replay, { file, olderVersions }: RecordedFil
   return isReplaced;
 }
 
-/** Records of the first releases have no revision and name no folder by id. Their files get new ids. */
+/** Records from the earliest releases have no revision and no folder id. Their files get new ids. */
 function isLegacy(file: Label): boolean {
   return file.revision === 0n;
 }

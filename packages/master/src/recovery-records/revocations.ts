@@ -59,14 +59,14 @@ export interface RevocationTrackerOptions {
   readonly logger: Logger;
 }
 
-/** Tells the machines about revocations, and knows which of them have recorded one. All numbers are change numbers. */
+/** Notifies machines of revocations, and tracks which machines have recorded them. All numbers are change numbers. */
 export class RevocationTracker {
   readonly #options: RevocationTrackerOptions;
   readonly #tables: TableReader;
   readonly #recordedByMachine = new Map<number, number>();
   readonly #listeners = new Set<() => void>();
   #lastRevocation = 0;
-  /** Since when revocations have waited without any progress, by the monotonic clock. */
+  /** The monotonic time since which revocations have been waiting without any progress. */
   #stalledSinceMs: number | undefined;
 
   constructor(options: RevocationTrackerOptions) {
@@ -90,7 +90,10 @@ export class RevocationTracker {
     if (!isRecorded()) logger.warn("master.revocation_not_recorded", { changeNumber });
   }
 
-  /** Notes how far a machine has recorded. Resolves when it lacks a revocation, after a minute, or when the signal aborts. */
+  /**
+   * Notes the position up to which a machine has recorded changes. Resolves when there is a revocation that the machine
+   * has not recorded, after a minute, or when the signal aborts.
+   */
   async awaitRevocation(machineId: number, recorded: number, signal: AbortSignal): Promise<void> {
     const before = this.#recordedByMajority();
     this.#recordedByMachine.set(machineId, recorded);

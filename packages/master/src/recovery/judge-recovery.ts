@@ -17,8 +17,8 @@ export interface AccessVerdict {
 }
 
 /**
- * Returns the verdict for a restore. The only machine of a cluster has followed every change, but one of several may
- * have been offline. In that case, credentials are suspended until the others have compared their records
+ * Returns the verdict for a restore. In a single-machine cluster, the machine has seen every change. In a larger
+ * cluster it may have been offline, so credentials are suspended until the other machines have compared their records
  * (`compareRecords`).
  */
 export function judgeRestored(tables: TableReader, { position, flaw, machines }: RecoveredAccess): AccessVerdict {
@@ -40,7 +40,7 @@ export function judgeSurvivor(tables: TableReader, recorded: LogPosition | undef
   return judgeRestored(tables, { position, flaw, machines: listMachines(tables) });
 }
 
-/** Returns the verdict for the only master of a cluster when it has lost nothing. */
+/** Returns the verdict for a cluster's only master when no data has been lost. */
 export function judgeLossless(tables: TableReader): AccessVerdict {
   const noted = { kind: "recoveryNoted", ...positionOf(tables), witnesses: [] } as const;
   return { suspension: undefined, events: hasLevel(tables, featureLevels.isolation) ? [noted] : [] };

@@ -28,7 +28,7 @@ interface State {
   readonly machine: ProjectionsStateMachine;
 }
 
-/** What the recovery records added to a backup. A folder that was moved or deleted may count as one. */
+/** Counts what the recovery records added to a backup. A moved or deleted folder may be counted as a single item. */
 export interface RecoveredFiles {
   /** The number of files that the backup lacked. */
   readonly fileCount: number;
@@ -44,7 +44,8 @@ export interface RecoveredFiles {
 /** What a restore knows about access. */
 export interface RecoveredAccess {
   /**
-   * How far changes of access are known. It has `atMs` if it comes from the recovery records rather than the backup.
+   * The position up to which access changes are known. It includes `atMs` if it comes from the recovery records instead
+   * of the backup.
    */
   readonly position: LogPosition & { readonly atMs?: number };
   /** Why revocations may be missing; undefined if the records show no reason. */
@@ -74,8 +75,9 @@ export function applyWithoutLog(
 }
 
 /**
- * Replays in the restored state what the recovery records know about the time after the backup: changes of access,
- * compactions, moves, new files and versions, locks, delete markers and deletions. The records are read twice.
+ * Replays the changes that the recovery records show since the backup, and applies them to the restored state. These
+ * are access changes, compactions, moves, new files and versions, locks, delete markers and deletions. The records are
+ * read twice.
  */
 export async function recoverFiles(
   state: State,

@@ -43,7 +43,10 @@ export interface MasterKnowledge {
   readonly fileCount: number;
   /** The wall-clock time of the last applied entry. */
   readonly lastChangeAtMs: number;
-  /** The term and index of its last log entry. The log with the higher term is newer, or else the longer one. */
+  /**
+   * The term and index of the master's last log entry. The log with the higher term is newer. If the terms are equal,
+   * the longer log is newer.
+   */
   readonly lastTerm: number;
   readonly lastIndex: number;
   /** Entries in its log that `fileCount` and `lastChangeAtMs` don't count yet. */
@@ -65,7 +68,9 @@ interface RestoreSources {
 interface RestoredAccess {
   /** Why the restore has suspended all credentials; undefined if it has not. */
   readonly suspension: SuspensionReason | undefined;
-  /** The time up to which changes of access were repeated, since 1970; undefined if none were. */
+  /**
+   * The time up to which access changes were replayed, in milliseconds since 1970, or undefined if none were replayed.
+   */
   readonly accessThroughMs: number | undefined;
 }
 
@@ -74,7 +79,10 @@ interface State {
   readonly machine: ProjectionsStateMachine;
 }
 
-/** How far the clock may be behind the last change. An hour is much more than masters tolerate of each other. */
+/**
+ * How far the clock may be behind the last change. An hour is much more than the clock difference that masters
+ * tolerate.
+ */
 const clockBehindMsMax = hourMs;
 
 interface RecoveryRequest {
@@ -142,8 +150,8 @@ export async function recoverMaster(options: RecoveryOptions, request: RecoveryR
 }
 
 /**
- * Makes the only master of a cluster able to start after `failure` of its log, if nothing is lost by that. Errors:
- * `dataLoss` with the command that helps, and those of `recoverMaster`.
+ * Repairs a cluster's only master so that it can start after the log `failure`, provided that the repair loses no data.
+ * Otherwise throws `dataLoss`, with a message that names the command to run. Errors from `recoverMaster` are passed on.
  */
 export async function repairLoneMaster(
   options: RecoveryOptions,
@@ -276,8 +284,8 @@ function requireClock({ clock }: RecoveryOptions, changedAtMs: number): number {
 }
 
 /**
- * Applies the survivor's log and begins a new epoch with it as the only voter. Returns why credentials were suspended,
- * if so.
+ * Applies the survivor's log, and begins a new epoch with the survivor as the only voter. If credentials were
+ * suspended, returns the reason.
  */
 async function leadAlone(
   options: RecoveryOptions,

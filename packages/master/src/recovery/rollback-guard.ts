@@ -62,7 +62,7 @@ export class RollbackGuard {
   readonly #lock = new Semaphore(1);
   /** The end of the log at the start. Epochs up to here belong to the state that was rolled back. */
   readonly #startIndex: number;
-  /** The evidence about this master's own folder, until it has been handled completely. */
+  /** The evidence about this master's own folder. It is kept until it has been fully handled. */
   #own: FolderRollback | undefined;
   #isUnchecked: boolean;
   #isBeginningEpoch = false;
@@ -115,7 +115,10 @@ export class RollbackGuard {
     this.#work.wake();
   }
 
-  /** Call it when a node of this cluster has seen this term. It is acted on once, so that a node cannot keep deposing leaders. */
+  /**
+   * Call this when a node in this cluster reports the term that it has seen. The guard acts on such a report only once,
+   * so that a node cannot keep deposing leaders.
+   */
   noteNodeTerm(nodeTerm: number): void {
     const { isReadyLeader, term } = this.#options.raft.status();
     if (!isReadyLeader || this.#hasSkippedTerms || nodeTerm <= term || nodeTerm > term + termGapMax) return;

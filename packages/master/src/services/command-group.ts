@@ -33,7 +33,8 @@ export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readon
 }
 
 /**
- * Whether a single command only creates a folder, or stores a file of at most one chunk and the folders in its S3 key.
+ * Whether a single command is a small change: it either creates a folder, or stores a file of at most one chunk along
+ * with any folders in its S3 key.
  */
 export function isOneSmallChange(request: ExecuteRequest): boolean {
   return isSmall(request, { chunksMax: 1 });

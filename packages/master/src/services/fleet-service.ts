@@ -110,7 +110,10 @@ class Sessions {
   }
 }
 
-/** Returns the running drills of a node that a drill has cut off from its stream. Errors: `notLeader`, `notFound`. */
+/**
+ * Returns the running drills for a node whose heartbeat stream has been cut off by a drill. Errors: `notLeader`,
+ * `notFound`.
+ */
 function pollDrills({ leadership, store }: SessionOptions, { nodeUuid }: PollDrillsRequest): PollDrillsResponse {
   requireLeader(leadership);
   const tables = readerOf(store);

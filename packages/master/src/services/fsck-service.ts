@@ -53,7 +53,7 @@ export interface FsckServiceOptions {
   readonly timers: Timers;
 }
 
-/** A page of orphans ends at the first bucket boundary at which it has reached one of these limits. */
+/** A page of orphans ends at the first bucket boundary after it reaches one of these limits. */
 const pageBucketsMax = 32;
 const pageReplicasMax = 10_000;
 /** The highest generation of a chunk that nodes accept. */

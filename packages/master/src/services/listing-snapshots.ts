@@ -3,8 +3,8 @@ import type { ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Clock, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 
 /**
- * An open snapshot uses memory for every row that is written while it is open, so their number and lifetime are
- * limited.
+ * Each open snapshot uses memory for every row that is written while it is open, so the number and lifetime of
+ * snapshots are limited.
  */
 const snapshotsMax = 32;
 const idleMsMax = 20_000;

@@ -6,7 +6,7 @@ import type { DomainCommand } from "../domain/kernel/commands.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { tableRange } from "../application/table-range.ts";
 
-/** Limits of the search for a suitable chunk. */
+/** These constants limit the search for a suitable chunk. */
 const setsMax = 32;
 const chunksPerSetMax = 4;
 

@@ -228,7 +228,9 @@ export function checkChunks(world: DomainWorld): void {
   }
 }
 
-/** The ids of all versions in ascending order. None may be both in its entry and in a row of its own. */
+/**
+ * Returns the ids of all versions in ascending order. No version may be stored both in its entry and in a separate row.
+ */
 export function versionIdsOf(world: DomainWorld): readonly number[] {
   const inRows = rows(world, versionTable.tag).map((key) => parseTableKey(versionTable, key)[0]);
   const inEntries = rows(world, entryTable.tag)
@@ -243,7 +245,9 @@ export function rows(world: DomainWorld, tag: number): readonly Uint8Array[] {
   return world.view.rowsOf(tag).map(([key]) => key);
 }
 
-/** No implied folder is empty, and a folder that S3 has made has its children in the order of keys too. */
+/**
+ * Checks that no implied folder is empty, and that folders created through S3 also list their children in key order.
+ */
 function checkObjects(world: DomainWorld): void {
   for (const key of rows(world, entryTable.tag)) {
     const [entryId] = parseTableKey(entryTable, key);

@@ -2,7 +2,7 @@ import { assert, must } from "@holdfast/base";
 import { controllerRules, decideStep } from "../domain/features.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
-/** Throws unless a controller that sleeps until its deadline finds its work at the first moment. Returns the deadline. */
+/** Checks that a controller's deadline is exactly the first moment at which it finds work. Returns the deadline. */
 export function checkDeadline(name: string, tables: TableReader): number {
   const rules = must(controllerRules.get(name), "the controller is declared");
   const dueAtMs = rules.dueAtMs === "never" ? Infinity : rules.dueAtMs(tables);

@@ -14,7 +14,7 @@ import { readCounter } from "../domain/kernel/state.ts";
 import { idsIn } from "../domain/store/ordered-index.ts";
 import { parseTableKey, type TableReader } from "../domain/store/tables.ts";
 
-/** Checks that counts and indexes say the same as the rows of shares and entries. `keysOf` gives the keys of a table. */
+/** Checks that the counts and indexes match the share and entry rows. `keysOf` returns the keys of a table. */
 export function checkShares(
   tables: TableReader,
   entries: ReadonlyMap<number, EntryRecord>,

@@ -26,9 +26,9 @@ export class DomainWorld {
   /** Number of rows changed by the largest batch. Tests reset it to 0. */
   largestBatchRows = 0;
   atMs = 1_000;
-  /** Who sends the commands. */
+  /** The sender of the commands. */
   writer: Writer = { folderId: 0 };
-  /** Of the batches. Activity is recorded only for one like "user:7". */
+  /** The actor of the batches. Activity is recorded only for user actors, such as "user:7". */
   actor = "test";
   private index = 0;
   private tokens = 0;
@@ -153,7 +153,10 @@ export function writtenChunks(
   }));
 }
 
-/** The account that a command names, with these limits; the cluster if it names none. */
+/**
+ * Returns the principal for the account that a command names, with these limits. If it names no account, returns the
+ * cluster principal.
+ */
 export function principalOf(command: DomainCommand, writer: Writer = { folderId: 0 }): Principal {
   return "userId" in command ? { kind: "account", userId: command.userId, ...writer } : { kind: "cluster" };
 }

@@ -54,7 +54,7 @@ export class MemoryRaft implements RaftNode {
     return { kind: "applied", index: entry.index, term: entry.term };
   }
 
-  /** An entry of Raft's own gets ahead of the next proposal. */
+  /** Inserts one of Raft's own entries before the next proposal. */
   skipIndex(): void {
     this.skippedCount += 1;
   }

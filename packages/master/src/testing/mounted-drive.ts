@@ -12,7 +12,7 @@ type Fields<K extends DomainCommand["kind"]> = Partial<Omit<CommandOf<K>, "kind"
 export class MountedDrive {
   readonly world: DomainWorld;
   readonly userId: number;
-  /** Undefined: as the page and the command line. */
+  /** If this is undefined, commands are sent as the web app and the command line send them. */
   readonly clientId: number | undefined;
 
   constructor(world: DomainWorld, userId: number, clientId?: number) {
@@ -73,7 +73,7 @@ export class MountedDrive {
     return [...versionsOf(tables, entry)].map(({ inlineContent }) => String.fromCharCode(...inlineContent));
   }
 
-  /** Each as "name=value". */
+  /** Returns the properties of an entry, each in the form "name=value". */
   properties(path: string): string[] {
     const { entryId } = this.stat(path);
     const { properties } = this.world.ask(asAccount(this.userId), "getEntry", { entryId, withProperties: true });

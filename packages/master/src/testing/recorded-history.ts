@@ -28,7 +28,7 @@ export class History {
     this.world.writer = { folderId: 0, mayLockObjects: true };
   }
 
-  /** Stores a file whose one byte no other has. */
+  /** Stores a one-byte file whose content differs from every other file's. */
   save(parentId: number, name: string) {
     const inlineContent = Uint8Array.of(++this.#contentCount);
     const { userId } = this.account;
@@ -60,7 +60,7 @@ export class History {
     return backup;
   }
 
-  /** Repeats the records in a backup. */
+  /** Replays the records on top of a backup. */
   recover(backup: TestMaster): ReturnType<typeof recoverFiles> {
     const { records } = this;
     const read = async function* () {
@@ -69,7 +69,7 @@ export class History {
     return recoverFiles({ store: backup.store, machine: backup.stateMachine }, read, Date.UTC(2027, 0));
   }
 
-  /** The same, but returns the files. */
+  /** Replays the records on top of a backup, and returns the files. */
   async restore(backup: TestMaster): Promise<string[]> {
     await this.recover(backup);
     return (await filesOf(backup)).map(({ path, contents }) => `${path}=${contents.join()}`).toSorted();

@@ -2,7 +2,9 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 
 const inRoot = { sourceParentId: 1, targetParentId: 1 };
 
-/** Attributes, and the steps of a program's save. See the rules at `sampleEvents`. */
+/**
+ * Sample events for attributes, and for the steps that an app takes to save a file. See the rules at `sampleEvents`.
+ */
 export const attributeSampleEvents: readonly DomainEvent[] = [
   {
     kind: "folderCreated",

@@ -2,7 +2,7 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 
 const tokenSha256 = new Uint8Array(32).fill(70);
 
-/** Events of administrators' care for accounts. They follow the other samples; see the rules at `sampleEvents`. */
+/** Sample events for account administration. They follow the other samples. See the rules at `sampleEvents`. */
 export const peopleSampleEvents: readonly DomainEvent[] = [
   {
     kind: "userCreated",

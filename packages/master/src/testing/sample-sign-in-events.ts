@@ -4,7 +4,7 @@ const ticketSha256 = Uint8Array.from({ length: 32 }, (_, index) => index * 3);
 const recoveryCodes = [ticketSha256, ticketSha256.toReversed()];
 const expiresAtMs = 1_900_000_000_000;
 
-/** The part of `sampleEvents` about second proofs and the outbox. */
+/** The part of `sampleEvents` about two-factor authentication and the outbox. */
 export const signInSampleEvents: readonly DomainEvent[] = [
   { kind: "messageKept", messageId: 1, sealed: Uint8Array.of(1, 2, 3), expiresAtMs, droppedIds: [] },
   { kind: "messageKept", messageId: 2, sealed: Uint8Array.of(4), expiresAtMs, droppedIds: [1] },
@@ -35,7 +35,7 @@ export const signInSampleEvents: readonly DomainEvent[] = [
   { kind: "authenticatorRemoved", userId: 1 },
 ];
 
-/** Later ones, which come after those of other parts. */
+/** Events that were added later, and so follow the other parts of `sampleEvents`. */
 export const codeWaySampleEvents: readonly DomainEvent[] = [
   { kind: "codeWaysSet", userId: 1, phone: "+491711234567", channels: ["sms"] },
 ];

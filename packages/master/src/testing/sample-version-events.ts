@@ -22,7 +22,7 @@ const version = {
   authorId: 1,
 } as const;
 
-/** A restored version, and versions that give way at a full quota. */
+/** A restored version, and versions that are evicted when the quota is full. */
 export const evictionSampleEvents: readonly DomainEvent[] = [
   { kind: "fileCreated", entryId: 2400, parentId: 1, name: "restored.txt", ownerId: 1 },
   { ...version, versionId: 2400, inlineContent: Uint8Array.of(1) },
@@ -33,7 +33,7 @@ export const evictionSampleEvents: readonly DomainEvent[] = [
   { kind: "evictionEnded", ownerId: 1, folderId: 2, appPasswordId: 2 ** 48 },
 ];
 
-/** A file that is saved again with its content. */
+/** A file that is saved again with the same content. */
 export const resaveSampleEvents: readonly DomainEvent[] = [
   { kind: "versionResaved", entryId: 2400, modifiedAtMs: 1_600_000_000_000, clientChecksums: "MD5:ab" },
 ];

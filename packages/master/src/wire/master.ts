@@ -11,7 +11,7 @@ export interface MasterInfo {
   /** See `model.Master`. */
   readonly fileSystemId: string;
   readonly hasDiskRoom: boolean;
-  /** The last damage that it repaired. */
+  /** The last damage that the master repaired. */
   readonly repaired?: { readonly atMs: number; readonly reason: string } | undefined;
   readonly isStateDisputed?: boolean;
 }

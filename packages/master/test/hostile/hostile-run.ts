@@ -15,7 +15,7 @@ import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
 import { commandKinds, emails, identifiersOf, randomCommand } from "./random-command.ts";
 import { checkAccess, checkData, checkExposure, checkLimits, type Sender } from "./rules.ts";
 
-/** The stack of the restarted master, in calls. It is far smaller than the deepest tree. */
+/** The stack size of the restarted master, in calls. It is far smaller than the depth of the deepest tree. */
 const stackFramesMax = 60;
 /** Rows that one log entry may change. */
 const batchRowsMax = 3000;

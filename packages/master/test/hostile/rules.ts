@@ -19,7 +19,7 @@ import { contentKeyOf, roleOn, userIds, type Census, type CountedEntry } from ".
 
 const hourMs = 3_600_000;
 
-/** Who sent a command. */
+/** The sender of a command. */
 export interface Sender {
   readonly principal: Principal;
   /** The account; 0 for the visitor of a link. */

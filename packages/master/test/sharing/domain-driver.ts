@@ -74,7 +74,7 @@ export class DomainDriver {
     return "done";
   }
 
-  /** Runs one small step of each controller that cleans up after a permanent deletion or a change of access. */
+  /** Runs one small step of each controller that cleans up after a permanent deletion or an access change. */
   tidy(): void {
     for (const step of [decideContinuePurge, decideRemoveOrphans, decideRemoveOrphanedLinks])
       this.world.apply(step(this.world.tables, 2));

@@ -18,7 +18,9 @@ export interface Switches {
   readonly forwardReads: boolean;
   /** A leader steps down when a configuration change that removes it or makes it a learner is applied. Default true. */
   readonly stepDownOnRemoval: boolean;
-  /** Refuse an invalid change, or one while another is not applied yet. Default true. */
+  /**
+   * Refuse a configuration change if it is invalid, or if the previous change has not been applied yet. Default true.
+   */
   readonly validateChanges: boolean;
   /** Apply committed entries before they are durable on this node. Default false. */
   readonly applyUndurable: boolean;
@@ -29,7 +31,7 @@ export interface Switches {
   /** An elected candidate leads before its own term and vote are durable. Default false. */
   readonly leadBeforeOwnVote: boolean;
   /**
-   * Messages of a node to itself go through `sendAfter` and `receive` instead of being handled in `persisted`. Default
+   * A node's messages to itself go through `sendAfter` and `receive` instead of being handled in `persisted`. Default
    * false.
    */
   readonly deliverOwnMessages: boolean;
@@ -39,8 +41,8 @@ export interface Switches {
 export interface Config {
   readonly id: PeerId;
   /**
-   * A follower starts an election when it has not heard from a leader for between one and two times this many ticks. It
-   * must be at least 2, and greater than `heartbeatTicks`.
+   * The election timeout. A follower starts an election if it has not heard from a leader for between `electionTicks`
+   * and twice that many ticks. The value must be at least 2, and greater than `heartbeatTicks`.
    */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
@@ -51,7 +53,8 @@ export interface Config {
   /** Maximum size of unacknowledged appends per follower. */
   readonly inflightBytesMax: number;
   /**
-   * Maximum size of proposals that are appended but not applied on this node; further ones are refused as `overloaded`.
+   * The maximum size of the proposals that have been appended but not applied on this node. Additional proposals are
+   * refused as `overloaded`.
    */
   readonly uncommittedBytesMax: number;
   /** Maximum size of entries that were handed to the state machine but are not applied yet. */
@@ -114,7 +117,7 @@ export const productSwitches: Switches = {
   deliverOwnMessages: false,
 };
 
-/** Checks the parameters; invalid ones are a bug of the caller. */
+/** Checks the parameters. An invalid parameter is a bug in the caller. */
 export function assertConfig(config: Config): void {
   assert(Number.isSafeInteger(config.id) && config.id > 0, "a peer id is a positive integer");
   assert(config.heartbeatTicks >= 1, "heartbeats come at least every tick");

@@ -49,7 +49,7 @@ export function onVoteRequest(state: RaftState, request: VoteRequest): void {
     sendAfterPersist(state, { ...header(state, from), ...answer, isRejected: true });
     return;
   }
-  // For a pre-vote the request has a later term than this node, and the answer must repeat it.
+  // A pre-vote request has a later term than this node, and the response must carry that term.
   sendAfterPersist(state, { ...header(state, from), ...answer, term: request.term, isRejected: false });
   if (isPreVote) return;
   state.electionElapsed = 0;

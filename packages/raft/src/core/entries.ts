@@ -19,13 +19,13 @@ export interface MemberStep {
  */
 export type Transition = "auto" | "implicit" | "explicit";
 
-/** A change of the membership in the log. Version 2 with `auto` and no steps leaves the joint configuration. */
+/** A membership change in the log. A version 2 change with `auto` and no steps leaves the joint configuration. */
 export interface ConfigurationChange {
   /** 1: the single-server change of §4.1 with exactly one step. 2: any number of steps. */
   readonly version: 1 | 2;
   readonly transition: Transition;
   readonly steps: readonly MemberStep[];
-  /** Data of the caller, such as an address. Raft does not read it. */
+  /** Caller-defined data, such as an address. Raft does not read it. */
   readonly context: Uint8Array;
 }
 
@@ -43,7 +43,7 @@ export interface EntryId {
   readonly index: LogIndex;
 }
 
-/** Immutable. The log store adds checksums. */
+/** An immutable log entry. The log store adds checksums. */
 export interface Entry extends EntryId {
   readonly payload: Payload;
 }
@@ -79,7 +79,7 @@ export const emptyMembership: Membership = {
 /** Identifies a snapshot: the state after `index`, with the configuration at that point. */
 export interface SnapshotMeta extends EntryId {
   readonly membership: Membership;
-  /** Data of the caller for this position, such as addresses. Raft does not read it. */
+  /** Caller-defined data for this position, such as addresses. Raft does not read it. */
   readonly context?: Uint8Array;
 }
 

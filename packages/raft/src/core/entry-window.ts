@@ -3,7 +3,7 @@ import { entryBytes, type Entry } from "./entries.ts";
 import type { ReadRange } from "./output.ts";
 import type { LogIndex } from "./types.ts";
 
-/** The array is copied only when more slots than this, and more than half of all, are unused. */
+/** The array is copied only when the unused slots exceed both this number and half of the array. */
 const unusedSlotsMax = 1024;
 
 /** The newest entries of the log in memory, without gaps. Older ones are only in the log store. */
@@ -52,8 +52,8 @@ export class EntryWindow {
   }
 
   /**
-   * Returns entries from `fromIndex` to `toIndex`, limited by `bytesMax` but at least one. Undefined if `fromIndex` is
-   * not in the window.
+   * Returns entries from `fromIndex` to `toIndex`, up to `bytesMax` in size but always at least one entry. Returns
+   * undefined if `fromIndex` is not in the window.
    */
   read(range: ReadRange): Entry[] | undefined {
     if (range.fromIndex < this.firstIndex) return undefined;
@@ -71,7 +71,7 @@ export class EntryWindow {
     return entries;
   }
 
-  /** Removes all entries from `fromIndex` on. If that is before the window, it becomes empty. */
+  /** Removes all entries at or after `fromIndex`. If that index is before the window, the window becomes empty. */
   truncateFrom(fromIndex: LogIndex): void {
     assert(fromIndex <= this.nextIndex, "truncation leaves no gap");
     if (fromIndex === this.nextIndex) return;

@@ -14,7 +14,7 @@ export interface Proposal {
 /** Time has passed. All timeouts in `Config` are in ticks. */
 export interface Tick {
   readonly kind: "tick";
-  /** True while this node must not campaign, because it has promised that to a leader that holds a lease. */
+  /** True while this node must not campaign, because of its promise to a leader that holds a lease. */
   readonly isBound?: boolean;
   /** The number of ticks by which the timeouts for silent members and a slow disk are extended. Default 0. */
   readonly extensionTicks?: number;
@@ -56,7 +56,9 @@ export type Input =
   | { readonly kind: "applied"; readonly index: LogIndex }
   /** Optional: the state machine has reached this configuration entry, which takes effect before `applied` is sent. */
   | { readonly kind: "configurationReached"; readonly index: LogIndex }
-  /** Optional: a snapshot at this applied index is available earlier than `applied` says. */
+  /**
+   * Optionally tells the core that a snapshot at this index is available, before the `applied` input reports the index.
+   */
   | { readonly kind: "snapshotAvailable"; readonly index: LogIndex }
   /**
    * The response to `Output.fetch`: at least one entry starting at `fromIndex`, or "compacted" if the log no longer has

@@ -55,8 +55,8 @@ function regainedOf(state: RaftState): readonly Entry[] {
 }
 
 /**
- * Compares a leader's entry in the first gap, or directly after it, with what this log still knows. Agreeing entries
- * are collected, and they fill the gap when the leader's log has reached the first known entry.
+ * Compares an entry from the leader, in or directly after the first gap, with the remaining information in this log.
+ * Matching entries are collected, and fill the gap once the leader has sent everything up to the first known entry.
  */
 function repairGap(state: RaftState, gap: IndexRange, entry: Entry): "agrees" | "conflicts" {
   const { log } = state;
@@ -80,8 +80,8 @@ function fill(state: RaftState, entries: readonly Entry[]): void {
 }
 
 /**
- * The leader's log differs from this one in the gap or directly after it. Committed entries are filled in; everything
- * after them is replaced by the leader's entries.
+ * Handles a conflict with the leader's log in or directly after the gap. Committed entries are filled in, and
+ * everything after them is replaced with the leader's entries.
  */
 function replaceFrom(
   state: RaftState,
@@ -138,7 +138,7 @@ export function reportLoss(state: RaftState, leader: PeerId): void {
   send(state, { ...header(state, leader), kind: "appendResponse", index: hint.index, hint, hasLost: true });
 }
 
-/** Repaired entries up to this write are durable. */
+/** Records that the repaired entries up to this write are durable. */
 export function onRepairsStored(state: RaftState, token: number): void {
   const { log } = state;
   log.repairs = log.repairs.filter((repair) => (repair.token ?? Infinity) > token);

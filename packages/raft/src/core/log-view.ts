@@ -175,8 +175,8 @@ export class LogView {
   }
 
   /**
-   * Returns entries of the range, limited in size but at least one. Undefined if they must be fetched from the log
-   * store.
+   * Returns entries from the range, up to the size limit but always at least one entry. Returns undefined if they must
+   * be fetched from the log store.
    */
   read(range: ReadRange): readonly Entry[] | undefined {
     return this.#window.read(range);

@@ -20,7 +20,7 @@ interface Draft {
   readonly outgoing: Set<PeerId>;
   readonly learners: Set<PeerId>;
   readonly learnersNext: Set<PeerId>;
-  /** All members with a progress. */
+  /** All members whose progress is tracked. */
   readonly tracked: Set<PeerId>;
   readonly newcomers: Set<PeerId>;
 }

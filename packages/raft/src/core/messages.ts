@@ -25,7 +25,8 @@ export interface VoteRequest extends Header {
   readonly last: EntryId;
   readonly isTransfer: boolean;
   /**
-   * The candidate's commit index, from which the voter can learn (raft-rs `maybe_commit_by_vote`). Term 0 = unknown.
+   * The candidate's commit index, which the voter can use to advance its own (raft-rs `maybe_commit_by_vote`). The term
+   * is 0 if it is unknown.
    */
   readonly commit: EntryId;
 }
@@ -35,7 +36,7 @@ export interface VoteResponse extends Header {
   readonly kind: "voteResponse";
   readonly isPreVote: boolean;
   readonly isRejected: boolean;
-  /** The voter's commit index, from which a refused candidate can learn. Term 0 = unknown. */
+  /** The voter's commit index, which a refused candidate can use to advance its own. The term is 0 if it is unknown. */
   readonly commit: EntryId;
 }
 
@@ -51,13 +52,14 @@ export interface AppendRequest extends Header {
 }
 
 /**
- * Sent when the acknowledged entries are durable. Accepted: the logs agree up to `index`. Rejected: `index` is that of
- * the refused `previous`, and `hint` is an entry where the logs may agree.
+ * The response to an append, sent once the acknowledged entries are durable. If the append was accepted, the logs agree
+ * up to `index`. If it was rejected, `index` is the index of the refused `previous` entry, and `hint` is an entry at
+ * which the logs may agree.
  */
 export interface AppendResponse extends Header {
   readonly kind: "appendResponse";
   readonly index: LogIndex;
-  /** An entry at which the logs may agree. It is present exactly if the append was rejected. */
+  /** An entry at which the logs may agree. It is present if and only if the append was rejected. */
   readonly hint?: EntryId;
   /**
    * The follower's disk has lost entries after `hint`. The leader must send them again and ignore earlier
@@ -67,8 +69,9 @@ export interface AppendResponse extends Header {
 }
 
 /**
- * A heartbeat. `commit` is a committed entry; the follower commits up to it if its log contains that entry. With term 0
- * the leader knows that the follower's log agrees up to `commit.index`, but not the entry's term.
+ * A heartbeat. `commit` is a committed entry, and the follower commits up to it if its log contains that entry. A term
+ * of 0 means that the leader does not know the entry's term, but knows that the follower's log agrees up to
+ * `commit.index`.
  */
 export interface HeartbeatRequest extends Header {
   readonly kind: "heartbeatRequest";
@@ -83,8 +86,8 @@ export interface HeartbeatResponse extends Header {
 }
 
 /**
- * InstallSnapshot (§5). As output of the core it asks the caller to send a snapshot that is at least as new as
- * `snapshot`. As input it means that the snapshot was received completely.
+ * InstallSnapshot (§5). As an output from the core, it asks the caller to send a snapshot that is at least as new as
+ * `snapshot`. As an input, it means that the whole snapshot has been received.
  */
 export interface SnapshotRequest extends Header {
   readonly kind: "snapshotRequest";

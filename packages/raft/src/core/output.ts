@@ -39,7 +39,10 @@ export type Reply =
   | { readonly ref: number; readonly kind: "refused"; readonly reason: string }
   /** The entry was overwritten by another leader and will never be committed. */
   | { readonly ref: number; readonly kind: "superseded" }
-  /** The leadership was lost, and the entry may still be committed. For reads and transfers: no answer in time. */
+  /**
+   * Leadership was lost, and the entry may still be committed. For a read or a transfer, this means that no answer
+   * arrived in time.
+   */
   | { readonly ref: number; readonly kind: "unknown" };
 
 /** A range of entries to read. */
@@ -72,8 +75,8 @@ export type CoreEvent =
   | { readonly kind: "diskStalled"; readonly ticks: number }
   | { readonly kind: "diskFailed" }
   /**
-   * All lost entries are restored and durable. `configurations`: the applied configuration entries, some of which may
-   * have been missing until now.
+   * All lost entries have been restored and are durable. `configurations` lists the applied configuration entries, some
+   * of which may have been missing until now.
    */
   | { readonly kind: "logRepaired"; readonly entries: number; readonly configurations: readonly Entry[] }
   /** An invalid input was dropped. */

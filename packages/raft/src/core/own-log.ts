@@ -14,8 +14,8 @@ export function fitsUncommitted(state: RaftState, uncommittedBytes: number, adde
 }
 
 /**
- * Appends to the leader's own log, which is acknowledged like a follower's once it is durable. Returns false if too
- * much is uncommitted.
+ * Appends entries to the leader's own log. As on a follower, they are acknowledged once they are durable. Returns false
+ * if there is too much uncommitted data.
  */
 export function appendOwn(state: RaftState, payloads: readonly Payload[]): boolean {
   const bytes = sumOf(payloads, payloadBytes);

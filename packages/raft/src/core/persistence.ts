@@ -63,7 +63,7 @@ export function takePersist(state: RaftState): TakenPersist | undefined {
   return { persist, sendAfter: waiting.filter((message) => !isOwn(message)).map((message) => ({ token, message })) };
 }
 
-/** All writes up to `token` are durable. */
+/** Records that all writes up to `token` are durable. */
 export function onPersisted(state: RaftState, token: number): void {
   let first = state.openPersists[0];
   while (first !== undefined && first.token <= token) {

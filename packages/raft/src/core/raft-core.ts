@@ -42,7 +42,10 @@ export interface RaftView {
   readonly missingEntries: number;
   /** The node leads and has applied the first entry of its term. */
   readonly isReadyLeader: boolean;
-  /** True if the node still leads only because timeouts are extended: no quorum answered before its last check. */
+  /**
+   * True if the node is still the leader only because timeouts are extended. A quorum had not answered by its last
+   * check.
+   */
   readonly isQuorumOverdue: boolean;
   readonly hasFailed: boolean;
   readonly membership: Membership;
@@ -60,7 +63,10 @@ export interface RaftCore {
   /** Returns the work that the caller must do as a result of the inputs since the last call. */
   drain(): Output;
   view(): RaftView;
-  /** Ticks until the next heartbeat, check of the quorum or election, if nothing arrives. At least 1. */
+  /**
+   * Returns the number of ticks until the next heartbeat, quorum check or election, assuming that no input arrives. The
+   * result is at least 1.
+   */
   ticksToTimeout(): number;
   /** The configuration at an applied index; undefined if that is compacted or not applied. */
   membershipAt(index: LogIndex): Membership | undefined;

@@ -110,7 +110,7 @@ function onRefusal(state: RaftState, refusal: Refusal): void {
   sendAppend(state, refusal.from);
 }
 
-/** Handles an acknowledgement: advances the commit index, and sends the member what it can take next. */
+/** Handles an acknowledgement: advances the commit index, and sends the member as many new entries as it can accept. */
 function onProgress(state: RaftState, response: AppendResponse, progress: Progress): void {
   const { from } = response;
   const isOwn = from === state.config.id;

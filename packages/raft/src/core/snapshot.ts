@@ -5,10 +5,12 @@ import { becomeFollower } from "./role-change.ts";
 import { header, sendAfterPersist, emitEvent, trackMembers, type RaftState } from "./state.ts";
 import { nobody, type LogIndex, type PeerId, type Term } from "./types.ts";
 
-/** A snapshot was received (§5). Installs it if it is newer, and acknowledges the index up to which the logs agree. */
+/**
+ * Handles a received snapshot (§5). Installs it if it is newer, and acknowledges the index up to which the logs agree.
+ */
 export function onSnapshotRequest(state: RaftState, request: SnapshotRequest): void {
   const isRestored = restore(state, request.snapshot);
-  // Missing entries must not be acknowledged. The next append will find out what is there.
+  // Missing entries must not be acknowledged. The next append will reveal which entries this log has.
   if (!isRestored && state.log.missing.length > 0) return;
   const index = isRestored ? state.log.lastIndex : state.log.committed;
   sendAfterPersist(state, { ...header(state, request.from), kind: "appendResponse", index });
@@ -40,7 +42,7 @@ function restore(state: RaftState, meta: SnapshotMeta): boolean {
   return true;
 }
 
-/** Sending a snapshot has ended. Continue with a probe after the next response of the follower. */
+/** Handles the end of a snapshot transfer. The leader resumes with a probe after the follower's next response. */
 export function onSnapshotSent(state: RaftState, sent: { readonly peer: PeerId; readonly isOk: boolean }): void {
   const progress = state.progress.get(sent.peer);
   if (state.role !== "leader" || progress?.state !== "snapshot") return;

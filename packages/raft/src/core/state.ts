@@ -100,7 +100,7 @@ export interface RaftState {
   randomizedElectionTicks: number;
   /** The number of ticks by which timeouts are currently extended; see `Tick`. */
   extensionTicks: number;
-  /** For how many ticks this leader's quorum checks have been failing. */
+  /** The number of ticks for which this leader's quorum checks have been failing. */
   quorumOverdueTicks: number;
   /** Target of a leadership transfer in progress; `nobody` = none. */
   transferee: PeerId;
@@ -131,7 +131,7 @@ export interface RaftState {
   regained: { readonly term: Term; readonly entries: readonly Entry[] };
   /** Number of entries restored since the log was damaged. */
   restoredCount: number;
-  /** Values in the last events, to detect changes. */
+  /** The values that the most recent events reported, which are used to detect changes. */
   reported: { role: Role; leader: PeerId; term: Term; commit: LogIndex };
   outbox: Outbox;
 }
@@ -206,7 +206,7 @@ export function createState(config: Config, boot: DurableState, random: Random):
   return state;
 }
 
-/** Updates `progress` and `peerIds` after a change of the membership. The progress of `newcomers` is reset. */
+/** Updates `progress` and `peerIds` after a membership change. The progress of `newcomers` is reset. */
 export function trackMembers(state: RaftState, newcomers: readonly PeerId[]): void {
   const { membership, progress, config } = state;
   state.peerIds = membersOf(membership);

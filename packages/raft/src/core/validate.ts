@@ -11,7 +11,7 @@ export function checkMessage(message: Message, config: Config): string | undefin
   const raw: unknown = message;
   if (!isRecord(raw)) return "not a message";
   if (!isPeer(raw["from"]) || raw["to"] !== config.id) return "wrong sender or receiver";
-  // A node's messages to itself never leave it, so this one is forged.
+  // A node never sends messages to itself over the network, so this message is forged.
   if (raw["from"] === config.id && !config.switches.deliverOwnMessages) return "own message from outside";
   const hasTerm = raw["kind"] === "forwardedProposal" ? raw["term"] === 0 : isNatural(raw["term"]) && raw["term"] > 0;
   if (!hasTerm) return "wrong term";

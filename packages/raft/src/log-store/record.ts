@@ -8,7 +8,7 @@ export const recordHeaderBytes = 64;
 export const recordAlignmentBytes = 8;
 /** Longer bodies are never written, so a larger length means damage. */
 export const recordBodyBytesMax = 64 * 1024 * 1024;
-/** Size of a value of the hash chain: a truncated SHA-256. */
+/** The size of a hash chain value, which is a truncated SHA-256. */
 export const chainBytes = 16;
 
 /** "HFRr" as a little-endian number. */
@@ -44,7 +44,10 @@ export interface RecordHeader {
   /** Index of the first entry in the body, or of the next entry if the body has none. */
   readonly firstIndex: number;
   readonly entryCount: number;
-  /** Term of the log's last entry after this record. 0 when the log is empty, and in records of earlier versions. */
+  /**
+   * The term of the log's last entry after this record. It is 0 if the log is empty or an earlier version wrote the
+   * record.
+   */
   readonly lastTerm: number;
   /**
    * A number derived from the segment and the offset, so that a record is rejected if it was copied to another

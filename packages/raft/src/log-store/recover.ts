@@ -95,7 +95,10 @@ interface SegmentTail {
   readonly endOffset: number;
   readonly chain: Uint8Array | undefined;
   readonly problem: SegmentProblem | undefined;
-  /** The last bytes written, which no record confirms as synced. In a segment without records, that is all bytes. */
+  /**
+   * The last bytes written, which no record confirms as synced. If the segment has no records, this is the whole
+   * segment.
+   */
   readonly unsynced: { readonly offset: number; readonly bytes: Uint8Array };
   /** A description of the damage at the end of the segment, if there is any. */
   readonly lost: string | undefined;

@@ -33,8 +33,8 @@ export async function createSegment(disk: Disk, directory: string, header: Segme
 }
 
 /**
- * Whether these bytes can be the result of a crash during `createSegment`: too short, or a sector that was never
- * written.
+ * Whether these bytes could have been left by a crash during `createSegment`. Such a file is either too short, or has a
+ * sector that was never written.
  */
 export function isUnfinishedSegment(bytes: Uint8Array): boolean {
   if (bytes.length < segmentHeaderBytes) return true;

@@ -26,8 +26,8 @@ const offsets = {
 };
 
 /**
- * Identifies the owner of a log folder. The incarnation is drawn when the folder is created, so that a deleted folder
- * can be recognised.
+ * Identifies the owner of a log folder. The incarnation is chosen at random when the folder is created, so that a
+ * deleted and recreated folder can be recognised.
  */
 export interface LogIdentity {
   readonly clusterId: string;

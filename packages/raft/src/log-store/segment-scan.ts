@@ -39,7 +39,10 @@ export interface SegmentScan {
   readonly records: readonly ScannedRecord[];
   /** Position for the next record. */
   readonly endOffset: number;
-  /** Chain value of the last valid record. Undefined if there is none and the previous one is lost. */
+  /**
+   * The chain value of the last valid record. It is undefined if there is no valid record and the previous chain value
+   * is lost.
+   */
   readonly chain: Uint8Array | undefined;
   readonly problem: SegmentProblem | undefined;
 }

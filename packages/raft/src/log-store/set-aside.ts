@@ -20,15 +20,15 @@ export async function isRenewalRequested(disk: Disk, directory: string): Promise
 }
 
 /**
- * Renames all files of the current log, so that a new one can be created in the folder. The files stay available for
- * manual recovery; those of an earlier renewal are deleted. Can be repeated after a crash.
+ * Renames all of the current log's files, so that a new log can be created in the folder. The renamed files stay
+ * available for manual recovery, but files from an earlier renewal are deleted. The call can be repeated after a crash.
  */
 export async function setLogAside(disk: Disk, directory: string, logger: Logger): Promise<void> {
   const names = await disk.list(directory);
   const current = names.filter((name) => logNames.test(name));
   if (current.includes(identityName))
     for (const name of names) if (name.endsWith(setAsideSuffix)) await disk.remove(`${directory}/${name}`);
-  // The identity is renamed last. As long as it exists, renamed files belong to an earlier renewal.
+  // The identity file is renamed last. As long as it exists, any renamed files belong to an earlier renewal.
   const ordered = [
     ...current.filter((name) => name !== identityName),
     ...current.filter((name) => name === identityName),

@@ -3,8 +3,8 @@ import type { LogIndex } from "../core/types.ts";
 import type { RaftSettings } from "./settings.ts";
 
 /**
- * While a member receives a snapshot, the log is kept for this multiple of the usual maximum lag, because the member
- * needs it afterwards.
+ * While a member is receiving a snapshot, the log keeps this multiple of the usual maximum lag, because the member will
+ * need the entries that follow the snapshot.
  */
 const sendingFactor = 4;
 
@@ -25,8 +25,8 @@ export interface CompactionSituation {
 }
 
 /**
- * The index up to which the log can be deleted (dissertation §5.1). Undefined when less than half of the retained
- * number of entries would be deleted, and none of them is obsolete.
+ * Returns the index up to which the log can be deleted (dissertation §5.1). Returns undefined if the entries to delete
+ * number less than half of the retained entries, and none of them is obsolete.
  */
 export function compactableIndex(situation: CompactionSituation): LogIndex | undefined {
   const { view, settings, obsoleteThroughIndex } = situation;

@@ -37,7 +37,8 @@ const never: Moment = { monotonicMs: -Infinity, wallMs: -Infinity };
 export class Lease {
   readonly #options: LeaseOptions;
   /**
-   * When this node last made a promise. Its start counts as one, because it may have made a promise before a restart.
+   * When this node last made a promise. Starting up counts as a promise, because the node may have made one before it
+   * restarted.
    */
   #promisedMs: number;
   #view: RaftView | undefined;
@@ -69,8 +70,9 @@ export class Lease {
   }
 
   /**
-   * Returns an index that includes everything committed so far, or undefined if the lease does not hold. The monotonic
-   * clock stops while a machine is suspended and the wall clock can be set back, so the lease must hold by both.
+   * Returns an index that includes everything committed so far, or undefined if the lease is not valid. The lease must
+   * be valid according to both clocks, because the monotonic clock stops while a machine is suspended, and the wall
+   * clock can be set back.
    */
   index(): LogIndex | undefined {
     const { clock } = this.#options;
@@ -129,7 +131,10 @@ export class Lease {
     if (this.#rounds.length > roundsMax) this.#rounds.shift();
   }
 
-  /** The promise began at an unknown time after the round did, so it is counted from the start of the round. */
+  /**
+   * Records a member's promise. The promise began at an unknown time after the round started, so it is counted from the
+   * start of the round.
+   */
   #takePromise({ from, term, round }: HeartbeatResponse, promiseMs: number): void {
     const start = this.#rounds.findLast((sent) => sent.round === round)?.start;
     if (term !== this.#term || start === undefined) return;

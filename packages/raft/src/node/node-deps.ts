@@ -172,7 +172,10 @@ export function appliedIndexOf({ joinState, stateMachine }: Pick<OpenedNode, "jo
   return joinState === "member" ? stateMachine.appliedIndex() : (0 as LogIndex);
 }
 
-/** Describes the node's log for a peer to which it opens a stream. It must never report less than it has promised. */
+/**
+ * Describes this node's log to a peer when a stream is opened. The description must include every vote and entry that
+ * the node has promised.
+ */
 function helloOf(
   view: RaftView,
   { joinState, round }: Pick<Bootstrap, "joinState" | "round">,

@@ -9,7 +9,7 @@ import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 /** An input in a node's queue. Most are passed to the core; the others are handled by the loop itself. */
 export type NodeInput =
   | Input
-  /** A member sent a message. `promiseMs`: see `TransportListener.onMessage`. */
+  /** A member sent a message. See `TransportListener.onMessage` for `promiseMs`. */
   | { readonly kind: "arrived"; readonly message: Message; readonly promiseMs: number }
   /** A member answered this node's hello. */
   | { readonly kind: "answered"; readonly peer: PeerId; readonly answer: PeerAnswer }

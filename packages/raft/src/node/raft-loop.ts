@@ -258,7 +258,7 @@ export class RaftLoop {
     this.emit({ kind: "snapshotInstalled", index: meta.index, from });
   }
 
-  /** Begins the log of a new node as soon as it is decided whether it founds a group or joins one. */
+  /** Begins a new node's log as soon as the node has decided whether to found a group or join one. */
   beginLogWhenClear(): void {
     const { bootstrap, members } = this.deps;
     const begin = bootstrap.decide();

@@ -35,8 +35,9 @@ export const raftSettings = {
     maximum: 16 << 20,
     help: "The maximum size of the entries in one append message. A larger entry is sent alone.",
   },
-  // With 1, proposals that arrive during an append are sent together in the next one, so that followers sync and answer
-  // less often. With 16 clients this reduced a follower's CPU time per entry by a seventh, without loss of throughput.
+  // With a limit of 1, proposals that arrive during an append are sent together in the next append, so followers sync
+  // and respond less often. With 16 clients, this reduced a follower's CPU time per entry by a seventh, without
+  // reducing throughput.
   inflightMessagesMax: {
     defaultValue: 1,
     minimum: 1,

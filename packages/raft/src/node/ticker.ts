@@ -14,8 +14,8 @@ export interface TickerOptions {
 const earlyShare = 0.1;
 
 /**
- * Converts time into ticks without waking up for each one: it sets a single timer for the next tick that matters. The
- * time for which the process was stalled does not count, because it could not receive messages then.
+ * Converts time into ticks without waking up for each tick: it sets a single timer for the next tick that matters. Time
+ * during which the process was stalled does not count, because the process could not receive messages then.
  */
 export class Ticker {
   readonly #options: TickerOptions;

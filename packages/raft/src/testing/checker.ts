@@ -19,7 +19,7 @@ export class ClusterChecker implements ClusterWatch {
   readonly #promises: PromiseChecker;
   readonly #leadership: LeadershipChecker;
   readonly #leaders = new Map<number, PeerId>();
-  /** By index: the entry that any member has applied. */
+  /** The entry that any member has applied at each index. */
   readonly #chosen = new Map<number, Entry>();
   readonly #checkedApplied = new Map<PeerId, number>();
   readonly #answered = new Set<number>();

@@ -23,8 +23,8 @@ export interface NetworkTransportOptions extends SenderOptions {
 }
 
 /**
- * How many unlisted leaders are remembered. A leader is unlisted if neither this node's log nor its configuration
- * contains it yet, which rarely applies to more than one.
+ * The number of unlisted leaders to remember. A leader is unlisted if it is not yet in this node's log or
+ * configuration. There is rarely more than one.
  */
 const unlistedLeadersMax = 4;
 

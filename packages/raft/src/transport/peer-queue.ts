@@ -13,7 +13,7 @@ interface QueuedMessage {
   readonly bytes: number;
 }
 
-/** The array is copied only when more slots than this, and more than half of all, are unused. */
+/** The array is copied only when the unused slots exceed both this number and half of the array. */
 const unusedSlotsMax = 64;
 
 /**

@@ -38,7 +38,7 @@ export interface SenderOptions {
   readonly queue: PeerQueueLimits;
   readonly reconnectMsMin: number;
   readonly reconnectMsMax: number;
-  /** For how long this node promises not to vote after it has answered a heartbeat; see `Lease`. */
+  /** How long this node promises not to vote after answering a heartbeat. See `Lease`. */
   readonly promiseMs: number;
   /** The index up to which all members have the log, as far as this node knows. */
   readonly everyoneHas: () => LogIndex;

@@ -39,11 +39,12 @@ export interface PeerAnswer {
   readonly cofounders: ReadonlyMap<PeerId, string>;
 }
 
-/** Receives what arrives over a transport. Calls never overlap, and never happen inside `send`. */
+/** Receives incoming messages and events from a transport. Calls never overlap, and never happen inside `send`. */
 export interface TransportListener {
   /**
-   * A well-formed message from a member to this node, and the sender's folder id. Its content must still be validated.
-   * For an answer to a heartbeat, `promiseMs` says for how long its sender will not vote. 0 means that it makes no promise.
+   * Receives a well-formed message from a member, along with the sender's folder id. The message's content must still
+   * be validated. In a heartbeat response, `promiseMs` is how long the sender promises not to vote, or 0 if it makes no
+   * promise.
    */
   onMessage(message: Message, incarnation: string, promiseMs: number): void;
   /** Recent messages to this peer were lost. */

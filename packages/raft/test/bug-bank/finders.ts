@@ -26,7 +26,7 @@ const effortMax: Readonly<Record<FinderName, number>> = {
   script: 1,
 };
 
-/** Units of the efforts. */
+/** The unit in which each finder's effort is measured. */
 export const unitOf: Readonly<Record<FinderName, string>> = {
   random: "random seeds",
   explore: "states",
@@ -41,7 +41,7 @@ interface Search {
   readonly effort?: number;
 }
 
-/** Searches for a planted bug, starting with a seed. Undefined: not found. */
+/** Searches for a planted bug, starting with the given seed. Returns undefined if the bug is not found. */
 export function find(bug: string, finder: FinderName, options: Search): Promise<Found | undefined> {
   return withPlanted(bug, () => search(finder, options));
 }

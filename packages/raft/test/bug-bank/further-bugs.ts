@@ -49,7 +49,7 @@ export const furtherBugs: readonly Defect[] = [
         "this.#unheard.size === 0 || this.#ticks >= this.#options.confirmationTicksMax",
         "true",
       ),
-      // The lease's wait after a start lasts nearly as long, and would hide it.
+      // The lease's wait after startup lasts nearly as long, and would hide this bug.
       ...noWaitAfterStart,
     ],
   },

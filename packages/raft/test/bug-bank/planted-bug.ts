@@ -1,7 +1,7 @@
 import type { Defect, Patch } from "@holdfast/tests-defects";
 import type { FinderName } from "./finders.ts";
 
-/** A bug of an existing Raft implementation that can be planted into ours. */
+/** A bug from another Raft implementation that can be planted in this one. */
 export interface PlantedBug extends Defect {
   /** Describes the faulty behaviour. */
   readonly about: string;
@@ -9,7 +9,7 @@ export interface PlantedBug extends Defect {
   readonly seenIn: string;
   /** The finder that `npm test` uses: random runs, unless they need many seeds. */
   readonly finder: FinderName;
-  /** Another finder that finds it. */
+  /** A second finder that can also detect the bug. */
   readonly also?: FinderName;
 }
 

@@ -67,8 +67,8 @@ export const scenarios: Readonly<Record<string, () => void | Promise<void>>> = {
     const joint = { version: 2, transition: "explicit", steps, context: new Uint8Array() } as const;
     cluster.step(1, { kind: "changeConfiguration", ref: cluster.newRef(), change: joint });
     cluster.tick(3);
-    // The leader leaves the joint configuration. The others write this entry, and one more that the leader's own disk
-    // does not get.
+    // The leader leaves the joint configuration. The other members write this entry, and an additional entry that never
+    // reaches the leader's own disk.
     const answers: Message[] = [];
     cluster.isOpen = (message) => {
       if (message.to === 1) answers.push(message);
@@ -174,7 +174,7 @@ export const scenarios: Readonly<Record<string, () => void | Promise<void>>> = {
   "§4.1: a new leader changes nothing before it knows the last change": () => {
     const cluster = new TestCluster({ peers: 4, spares: 1, configure: withoutPreVote });
     cluster.elect(1);
-    // Only 1 and 2 learn that 5 was added. Then 3 leads a majority that does not know it.
+    // Only members 1 and 2 learn that 5 was added. Member 3 then leads a majority that is unaware of the change.
     cluster.isOpen = ({ from, to }) => [1, 2, 5].includes(from) && [1, 2, 5].includes(to);
     change(cluster, 1, { action: "addVoter", peer: 5 });
     cluster.node(1).crash();
@@ -204,7 +204,7 @@ export const scenarios: Readonly<Record<string, () => void | Promise<void>>> = {
     cluster.elect(1);
     change(cluster, 1, { action: "addLearner", peer: 3 });
     cluster.tick(5);
-    // 3 becomes a voter but does not learn it. Then 2 is lost permanently.
+    // Member 3 becomes a voter without learning of it. Member 2 is then lost permanently.
     isolate(cluster, 1, 2);
     change(cluster, 1, { action: "addVoter", peer: 3 });
     cluster.node(2).crash();

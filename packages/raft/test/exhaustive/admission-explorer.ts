@@ -5,11 +5,11 @@ import type { PeerAnswer } from "../../src/transport/transport.ts";
 
 /** A member as the others see it. */
 interface Member {
-  /** How often it lost its folder. */
+  /** The number of times that the member has lost its folder. */
   readonly losses: number;
-  /** It lost a folder that may have contained committed entries. */
+  /** Whether the member lost a folder that may have contained committed entries. */
   readonly hasForgotten: boolean;
-  /** It has taken part in a term. */
+  /** Whether the member has taken part in a term. */
   readonly hasHistory: boolean;
   /** Undefined while it is undecided. */
   readonly decision: "found" | "join" | undefined;

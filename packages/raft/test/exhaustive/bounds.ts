@@ -19,13 +19,16 @@ export interface ExploreBounds {
   readonly hasPreVote: boolean;
 }
 
-/** Limits with their expected number of states. Another number means that the core or the explorer has changed. */
+/**
+ * A set of limits and the expected number of states. A different number means that the core or the explorer has
+ * changed.
+ */
 export interface ExploreProfile {
   readonly name: string;
   readonly bounds: ExploreBounds;
   /** Number of distinct states within the limits. Undefined if the search was never completed. */
   readonly states: number | undefined;
-  /** For searches that were never completed: number of states within so many steps. */
+  /** If the search has never been completed, the number of states within `depth` steps. */
   readonly within?: { readonly depth: number; readonly states: number };
   /** Fast enough for every `npm test`. */
   readonly isQuick: boolean;
@@ -66,7 +69,10 @@ export const exploreProfiles: readonly ExploreProfile[] = [
   },
 ];
 
-/** Configuration of the cores: practically without limits, and time passes only by the explorer's actions. */
+/**
+ * Returns the configuration for the cores. It has practically no limits, and time passes only through the explorer's
+ * actions.
+ */
 export function exploreConfig(id: PeerId, hasPreVote: boolean): Config {
   const switches = { ...productSwitches, preVote: hasPreVote };
   return {

@@ -28,8 +28,8 @@ export interface ExploreReport {
   /** Whether all states within the limits were visited. */
   readonly isComplete: boolean;
   /**
-   * Number of distinct states of single members, and of steps executed by the real core. Results of other steps were
-   * cached.
+   * The number of distinct states of individual members, and the number of steps that the real core executed. The
+   * results of other steps came from the cache.
    */
   readonly localStates: number;
   readonly coreSteps: number;
@@ -56,7 +56,10 @@ interface NumberedStep {
 }
 
 const size = 3;
-/** Numbers before the messages: one per member, the history, and the counters. */
+/**
+ * The number of words that precede the messages in a state: one for each member, one for the history and one for the
+ * counters.
+ */
 const headWords = size + 2;
 const kinds = ["timeout", "propose", "persist", "crash", "tornCrash", "heartbeat", "transfer"] as const;
 type ActionKind = (typeof kinds)[number];
@@ -175,7 +178,7 @@ export class Explorer {
     if (canTear(node)) act("tornCrash", bounds.crashes);
   }
 
-  /** `place`: index of the message. A negative value (-1 - index) means that the message will arrive again. */
+  /** Delivers the message at index `place`. A negative value (-1 - index) means that the message will arrive again. */
   #deliver(place: number, length: number, counters: number): void {
     const number = this.#words[place < 0 ? -1 - place : place] ?? 0;
     const member = must(this.#messages[number], "the message is known").to - 1;

@@ -3,7 +3,7 @@ import type { LocalNode } from "./local-node.ts";
 /** The part of a run's history that the invariants need: the leader of each term, and all committed entries. */
 export interface RunHistory {
   readonly key: string;
-  /** Index: term. */
+  /** The leader of each term, indexed by term. */
   readonly leaders: readonly (number | undefined)[];
   /** Names of the entries in log order. */
   readonly committed: readonly string[];
@@ -36,7 +36,7 @@ export function advanceHistory(history: RunHistory, node: LocalNode): RunHistory
   return { key: `${leaders.join()}|${committed.join()}`, leaders, committed };
 }
 
-/** Log matching (§3.5): whether logs with one equal entry are equal before it. */
+/** Checks Log Matching (§3.5): if two logs share an entry, they must be identical before it. */
 export function areMatching(left: LocalNode, right: LocalNode): boolean {
   let mustAgree = false;
   for (let place = Math.min(left.log.length, right.log.length) - 1; place >= 0; place--) {

@@ -18,7 +18,7 @@ interface PendingPersist {
 
 /** A member with its disk, as an immutable value. */
 export interface LocalNode {
-  /** Equal for equal nodes. */
+  /** A key that is the same for equal nodes. */
   readonly key: string;
   readonly core: RaftCore;
   readonly view: RaftView;
@@ -59,7 +59,7 @@ function start(id: PeerId, hasPreVote: boolean, disk: TestDisk): LocalNode {
   return carryOut(core, disk, []).node;
 }
 
-/** Processes inputs in order, with everything that follows at once. */
+/** Processes inputs in order, along with all their immediate effects. */
 export function stepNode(node: LocalNode, inputs: readonly Input[]): LocalStep {
   const core = node.core.fork();
   for (const input of inputs) core.step(input);
@@ -163,7 +163,7 @@ function nameOf(entry: Entry): string {
   return `${entry.term}:${text}`;
 }
 
-/** Equal for equal messages. */
+/** Returns a key that is the same for equal messages. */
 export function keyOfMessage(message: Message): string {
   return keyOf(message);
 }

@@ -15,7 +15,10 @@ export interface FuzzReport {
   readonly byRole: Readonly<Record<string, number>>;
 }
 
-/** Number of messages per group. Without a limit, messages with high terms would soon end all variety. */
+/**
+ * The number of messages sent to each group. Without a limit, messages with high terms would soon make all states
+ * alike.
+ */
 const messagesPerGroup = 400;
 
 /**
@@ -152,7 +155,7 @@ class FuzzRun {
     }
   }
 
-  /** Not every message that a core accepts can be encoded. Others are not used. */
+  /** Encodes a message. A core accepts some messages that cannot be encoded, and those are not used. */
   #bytesOf(message: Message): Uint8Array {
     return encodeMessage(message);
   }

@@ -124,8 +124,9 @@ export class FaultInjector {
   }
 
   /**
-   * If a disk silently loses acknowledged data, the members that remember the acknowledgement notice it. If one of them
-   * fails at the same time, more than a minority has failed. So all others stay healthy for a while.
+   * If a disk silently loses acknowledged data, the members that remember the acknowledgement detect the loss. If one
+   * of them fails at the same time, more than a minority has failed. All other members are therefore kept healthy for a
+   * while.
    */
   #keepOthersWell(): void {
     this.#quietUntilMs = this.#world.nowMs() + 2500;
@@ -315,7 +316,10 @@ export class FaultInjector {
   }
 }
 
-/** Flips a bit, or writes a sector to a wrong position. Returns whether this is where an unfinished write could be. */
+/**
+ * Flips a bit, or writes a sector to the wrong position. Returns whether the damage is near enough to the end to look
+ * like an unfinished write.
+ */
 function damageFile(member: VoprMember, fault: Fault): "atTheEnd" | "before" {
   const files = member.files();
   const file = files[Math.floor(fault.luck * files.length)];

@@ -1,6 +1,6 @@
 import type { SeededRandom } from "@holdfast/runtime/sim";
 
-/** Faults that hit whoever leads, at the weak points of a lease. */
+/** Faults that target the current leader and the weak points of its lease. */
 export const leaseKinds = ["pauseLeader", "suspendLeader", "unheardTransfer", "lateAnswers", "flappingVoter"] as const;
 
 export type LeaseKind = (typeof leaseKinds)[number];
@@ -34,7 +34,7 @@ export const faultKinds = [
 
 export type FaultKind = (typeof faultKinds)[number];
 
-/** A fault. It is completely determined before the run begins, so leaving out others does not change it. */
+/** A fault. It is fully determined before the run begins, so omitting other faults does not change it. */
 export interface Fault {
   /** Position in the complete plan. Identifies the fault in a shrunk run. */
   readonly number: number;
@@ -87,7 +87,7 @@ export const damagingKinds: ReadonlySet<FaultKind> = new Set([
 
 const churningKinds: ReadonlySet<FaultKind> = new Set(["removeAndAdd", "demoteAndPromote"]);
 
-/** With a lease, clocks are often at the very ends of what it allows. */
+/** Chooses a clock rate. With a lease, the rate is often at the extremes of the range that the lease allows. */
 function drawRate(random: SeededRandom, hasLease: boolean): number {
   if (hasLease) return random.pick([0.9, 1, 1.1, random.between(0.9, 1.1)]);
   return random.chance(0.7) ? 1 + random.between(-0.0005, 0.0005) : random.between(0.5, 2);

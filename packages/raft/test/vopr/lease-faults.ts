@@ -8,7 +8,7 @@ export interface LeaseTarget {
   readonly leader: VoprMember;
   readonly followers: readonly VoprMember[];
   readonly network: SimNetwork;
-  /** Runs `act` later, unless the time of faults is over by then. */
+  /** Runs `act` later, unless the fault phase has ended by then. */
   readonly after: (delayMs: number, act: () => void) => void;
   /** Whether no member may fail now, because a disk has forgotten something. */
   readonly isQuiet: () => boolean;
@@ -18,7 +18,7 @@ export interface LeaseTarget {
   readonly unwell: (member: VoprMember) => void;
 }
 
-/** How often a flapping voter is restarted. */
+/** The interval at which a flapping voter is restarted. */
 const flapMs = 350;
 
 /** Whether `injectLeaseFault` knows this kind. */
@@ -45,7 +45,7 @@ export function injectLeaseFault(kind: LeaseKind, fault: Fault, target: LeaseTar
       leader.process?.enter(() => void leader.node?.transferLeadership(chosen.id).catch(() => undefined));
       for (const follower of followers) block(follower, leader);
       return undefined;
-    // The answers to the last heartbeats that get through are still on their way when the followers elect another.
+    // The answers to the last delivered heartbeats are still in transit when the followers elect another leader.
     case "lateAnswers": {
       const delayMs = 250 + fault.luck * 150;
       const delay = (range: readonly [number, number]): void => {
@@ -59,8 +59,8 @@ export function injectLeaseFault(kind: LeaseKind, fault: Fault, target: LeaseTar
         if (!isQuiet()) for (const follower of followers) block(leader, follower);
       });
     }
-    // Half of the followers miss the leader and campaign. The lease rests on the others, which keep restarting. Nothing
-    // is written, so that the candidates' logs are good enough.
+    // Half of the followers stop hearing from the leader and campaign. The lease depends on the other followers, which
+    // keep restarting. Nothing is written, so that the candidates' logs stay up to date.
     case "flappingVoter":
       holdWrites();
       return after(100, () => {

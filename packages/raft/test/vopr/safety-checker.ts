@@ -13,7 +13,7 @@ export class VoprViolation extends Error {
 export class SafetyChecker {
   violation: VoprViolation | undefined;
   readonly #leaders = new Map<number, number>();
-  /** By index: the entry that any member has applied. */
+  /** The entry that any member has applied at each index. */
   readonly #chosen = new Map<number, string>();
   readonly #commandIndex = new Map<number, number>();
   readonly #statuses = new Map<string, RaftStatus>();
@@ -87,7 +87,7 @@ export class SafetyChecker {
     this.#statuses.set(process, status);
   }
 
-  /** Call it when a member would answer a read by its lease. */
+  /** Call this when a member would answer a read under its lease. */
   leased({ id, term, appliedIndex }: RaftStatus): void {
     const later = [...this.#leaders].find(([ledTerm]) => ledTerm > term);
     if (later !== undefined)

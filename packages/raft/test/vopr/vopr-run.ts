@@ -13,7 +13,7 @@ export interface VoprReport {
   readonly seed: number;
   readonly acknowledged: number;
   readonly reads: number;
-  /** Those of the reads that needed no round. */
+  /** The number of reads that needed no heartbeat round. */
   readonly leasedReads: number;
   readonly faults: number;
   /** Number of injected faults by kind. */
@@ -34,11 +34,11 @@ export interface VoprOptions {
   readonly kinds?: readonly FaultKind[];
 }
 
-/** Short, so that a lot happens in little virtual time. */
+/** The election timeout is short, so that a lot happens in little virtual time. */
 const electionTicksMin = 12;
 const tickMs = 25;
 const electionTimeoutMs = electionTicksMin * tickMs * 2;
-/** A repaired majority must commit within so many election timeouts. */
+/** A repaired majority must commit within this many election timeouts. */
 const liveTimeoutsMax = 10;
 
 /** The plan of a seed. */
@@ -132,7 +132,7 @@ class VoprRun {
       for (const { node, process } of this.#members) {
         if (node === undefined || process === undefined) continue;
         this.#checker.looked(process.name, node.status());
-        // Paused members too: a read may be the first thing that they do when they go on.
+        // Check paused members too, because a read may be the first thing that they do when they resume.
         if (node.canReadLocally()) this.#checker.leased(node.status());
       }
       if (this.#checker.violation !== undefined) throw this.#checker.violation;
@@ -155,7 +155,8 @@ class VoprRun {
   async #liveness(): Promise<number> {
     const broken = this.#brokenForEver();
     this.#broken = new Set(broken.keys());
-    // Other broken members answer, or step down when they get a write: that is how a leader notices its stalled disk.
+    // Other broken members either answer or step down when they receive a write, because a write is how a leader
+    // detects its stalled disk.
     this.#clients.avoid(new Set([...this.#broken].filter((member) => broken.get(member) === "paused")));
     this.#injector.healAllBut(broken);
     const quorum = this.#members.filter((member) => !broken.has(member));

@@ -1,7 +1,10 @@
 import { promisesKeptMs } from "../../src/node/membership/promises.ts";
 import type { VoprMember } from "./vopr-member.ts";
 
-/** What a crashed member may have lost: everything that others told it during this time was only in its memory. */
+/**
+ * The period that a crashed member may have forgotten. Everything that it was told during this period was only in its
+ * memory.
+ */
 interface ForgottenSpan {
   readonly witness: VoprMember;
   readonly fromMs: number;
@@ -12,11 +15,11 @@ interface ForgottenSpan {
 interface Seen {
   /** Undefined while it is down. */
   process: VoprMember["process"];
-  /** Term and last index, when it reached them, and when it first changed after the backup. */
+  /** The member's term and last index, when it reached them, and when they first changed after the backup. */
   position: string;
   changedMs: number;
   changedSinceBackupMs: number | undefined;
-  /** Since when its disk has worked without interruption. */
+  /** The time since which the member's disk has worked without interruption. */
   wellSinceMs: number;
   /** Everything that it was told before this time is on its disk. */
   settledMs: number;
@@ -69,7 +72,8 @@ export class WitnessWatch {
   }
 
   /**
-   * Whether possibly no other member remembers a member's latest writes: all since the backup, or only the last ones.
+   * Whether it is possible that no other member remembers this member's latest writes. `what` selects either all writes
+   * since the backup, or only the last ones.
    */
   isUnwitnessed(member: VoprMember, what: "sinceBackup" | "atTheEnd"): boolean {
     const { changedMs, changedSinceBackupMs = changedMs } = this.#seen.get(member) ?? start(0);

@@ -62,7 +62,7 @@ export function createAnnounceController(options: AnnounceControllerOptions): Co
       if (!isRepairAnnounced(applied)) {
         if (shortCount > 0 && isCopying) await announce((tables, atMs) => decideRepairBegan(tables, shortCount, atMs));
       } else if (lastShortCount === 0) {
-        // The progress of a new leader is empty at first, so the chunks are counted.
+        // A new leader has no repair progress data at first, so the chunks are counted directly.
         const { under, missing } = await countChunks(copySets, applied);
         if (under === 0n) await announce((tables, atMs) => decideRepairEnded(tables, Number(missing), atMs));
       }

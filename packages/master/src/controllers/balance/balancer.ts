@@ -175,7 +175,8 @@ export class Balancer {
 }
 
 /**
- * Balancing waits for a replacement, so that the new node receives the old node's replicas rather than a mix of all.
+ * Balancing waits while a node is being replaced, so that the new node receives the old node's replicas instead of
+ * replicas from every node.
  */
 function replacingReason(nodes: readonly ReplicaNode[]): string | undefined {
   const replaced = nodes.find(

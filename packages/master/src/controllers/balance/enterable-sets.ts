@@ -18,19 +18,21 @@ export interface EnterableSet {
 }
 
 /**
- * Finds the copy sets in which a node may replace another one. The new node must be a partner (`PartnerOrder`) of the
- * first node that remains in the set, as when chunks are placed. This keeps the number of different copy sets small, so
- * a few dozen sets must be examined for each node, not all. Only sets are considered that have all their replicas, on
- * nodes where replicas stay (`ReplicaNode.stays`).
+ * Finds the copy sets in which one node may replace another. As in chunk placement, the new node must be a partner
+ * (`PartnerOrder`) of the first node that remains in the set. This keeps the number of distinct copy sets small, so
+ * only a few dozen sets need to be examined for each node. A set is considered only if it has all its replicas, and
+ * they are on nodes that stay (`ReplicaNode.stays`).
  */
 export class EnterableSets {
   /** The partners of each node that can be the first to remain in a set. */
   readonly #partners = new Map<number, ReadonlySet<number>>();
-  /** Copy sets by the nodes that can be the first to remain: those with the two lowest ids. */
+  /**
+   * The copy sets, indexed by the two lowest node ids in each set. Only those nodes can be the first remaining node.
+   */
   readonly #setsOf = new Map<number, EnterableSet[]>();
   /** Copy sets of a single node. No other node remains in them, so every node may replace it. */
   readonly #singleNodeSets: EnterableSet[] = [];
-  /** For each node, the nodes whose partner it is. */
+  /** Maps each node to the nodes that have it as a partner. */
   readonly #firstsOf = new Map<number, number[]>();
 
   constructor({ nodes, sets, replication, order = PartnerOrder.among(nodes) }: EnterableView) {

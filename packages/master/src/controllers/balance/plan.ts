@@ -62,7 +62,7 @@ export interface BalancePlan {
   readonly plannedBytes: number;
   /** Difference between the fullest and the emptiest node, in thousandths of capacity. */
   readonly spreadPerMille: number;
-  /** Nodes are out of balance, and no move that keeps zones and limits would help. */
+  /** True if the nodes are out of balance, but no move would help without violating the zone rules or the limits. */
   readonly isStuck: boolean;
 }
 

@@ -3,9 +3,10 @@ import { isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 import type { BalancePlan, BalanceView, SetMove } from "./plan.ts";
 
 /**
- * Plans moves of replicas that share a machine to a rack without a replica, regardless of how full the nodes are.
- * Otherwise, files that were stored while the cluster had only one machine would be lost with that machine. Each move
- * gains a rack, so balancing never undoes it. Returns undefined if there is nothing to spread.
+ * Plans moves for replicas that share a machine. Each replica moves to a rack that has no replica of the chunk,
+ * regardless of how full the nodes are. Without these moves, files stored while the cluster had only one machine would
+ * be lost with that machine. Each move spreads the chunk over one more rack, so balancing never undoes it. Returns
+ * undefined if there is nothing to spread.
  */
 export function planSpread(
   view: BalanceView,

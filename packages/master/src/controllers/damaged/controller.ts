@@ -15,9 +15,9 @@ export interface DamagedControllerOptions {
 }
 
 /**
- * Usually a damaged replica is replaced on its node. If the chunk got its replicas on other nodes meanwhile (because it was
- * moved or the node was drained), nobody replaces it. This controller then removes the damaged replica's place, so that
- * the chunk does not count as damaged forever.
+ * A damaged replica is usually replaced on the same node. This does not happen if the chunk has since gained enough
+ * replicas on other nodes, for example after a move or a drain. This controller then removes the damaged replica's
+ * placement, so that the chunk does not count as damaged forever.
  */
 export function createDamagedController({ intervalMs, store, submitter }: DamagedControllerOptions): Controller {
   let fromChunkId = 0;

@@ -78,7 +78,10 @@ class BlockageExplainer {
     return this.#reasonNoTarget(holders, retained);
   }
 
-  /** Handles chunks that have enough other replicas. These must also be reliable before the leaving one is trimmed. */
+  /**
+   * Explains the delay for chunks that have enough other replicas. The replica on the draining node is trimmed only
+   * when those replicas are reliable.
+   */
   #reasonNotTrimmed(holders: readonly ReplicaNode[], leavingId: number): string | undefined {
     const others = holders.filter((node) => node.nodeId !== leavingId);
     const reliable = others.filter(isReliable);

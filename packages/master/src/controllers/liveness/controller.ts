@@ -11,8 +11,9 @@ import { planLiveness } from "../../observed/liveness/plan.ts";
 
 const checkIntervalMs = 500;
 /**
- * If a step is this late, the process itself was paused, and heartbeats may be waiting unread. A step is due when the
- * first node would be suspect, so a pause that goes unnoticed is too short to make one look dead.
+ * If a step is this late, the process itself was paused, and heartbeats may be waiting unread. Each step is scheduled
+ * for the time at which the first node would become suspect, so an undetected pause is too short to make a node look
+ * dead.
  */
 const lateCheckMs = 1500;
 

@@ -68,8 +68,8 @@ function startOrStop({ machines, members }: MastersView): MastersStep | undefine
 }
 
 /**
- * Promotes the ready learners. Two voters stop when either fails, so a second master is a standby until there is a
- * third.
+ * Promotes the learners that are ready. A group of two voters stops if either one fails, so a second master remains a
+ * standby until there is a third.
  */
 function promote(staying: readonly Member[]): MastersStep | undefined {
   const voterCount = staying.filter(({ isVoter }) => isVoter).length;
@@ -81,8 +81,8 @@ function promote(staying: readonly Member[]): MastersStep | undefined {
 
 /**
  * Removes one leaving member. A learner is removed immediately. A voter is removed only if a majority of the other
- * voters is ready and one of those stays. A working voter also waits for a master that is about to join. The leader
- * first transfers its leadership.
+ * voters is ready, and at least one of the ready voters is staying. If another master is about to join, a working voter
+ * is not removed until it has joined. The leader transfers its leadership before it is removed.
  */
 function remove({ members, machines, leaderId }: MastersView, staying: readonly Member[]): MastersStep | undefined {
   const hasJoined = (id: number): boolean =>

@@ -109,8 +109,8 @@ class Planning {
   }
 
   /**
-   * Returns why a chunk needs a replica. If it has enough replicas that count, one of them must be on a draining node.
-   * If too few are placed, the replication setting was raised.
+   * Returns the reason why a chunk needs a new replica. If it already has enough replicas that count, one of them must
+   * be on a draining node. If too few replicas are placed, the replication setting must have been raised.
    */
   #purposeOf(chunk: ShortChunk, counted: number): CopyPurpose {
     if (counted >= this.#view.replication) return "drain";

@@ -9,7 +9,7 @@ import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { nextIds } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** A pack that a node has and the log does not know, with what the node found in it. */
+/** A pack that exists on a node but is not in the log, together with the contents that the node found in it. */
 export interface FoundPack extends HeldReplica {
   readonly nodeId: number;
   readonly sha256: Uint8Array;
@@ -21,7 +21,7 @@ export interface FoundPack extends HeldReplica {
   }[];
 }
 
-/** Whether a replica in a node's trash is of a chunk that is needed and can't be read. */
+/** Whether a replica in a node's trash belongs to a chunk that is needed but cannot be read. */
 export function isWantedBack(tables: TableReader, nodeId: number, replica: HeldReplica): boolean {
   const { chunkId, generation, lengthBytes } = replica;
   const row = tables.get(chunkTable, [chunkId]);

@@ -35,7 +35,10 @@ export interface ReplicaSearchOptions {
   readonly logger: Logger;
 }
 
-/** The state that determines the result of a search. The search is repeated when it gets worse or gains a node. */
+/**
+ * The state that determines the result of a search. The search is repeated when more chunks are missing or another node
+ * is available.
+ */
 interface Situation {
   /** The nodes whose replicas count. */
   readonly nodes: readonly NodeRow[];
@@ -47,7 +50,7 @@ interface Situation {
 
 const callTimeoutMs = 30_000;
 const trashTimeoutMs = 600_000;
-/** After this many replicas, the leader's other work gets a turn. */
+/** The search yields to the leader's other work after this many replicas. */
 const sliceReplicasMax = 500;
 
 /**

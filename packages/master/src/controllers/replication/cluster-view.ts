@@ -10,7 +10,10 @@ import type { ReplicaNode } from "./replica-node.ts";
 import type { CopyMemory } from "./memory.ts";
 import { listChunks, readReplicaNodes, readMoves, type SeenChunk, type SeenMove } from "./read-replicas.ts";
 
-/** The number of nodes whose partners each view computes ahead. All of a thousand nodes would take about 100 ms. */
+/**
+ * The number of nodes for which each view precomputes partners. Doing this for a thousand nodes at once would take
+ * about 100 ms.
+ */
 const warmedPerView = 64;
 
 /** The state of the cluster that repair, drain, balance and trim share during one step. */

@@ -34,7 +34,7 @@ export interface CommandRound {
   readonly rateOf: (targetId: number, sourceIds: readonly number[], purpose: CopyPurpose) => number;
 }
 
-/** Commits the places of new replicas, then sends every command whose place is in the log. */
+/** Commits the placements of new replicas, and then sends every copy command whose placement is in the log. */
 export class CommandSender {
   readonly #options: CommandSenderOptions;
 

@@ -3,7 +3,7 @@ import type { ActiveCopy, CopyPurpose, PlannedCopy } from "./copy-command.ts";
 
 /** The window of the reported copy rate. Nodes measure their traffic over the same window. */
 const rateWindowMs = 10_000;
-/** Estimates average over this much copying time, so that single chunks do not make them jump. */
+/** Estimates are averaged over this much copying time, so that a single chunk does not make them jump. */
 const estimateWindowMs = 30_000;
 /** Older measurements are dropped, because they say nothing about the next copies. */
 const periodsKeptMs = 60_000;
@@ -28,7 +28,7 @@ interface Sent extends Omit<SentCopy, "sourceId"> {
   fetchedBytes: number;
 }
 
-/** The time between two reviews, and what was copied in it for each purpose that had copies. */
+/** The time between two reviews, and the amount copied during that time for each purpose. */
 interface Period {
   readonly fromMs: number;
   readonly toMs: number;
@@ -131,7 +131,7 @@ export class CopyMemory {
     return this.#avoidedUntilMs.size > 0 && this.#avoidedUntilMs.has(keyOf(chunkId, nodeId));
   }
 
-  /** Returns since when each of these chunks has been passed in every call, and forgets all other chunks. */
+  /** Returns the time since which each of these chunks has appeared in every call. All other chunks are forgotten. */
   trackSeen(chunkIds: Iterable<number>, nowMs: number): ReadonlyMap<number, number> {
     const next = new Map<number, number>();
     for (const chunkId of chunkIds) next.set(chunkId, this.#sinceMs.get(chunkId) ?? nowMs);
@@ -159,7 +159,8 @@ export class CopyMemory {
   }
 
   /**
-   * Records a copy's progress and returns the bytes since the last review. A failed copy counts as nothing repaired.
+   * Records a copy's progress, and returns the number of bytes fetched since the last review. A failed copy does not
+   * count towards the repaired bytes.
    */
   #advance(sent: Sent, end: CopyEnd | undefined): number {
     const fetchedBytes = end === "confirmed" ? sent.lengthBytes : this.#fetchedBytesOf(sent);

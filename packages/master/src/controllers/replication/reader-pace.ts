@@ -36,8 +36,9 @@ export const restedReader: ReaderState = { share: 1, restP95TenthMs: 0 };
 const restWeight = 0.2;
 
 /**
- * Returns the next state of a node, and should be called about once per report. While the node copies, its share is
- * halved if reads are too slow, and grows in steps otherwise. While it does not copy, its latency at rest is learned.
+ * Returns a node's next throttling state. Call this about once per report. While the node is copying, its share is
+ * halved if reads are too slow, and grows in steps otherwise. While the node is not copying, its reports are used to
+ * measure its latency at rest.
  */
 export function nextReaderState(state: ReaderState, sample: ReaderSample, limits: YieldLimits): ReaderState {
   const { readP95TenthMs, isCopying } = sample;

@@ -4,9 +4,12 @@ import type { PlacementNode } from "../../domain/cluster/nodes/placement-nodes.t
 export interface ReplicaNode extends PlacementNode {
   /** The leader time at which it went down. Undefined if it is up, or offline by an administrator's command. */
   readonly downAtMs: number | undefined;
-  /** Its replicas count: it is not down, declared failed or removed. */
+  /** Whether the node's replicas count. They do unless the node is down, declared failed or removed. */
   readonly counts: boolean;
-  /** Its replicas count towards the wanted number, because it is not being drained either. */
+  /**
+   * Whether the node's replicas count towards the wanted number. They do if they count and the node is not being
+   * drained.
+   */
   readonly stays: boolean;
   /** The node is draining or drained. */
   readonly isLeaving: boolean;
@@ -30,7 +33,10 @@ export function isReliable(node: ReplicaNode): boolean {
   return node.isActive && node.liveness === "live";
 }
 
-/** Returns the filled part of a node. It uses the log rather than the disk, so that committed trims show immediately. */
+/**
+ * Returns the fraction of a node's capacity that is in use. The figure comes from the log instead of the disk, so that
+ * committed trims show immediately.
+ */
 export function fillOf(node: ReplicaNode): number {
   return node.heldBytes / Math.max(1, node.capacityBytes);
 }
@@ -59,7 +65,7 @@ export interface ReplicaCounts {
   readonly leaving: number;
 }
 
-/** The number of other replicas that must count for a replica on an excused node not to be replaced. */
+/** A replica on an excused node is not replaced as long as at least this many other replicas count. */
 const othersMin = 2;
 
 const countsFlag = 1;

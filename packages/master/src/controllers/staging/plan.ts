@@ -13,8 +13,8 @@ export interface StagingView extends Pick<DecideContext, "nodes" | "writeCopiesM
 }
 
 /**
- * Whether files may be staged. A commit must reach at least two masters, and at least as many as a write needs nodes.
- * There must also be enough usable nodes for all replicas of the pack.
+ * Whether files may be staged. A commit must reach at least two masters, and at least as many masters as the number of
+ * nodes that a write requires. There must also be enough usable nodes for all replicas of the pack.
  */
 export function allowsStaging(tables: TableReader, view: StagingView): boolean {
   const cluster = tables.get(clusterTable, []);

@@ -66,7 +66,8 @@ function planTrim(chunk: OverChunk, holders: readonly ReplicaNode[], view: TrimV
 }
 
 /**
- * Chooses the replica whose removal leaves the others spread best. Among equals, it takes the one on the fullest node.
+ * Chooses the replica whose removal leaves the remaining replicas best spread. In a tie, it chooses the replica on the
+ * fullest node.
  */
 function chooseVictim(holders: readonly ReplicaNode[], keptId: number | undefined): ReplicaNode | undefined {
   const without = (victim: ReplicaNode) => holders.filter((node) => node !== victim);

@@ -34,7 +34,7 @@ export class Trimmer {
     return trims.length;
   }
 
-  /** Records whether the last change of the wanted number that this leader saw was a decrease. */
+  /** Records whether the last replication change that this leader saw was a decrease. */
   #noteReplication(replication: number): void {
     if (this.#replication !== undefined && replication !== this.#replication)
       this.#isReplicationLowered = replication < this.#replication;

@@ -61,7 +61,8 @@ export function withCommand(scenario: Scenario, request: AdminCommand): Scenario
 }
 
 /**
- * The id of a replaced node in a scenario, in which its replacement takes over its real id. No real node has this id.
+ * The id given to a replaced node in a scenario, because the replacement takes over the original id. No real node has
+ * this id.
  */
 const retiredNodeId = 0;
 

@@ -62,7 +62,10 @@ function weakestZone(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): W
   return spots.length < 2 ? undefined : worst(spots.map((spot) => ({ ...spot, zone: spot.domain })));
 }
 
-/** Disks with a single node are skipped unless they hold all masters, because they are as weak as that node. */
+/**
+ * A disk with only one node is skipped, because losing it is the same as losing that node. The exception is a disk that
+ * holds all masters.
+ */
 function weakestDisk(
   nodes: readonly ReplicaNode[],
   live: readonly LiveSet[],

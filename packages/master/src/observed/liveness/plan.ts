@@ -19,7 +19,10 @@ export interface LivenessLimits {
 
 export interface LivenessView {
   readonly nowMs: number;
-  /** Since when this leader could receive heartbeats. Reset after an election and after a pause of the process. */
+  /**
+   * The time since which this leader has been able to receive heartbeats. It is reset after an election or a process
+   * pause.
+   */
   readonly watchingSinceMs: number;
   readonly limits: LivenessLimits;
   readonly nodes: readonly LivenessInfo[];

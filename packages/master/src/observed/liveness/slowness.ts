@@ -13,22 +13,24 @@ export interface SlownessLimits {
   readonly slowFactor: number;
   /** A gray node recovers below this multiple. */
   readonly fineFactor: number;
-  /** Faster writes never count as slow. */
+  /** Write latencies below this value never count as slow. */
   readonly writeFloorTenthMs: number;
-  /** Faster reads never count as slow. */
+  /** Read latencies below this value never count as slow. */
   readonly readFloorTenthMs: number;
   /** A node must be slow for this time to become gray. */
   readonly slowForMs: number;
-  /** A gray node must be fast for this time to recover. Without requests it recovers after three times as long. */
+  /**
+   * A gray node must be fast for this long to recover. If it receives no requests, recovery takes three times as long.
+   */
   readonly fineForMs: number;
 }
 
 /** Whether a node is slow, and how close it is to changing that state. */
 export interface Slowness {
   readonly isGray: boolean;
-  /** Since when the samples contradict `isGray`; undefined while they agree. */
+  /** The time since which the samples have contradicted `isGray`, or undefined while they agree with it. */
   readonly otherwiseSinceMs: number | undefined;
-  /** Since when the node has had no requests. */
+  /** The time since which the node has received no requests. */
   readonly idleSinceMs: number | undefined;
   /** Which latencies are too high. It is empty unless the node is gray. */
   readonly reason: string;
@@ -41,7 +43,7 @@ export interface SlownessView {
   readonly limits: SlownessLimits;
 }
 
-/** The minimum number of other nodes to compare with, because the median of fewer means nothing. */
+/** The minimum number of other nodes to compare with. The median of fewer nodes would be meaningless. */
 const othersMin = 2;
 
 /** Returns the next state of all nodes. Nodes without a sample are dropped. */
@@ -56,7 +58,7 @@ export function planSlowness(memory: ReadonlyMap<number, Slowness>, view: Slowne
   return new Map(samples.map((sample) => [sample.nodeId, judge(memory.get(sample.nodeId), sample, check)]));
 }
 
-/** What each node is compared with: the latencies of all nodes, in ascending order. */
+/** The basis for comparing each node: the latencies of all nodes, in ascending order. */
 interface Check extends Pick<SlownessView, "nowMs" | "limits"> {
   readonly writes: readonly number[];
   readonly reads: readonly number[];

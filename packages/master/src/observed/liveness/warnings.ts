@@ -12,7 +12,7 @@ export interface NodeWarning {
   readonly reason: string;
 }
 
-/** How often a node's streams broke recently, and when last. */
+/** How often a node's streams have broken recently, and when the last one broke. */
 export interface StreamBreaks {
   readonly count: number;
   readonly lastAgoMs: number;

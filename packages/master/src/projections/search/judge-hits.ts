@@ -61,7 +61,7 @@ export function* judgeHits(
   return answer;
 }
 
-/** Matching rows. An undefined item means that other work should get a turn. */
+/** The matching rows. An undefined item tells the consumer to yield to other work. */
 type Rows = Iterable<SortedRow | undefined>;
 
 /** Runs a search by name over the hits, and leaves out those that `exceptText` already finds by their name. */

@@ -27,7 +27,7 @@ export class NameIndex {
   /** The blocks, by their first entry id. */
   readonly #blocks = new Map<number, NameBlock>();
   #ordered: readonly (readonly [firstId: number, block: NameBlock])[] | undefined;
-  /** Entries that were written since the running fill began; the rows that it reads of them may be outdated. */
+  /** The entries that were written since the current fill began. The fill may read outdated rows for them. */
   #writtenIds: Set<number> | undefined;
   readonly #fillLock = new Semaphore(1);
   #isComplete = false;

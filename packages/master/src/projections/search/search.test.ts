@@ -172,7 +172,7 @@ test("filters work with and without text, follow changes, and stay within the ca
   expect(paths("", { filter: { modifiedFromMs: 500n, modifiedBeforeMs: 700n } })).toEqual(["/in.pdf/a.PDF"]);
   const within = { filter: { sizeFromBytes: 99n }, order: { by: SortKey.SIZE }, withinFolderId: 3n };
   expect(ask("", within)).toMatchObject({ totalCount: 1, entries: [{ folderPath: "/", entry: { name: "b.jpg" } }] });
-  // Without a given time a file has that of its version, here 2, and a new name does not change it.
+  // If no time is given, a file has its version's time, which is 2 here. Renaming the file does not change it.
   await apply(version(6, 5, 0, 7));
   await apply(renamed(6, "c.png"));
   const filter = { kinds: ["picture"], sizeBelowBytes: 6n, modifiedFromMs: 2n, modifiedBeforeMs: 3n };

@@ -24,10 +24,10 @@ import { filterBitsOf, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 
 const textLengthMax = 255;
-/** The number of blocks, row lookups and matches after which other work gets a turn. They take a few milliseconds. */
+/** A search yields to other work after this many blocks, row lookups and matches, which take a few milliseconds. */
 const sliceReadsMax = 1024;
 
-/** What a search needs access to. */
+/** The access that a search requires. */
 export const searchAccess = { account: ownAccount, view: ownView };
 export type Asker = Granted<typeof searchAccess>;
 
@@ -197,7 +197,7 @@ export function* matches(
       reads++;
       yield row;
     }
-    // Testing a name costs a fraction of a read, and more for a longer text.
+    // Testing a name costs a fraction of a read. The cost grows with the length of the search text.
     reads += 1 + (slots.length * (8 + text.length)) / textLengthMax;
     if (reads < sliceReadsMax) continue;
     reads = 0;

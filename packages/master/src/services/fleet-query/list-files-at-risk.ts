@@ -19,7 +19,7 @@ import { pathOf } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
 const filesMax = 100;
-/** Limits the cost, because a few large files may have many chunks. */
+/** The maximum number of chunks to read. This limits the cost, because a few large files may have many chunks. */
 const chunksMax = 2000;
 
 /**

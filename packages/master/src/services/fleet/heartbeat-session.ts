@@ -29,7 +29,10 @@ import { TrimSender } from "./trim-sender.ts";
 
 /** The maximum number of queued commands for a slow stream. Additional commands are dropped and sent again later. */
 const waitingCommandsMax = 2000;
-/** The maximum number of replicas to remember that were reported before their chunk was committed. */
+/**
+ * The maximum number of early replicas to remember. A replica is early if it was reported before its chunk was
+ * committed.
+ */
 const earlyReplicasMax = 20_000;
 const ownReportsOnlyMessage = "A node may only send its own reports. Nothing was changed.";
 

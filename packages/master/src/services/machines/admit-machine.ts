@@ -4,7 +4,7 @@ import { HoldfastError, plainBytes } from "@holdfast/base";
 import { findMachine } from "../../domain/cluster/machines/decide-report.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** A supervisor needs four streams. The rest is a margin for streams that broke unnoticed. */
+/** A supervisor needs four streams. The limit leaves a margin for broken streams that have not been detected yet. */
 const streamsPerMachineMax = 6;
 
 /**

@@ -95,9 +95,9 @@ function splitUsed({ status, sets, stored }: CapacityInput, usedBytes: number) {
 }
 
 /**
- * Estimates the capacity of the nodes that do not report. The log does not say which nodes share a disk, so each host
- * counts once. A host is skipped if one of its nodes reports, or if other nodes report its last known disks, which
- * happens with containers.
+ * Estimates the capacity of the nodes that are not reporting. The log does not say which nodes share a disk, so each
+ * host is counted once. A host is skipped if one of its nodes is reporting, or if other nodes report the host's last
+ * known disks, as happens with containers.
  */
 function silentBytesOf(nodes: readonly Node[]): number {
   const reported = new Set(

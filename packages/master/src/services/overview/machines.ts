@@ -74,8 +74,8 @@ export function groupByMachine(
 
 /**
  * Combines the supervisor's reports with the state of the machine's processes. A supervisor's report can be late on an
- * overloaded host, so a machine is never offline while one of its nodes or masters is online. Without any report, the
- * processes decide, because an offline node is still known to be offline after an election.
+ * overloaded host, so a machine is never offline while one of its nodes or masters is online. If there is no report,
+ * the processes alone determine the result, because an offline node is still known to be offline after an election.
  */
 function livenessOf(
   supervisor: MachineLiveness | undefined,

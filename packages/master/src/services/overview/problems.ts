@@ -153,7 +153,7 @@ function* checkBackupsEnabled({ machines }: OverviewInput): Generator<Finding> {
   };
 }
 
-/** Reports machines that run different versions, and gateways that lack a feature of another gateway. */
+/** Reports machines that run different versions, and gateways that lack a feature that another gateway has. */
 function* checkMachinesAgree({ machines }: OverviewInput): Generator<Finding> {
   const online = machines.flatMap(({ name, liveness, condition }) =>
     liveness === "live" && condition !== undefined ? [{ name, condition }] : [],

@@ -4,7 +4,7 @@ import { entryKind, entryTable } from "../../domain/files/tree/entries.ts";
 import { newRecord } from "../../domain/files/tree/evolve-entries.ts";
 import { tablesOf } from "../../domain/store/tables.ts";
 
-/** Far above the ids that a new cluster gives. */
+/** This is far above the ids that a new cluster assigns. */
 const firstId = 1_000_000;
 const folderEntries = 20;
 

@@ -3,7 +3,7 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { createNodeRandom, openLevelStore, type LevelStoreOptions } from "@holdfast/runtime/node";
 import { CheckedStore } from "../../application/checked-store.ts";
 
-/** Opens the tables of a stopped master so that it does not take added rows for damage. */
+/** Opens a stopped master's tables in such a way that the master will not mistake the added rows for damage. */
 export async function openForFilling(folder: string, options?: LevelStoreOptions): Promise<KeyValueStore> {
   return CheckedStore.open(await openLevelStore(folder, options), {
     random: createNodeRandom(),

@@ -1,7 +1,7 @@
 import type { PeerId } from "../../core/types.ts";
 import type { PeerAnswer } from "../../transport/transport.ts";
 
-/** What a node with a new folder should do. */
+/** The decision for a node with a new folder. */
 export interface AdmissionDecision {
   readonly kind: "found" | "join" | "wait";
   /** For `found`: the folder ids of the other members, which are known to have been new when the group was founded. */

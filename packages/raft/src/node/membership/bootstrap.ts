@@ -37,10 +37,7 @@ const helloTicks = 8;
 /** Ticks that a node with a new folder waits for a confirmation before it joins a group with a leader. */
 const confirmationTicks = 40;
 
-/**
- * Decides after the start whether a node founds a group or joins one, and when it may vote. For this it asks the other
- * members.
- */
+/** Asks the other members at startup, to decide whether this node founds a group or joins one, and when it may vote. */
 export class Bootstrap {
   readonly #options: BootstrapOptions;
   readonly #admission: Admission;
@@ -98,7 +95,10 @@ export class Bootstrap {
     this.#hasHeardLeader = true;
   }
 
-  /** Returns how the new log begins on the first call after that is decided, and undefined on every other call. */
+  /**
+   * Returns how the new log begins. It returns this only once, on the first call after the decision, and returns
+   * undefined on all other calls.
+   */
   decide(): NewLog | undefined {
     if (this.#isDecided) return undefined;
     const { kind, cofounders } = this.#admission.decide(this.#hasHeardLeader && this.#ticks >= confirmationTicks);

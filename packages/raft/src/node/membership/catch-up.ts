@@ -1,9 +1,9 @@
 import type { LogIndex } from "../../core/types.ts";
 
 /**
- * Decides whether a learner is fast enough to get a vote (dissertation §4.2.1). Entries are sent in rounds; each round
- * ends at the leader's last entry when it began. If a round takes less than an election timeout, the learner would not
- * delay commits for longer than that.
+ * Decides whether a learner is fast enough to get a vote (dissertation §4.2.1). Entries are sent in rounds, and each
+ * round ends at the entry that was the leader's last when the round began. If a round takes less than an election
+ * timeout, the learner would not delay commits for longer than that.
  */
 export class CatchUp {
   readonly #electionMs: number;

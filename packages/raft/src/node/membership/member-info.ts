@@ -4,10 +4,10 @@ import { nobody, type LogIndex, type PeerId } from "../../core/types.ts";
 import { readFlag, readList, readPeer } from "../../transport/entry-codec.ts";
 import { bytesOfHex } from "../../transport/hello-codec.ts";
 
-/** What the log says about a member, besides its role. */
+/** The information that the log holds about a member, apart from its role. */
 export interface MemberInfo {
   readonly peer: PeerId;
-  /** The host:port at which the others reach it; empty = use the configuration. */
+  /** The host:port at which the other members can reach this member. If it is empty, the configured address is used. */
   readonly address: string;
   /** Id of its log folder, 32 hex digits; empty = not registered yet. */
   readonly incarnation: string;

@@ -30,14 +30,14 @@ export const promisesKeptMs = 250;
 const writeIntervalMsMin = 50;
 
 /**
- * Remembers the votes and acknowledgements of the other members, which were durable there when they were sent. If a
- * member comes back with less, it is using an old copy of its folder, or its disk lost data. Stored in this node's log,
- * so that it survives a restart.
+ * Remembers the other members' votes and acknowledgements, which were durable on those members when they were sent. If
+ * a member comes back without some of them, either it is using an old copy of its folder or its disk has lost data.
+ * These promises are stored in this node's log, so that they survive a restart.
  */
 export class PromiseMemory {
   readonly #self: PeerId;
   readonly #promises = new Map<PeerId, Promises>();
-  /** By member and process: whether the process had lost promises. Each process is checked once. */
+  /** Whether each process of each member had lost promises. Each process is checked once. */
   readonly #verdicts = new Map<PeerId, Map<string, boolean>>();
   #isChanged = false;
   /**
@@ -52,7 +52,7 @@ export class PromiseMemory {
     for (const [peer, promises] of decode(stored ?? new Uint8Array())) this.#promises.set(peer, promises);
   }
 
-  /** Records the promises in a message. Every message of a leader shows that its term is on its disk. */
+  /** Records the promises in a message. Any message from a leader shows that the leader has stored its term on disk. */
   note(message: Message, incarnation: string): void {
     if (message.kind === "appendResponse") {
       if (message.hint !== undefined) return;

@@ -27,8 +27,8 @@ function backUp(cluster: SimCluster, id: PeerId): Restore {
 }
 
 /**
- * One member is down while the two others acknowledge entries. Then one of these two gets an old copy of its folder,
- * and all three are restarted. Returns the entries of all members at the end.
+ * One member is down while the other two acknowledge entries. One of those two is then restored from an old copy of its
+ * folder, and all three are restarted. Returns the final entries of all members.
  */
 async function forget(seed: number, who: "follower" | "leader"): Promise<readonly (readonly string[])[]> {
   const cluster = new SimCluster({ seed, settings, pieceEntries: 10 });

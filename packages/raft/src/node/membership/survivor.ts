@@ -33,10 +33,10 @@ export interface Survivor {
   /** Applies every entry of the log, because any of them may have been acknowledged. */
   applyAll(): Promise<void>;
   /**
-   * Applies `first` and starts a new log after it, with this member as the only voter. Call `applyAll` before. The
-   * other `members` receive a snapshot and their vote when they connect. The index and term of `first` must be higher
-   * than any that the group has reached, so that a lost member that comes back gives up its log. A damaged log is set
-   * aside. The call can be repeated after a crash.
+   * Applies `first` and starts a new log after it, with this member as the only voter. Call `applyAll` beforehand. The
+   * other `members` receive a snapshot and regain their vote when they connect. The index and term of `first` must be
+   * higher than any that the group has reached, so that a lost member discards its log if it comes back. A damaged log
+   * is set aside. The call can be repeated after a crash.
    */
   leadAlone(first: CommittedEntry, members: readonly PeerId[]): Promise<void>;
   close(): Promise<void>;
@@ -91,7 +91,7 @@ export async function openSurvivor(
       }
       const start = startOf(first, place.peer as PeerId, members);
       const hardState = { ...store.boot.hardState, term, vote: nobody };
-      // The same steps as for a snapshot from a leader, so that a start after a crash finishes them.
+      // These are the same steps as for a leader's snapshot, so the next start completes them after a crash.
       await store.append({ hardState, append: [], mustSync: true });
       await store.intend(start);
       await stateMachine.apply([first], index);

@@ -91,7 +91,7 @@ function overlays(
   });
 }
 
-/** Prints a bar for every voter, as long as the number of voters with a lower index. */
+/** Prints a bar for every voter. Its length is the number of voters with a lower index. */
 function chart(voters: readonly PeerId[], values: ReadonlyMap<PeerId, number>): string {
   if (voters.length === 0) return "<empty majority quorum>";
   const count = voters.length;

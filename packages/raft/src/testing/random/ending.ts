@@ -197,10 +197,10 @@ export class Ending {
 }
 
 /**
- * Whether these members are a majority of every configuration that may be in effect: the newest committed one that a
- * member knows; the newest one that a voter among them knows (a learner alone can't help, because it neither campaigns
- * nor votes); and those that result from uncommitted changes in their logs and in the logs of members with a stalled
- * disk.
+ * Whether these members form a majority in every configuration that may be in effect. This covers the newest committed
+ * configuration that any member knows, and the newest that a voter among these members knows. (A learner's knowledge is
+ * not enough, because a learner neither campaigns nor votes.) It also covers the configurations that would result from
+ * uncommitted changes, either in these members' logs or in the logs of members with a stalled disk.
  */
 function canServe(nodes: readonly TestNode[], hung: readonly TestNode[]): boolean {
   const views = nodes.map((node) => node.view()).sort((left, right) => right.commitIndex - left.commitIndex);

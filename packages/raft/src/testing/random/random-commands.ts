@@ -45,7 +45,10 @@ export class RandomCommands {
     return leaders.sort((left, right) => right.view().term - left.view().term);
   }
 
-  /** Usually the current leader, sometimes a replaced one that does not know it yet. */
+  /**
+   * Chooses a leader. This is usually the current leader, but sometimes a leader that does not yet know that it has
+   * been replaced.
+   */
   #anyLeader(): TestNode | undefined {
     const leaders = this.#leaders();
     return this.#below(3) > 0 ? leaders[0] : leaders[this.#below(leaders.length)];
@@ -71,7 +74,7 @@ export class RandomCommands {
     if (node !== undefined) this.readAt(node);
   }
 
-  /** A replaced leader that does not know it yet. */
+  /** Chooses a leader that does not yet know that it has been replaced. */
   staleLeader(): TestNode | undefined {
     return this.#leaders()[1];
   }

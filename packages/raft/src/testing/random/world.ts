@@ -24,7 +24,7 @@ export interface Rates {
   readonly usurp: number;
   /** The connections to or from a member become slow. */
   readonly slow: number;
-  /** A client reads at a replaced leader that does not know it yet. */
+  /** A client reads from a leader that does not yet know that it has been replaced. */
   readonly staleRead: number;
   readonly pause: number;
   readonly stall: number;
@@ -50,7 +50,9 @@ export interface World {
   readonly clockRates: readonly number[];
   /** Maximum length of a proposal. */
   readonly textMax: number;
-  /** Maximum number of steps of a membership change, and the share of steps that remove a vote where possible. */
+  /**
+   * The maximum number of steps in a membership change, and the fraction of steps that remove a vote where possible.
+   */
   readonly changeStepsMax: number;
   readonly removal: number;
   /** Disks may stall, and leaders then step down. */
@@ -61,8 +63,8 @@ export interface World {
 const clockDrift = 0.07;
 
 /**
- * Combinations of faults that would rarely occur together by chance: replaced leaders that don't know it, and
- * repeatedly failing elections.
+ * Combinations of faults that would rarely occur together by chance: leaders that do not know that they have been
+ * replaced, and elections that fail repeatedly.
  */
 const profiles: readonly Partial<Rates>[] = [
   {
