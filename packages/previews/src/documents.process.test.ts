@@ -54,7 +54,7 @@ test("OCR can be turned off", async () => {
 test.skipIf(!capabilities.pages)("a converter reaches no file and no network, and leaves no process", async () => {
   const server = createServer((socket) => socket.end()).listen(0, "127.0.0.1");
   await once(server, "listening");
-  // Not in /tmp, which the sandbox replaces first.
+  // The folder must be outside /tmp, because the sandbox replaces /tmp first.
   const folder = await mkdtemp("/var/tmp/holdfast-");
   onTestFinished(async () => {
     server.close();
@@ -106,7 +106,7 @@ test.skipIf(!capabilities.ocr)("OCR reads an upside-down scan", async () => {
 });
 
 test("a photo without printed text is not passed to tesseract, and a tesseract failure is not blamed on the file", async () => {
-  // Without a PATH that has tesseract, each call of it fails.
+  // tesseract is not on this PATH, so every attempt to run it fails.
   vi.stubEnv("PATH", "/nowhere");
   onTestFinished(() => void vi.unstubAllEnvs());
   const read = async (picture: Sharp) => readScans(fileInMemory("a.jpg", await picture.jpeg().toBuffer()), () => false);

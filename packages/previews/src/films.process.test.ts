@@ -9,7 +9,9 @@ import { openThumbnailsForTest, type ThumbnailsForTest } from "./testing/thumbna
 const toHdr = (transfer: string): string =>
   `-vf format=gbrp,zscale=tin=iec61966-2-1:pin=bt709:min=gbr:rin=pc:t=${transfer}:p=bt2020:m=bt2020nc:r=tv:npl=203,format=yuv420p10le`;
 
-/** Name, ffmpeg's options for two seconds of the test image, and the size of the thumbnail. */
+/**
+ * Each entry has a file name, the ffmpeg options for two seconds of the test image, and the expected thumbnail size.
+ */
 const films: readonly (readonly [string, string, string])[] = [
   ["wide.mp4", "-aspect 2:1 -preset ultrafast", "240x120"],
   ["hlg.mov", `${toHdr("arib-std-b67")} -preset ultrafast`, "160x120"],
@@ -17,14 +19,13 @@ const films: readonly (readonly [string, string, string])[] = [
   ["one frame.mp4", "-frames:v 1 -preset ultrafast", "160x120"],
   // This is not a video, but ffmpeg is the only tool here that writes JPEG 2000.
   ["scan.jp2", "-frames:v 1 -c:v jpeg2000", "160x120"],
-  // The index is at the end of this file, where ffmpeg cannot seek back from in a pipe, and mediabunny does not support
-  // the codec.
+  // This file's index is at the end, and ffmpeg cannot seek backwards in a pipe. mediabunny does not support the codec.
   ["old.mov", "-c:v rawvideo -pix_fmt rgb24", "160x120"],
 ];
 const moreFilms: typeof films = [
   ["pq.mkv", `${toHdr("smpte2084")} -c:v ffv1`, "160x120"],
   ["from white.mp4", "-vf fade=in:st=0.2:d=0.5:c=white", "160x120"],
-  // MPEG-1 knows only 14 shapes of pixels. The nearest to 3:2 is 49:33.
+  // MPEG-1 supports only 14 pixel aspect ratios. The nearest to 3:2 is 49:33.
   ["wide.mpg", "-aspect 2:1 -r 25 -q:v 2", "238x120"],
   ["free.ogv", "-q:v 8", "160x120"],
   ["bare.h264", "-pix_fmt yuv420p", "160x120"],
@@ -66,7 +67,7 @@ describe.runIf(spawnSync("ffmpeg", ["-version"]).status === 0)("with ffmpeg", ()
   test("a phone's video is upright, and has its date", async () => {
     const options = "-an -vf transpose=cclock -preset ultrafast -metadata creation_time=2019-07-14T10:00:00Z";
     const bytes = await film("phone.mp4", options);
-    // The track's matrix says: a quarter turn clockwise.
+    // The track's matrix specifies a quarter turn clockwise.
     for (const [index, value] of [0, 0x10000, 0, -0x10000, 0].entries())
       bytes.writeInt32BE(value, bytes.indexOf("tkhd") + 44 + index * 4);
     expect(await ask("phone.mp4", bytes)).toMatchObject({ size: "160x120", colours: quadrantColours });

@@ -19,7 +19,7 @@ const open = async (options?: Partial<ThumbnailsOptions>): Promise<ThumbnailsFor
 
 const photo = async (): Promise<ThumbnailSource> => sourceOf("a.jpg", await quadrants(800, 600).jpeg().toBuffer());
 
-/** A large image with noise, which takes long to decode. */
+/** A large, noisy image that takes a long time to decode. */
 async function largePicture(): Promise<Uint8Array> {
   const noise = { type: "gaussian", mean: 128, sigma: 40 } as const;
   const tile = await sharp({ create: { width: 1000, height: 1000, channels: 3, background: "grey", noise } })
@@ -36,7 +36,7 @@ test("a file that needs too much memory or time does not affect other files", as
   ] as const) {
     const thumbnails = await open({ limits });
     expect(await thumbnails.ask(sourceOf("large.jpg", bytes))).toMatchObject({ kind: "failed", reason });
-    // A new process serves the next file; its start counts towards the same limits.
+    // A new process handles the next file, and its startup counts towards the same limits.
     expect(await thumbnails.ask(await photo())).toMatchObject({ kind: "made" });
     expect(thumbnails.metrics.render()).toContain(`holdfast_thumbnails_failed_total{reason="${reason}"} 1`);
     await thumbnails.stop();
@@ -182,7 +182,7 @@ async function filesBelow(folder: string): Promise<readonly string[]> {
 
 const photoCount = 2000;
 
-// `npm test` shows the order in job-queue.test.ts.
+// This runs only in the soak. In `npm test`, job-queue.test.ts covers the order.
 if (inject("isSoak"))
   test(`${photoCount} photos asked for at once are all shown, the last ones first`, async () => {
     const thumbnails = await open({ limits: { waitMsMax: 280_000 } });
@@ -202,7 +202,8 @@ if (inject("isSoak"))
     expect(half.filter((index) => index >= photoCount / 2).length).toBeGreaterThan(photoCount * 0.4);
   });
 
-// `npm test` shows the lanes in job-queue.test.ts, and a cancelled job in documents.process.test.ts.
+// This runs only in the soak. In `npm test`, job-queue.test.ts covers the lanes, and documents.process.test.ts covers a
+// cancelled job.
 if (inject("isSoak"))
   test("a brief job runs beside a slow one in the background, and frees its worker when it is aborted", async () => {
     const thumbnails = await open();

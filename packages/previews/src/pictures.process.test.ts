@@ -19,7 +19,7 @@ const see = async (name: string, bytes: Uint8Array, wanted?: Wanted): Promise<un
   return outcome.kind === "made" ? seen(outcome.bytes) : outcome;
 };
 
-/** Making a file costs as much as its thumbnails, so each is made once. */
+/** Generating a file takes as long as creating its thumbnails, so each file is generated only once. */
 const madeByName = new Map<string, Uint8Array>();
 
 async function showsItself({ name, make, small, large }: ExampleFile): Promise<void> {
@@ -68,7 +68,7 @@ test("a HEIC with a broken embedded thumbnail, as Canon cameras write it, is dec
     "there is a HEIC",
   );
   const bytes = Buffer.from(await make());
-  // The box "ispe" says a size that the thumbnail does not have.
+  // Make the "ispe" box state the wrong size for the thumbnail.
   const size = bytes.indexOf(Buffer.from("6973706500000000" + "00000140" + "000000f0", "hex"));
   expect(size).toBeGreaterThan(0);
   bytes.writeUInt32BE(352, size + 8);
@@ -86,7 +86,7 @@ test("in a PCX with one bit a pixel, a set bit is white", async () => {
   expect(await see("scan.pcx", bytes)).toMatchObject({ colours: [black, white, white, white] });
 });
 
-// In a BMP, any bytes are pixels.
+// BMP is excluded, because any bytes are valid pixel data in that format.
 const damageable = filesOfEachKind.filter(({ name }) => name !== "old.bmp");
 
 test.each(damageable)("$name, damaged: the failure is cached", async ({ name, make }) => {
@@ -94,7 +94,7 @@ test.each(damageable)("$name, damaged: the failure is cached", async ({ name, ma
   // The kind is still recognisable, but the rest is garbage.
   bytes.fill(0x55, 40);
   const source = sourceOf(name, bytes);
-  // Not every library tells damage from a form that it does not know.
+  // Some libraries cannot distinguish a damaged file from an unsupported variant of the format.
   const reason = /\.(jpg|png|pdf|odt)$/.test(name) ? "damaged" : expect.stringMatching(/^(damaged|unknown)$/);
   expect(await thumbnails.ask(source)).toMatchObject({ kind: "failed", reason });
   const readBytes = source.readBytes();

@@ -83,7 +83,7 @@ test("nodes are started and stopped through the supervisor, with its current sec
   await world.settle(run(), 600_000);
 });
 
-/** Records join tokens and their secrets. `refusal`: the error when a node is started. */
+/** Records join tokens and their secrets. If `refusal` is set, starting a node fails with that error. */
 function replacementWorld(refusal?: HoldfastError, revocationError?: HoldfastError) {
   const secret = "5".repeat(64);
   const token = { masterAddresses: ["m1:7000"], clusterId: "c1".repeat(16), secret, authorityFingerprint: undefined };

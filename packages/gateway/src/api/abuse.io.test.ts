@@ -59,7 +59,7 @@ const newAppPassword = (request: Partial<AppPasswordRequest>): Promise<string> =
 
 beforeAll(async () => {
   const elsewhere = await startSimulatedGateway();
-  // Otherwise both clusters would draw the same tokens.
+  // Otherwise both clusters would generate the same tokens.
   elsewhere.process.random.bytes(1);
   ended.foreign = (await elsewhere.signIn()).token;
   await elsewhere.gateway.stop();
@@ -123,8 +123,8 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
   const secrets = intruder.secrets ?? victim.secrets;
   const successes: string[] = [];
   let requestCount = 0;
-  // To save time, guests skip the methods that shares do not affect. Both gateways have already refused those to other
-  // users.
+  // To save time, guests skip the methods that shares do not affect. Earlier tests have shown that both gateways refuse
+  // other users' calls to those methods.
   const isGuest = intruder.guestEvents !== undefined;
   const attacked = chosen.filter(({ permission }) => !isGuest || !/^(nobody|confirmed|administrator)/.test(permission));
   for (const { name, permission, requests } of attacked) {

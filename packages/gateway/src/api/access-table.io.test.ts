@@ -207,8 +207,8 @@ async function checkLiveChanges(scene: Scene, asker: Asker, cells: readonly Cell
   for (const { kind, entryId, parentId, name } of changed)
     if (kind === "file") await scene.save({ parentId, name });
     else await scene.files().mkdir({ parent: { id: entryId }, name: `in ${name}` });
-  // A final message marks the end of the watch: a new folder of the caller's own, or for read-only callers the reset
-  // after a new share.
+  // A final message marks the end of the watch. It reports a new folder that the caller owns or, for a read-only
+  // caller, the reset that follows a new share.
   const last = newName();
   if (!(await asker.call("CreateFolder", { name: last })).isServed) {
     const { entryId } = await scene.files().mkdir({ parent: { id: 0n }, name: last });

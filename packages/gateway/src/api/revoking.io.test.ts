@@ -8,7 +8,7 @@ import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const revocationMs = 1000;
-/** Enough for several chunks, and more than a zip reads ahead. */
+/** This size spans several chunks, and exceeds the amount that a zip download reads ahead. */
 const sizeBytes = 300_000;
 
 /** The guest's gateway. */

@@ -24,8 +24,8 @@ import { requestsNaming } from "../testing/abuse/requests-naming.ts";
 import { parseSeed } from "./authenticator-code.ts";
 
 /**
- * The files that may contain a secret in plain text, because somebody has to read it there. Only their owner can read
- * them.
+ * These files may contain a secret in plain text, because a person needs to read it. They are readable only by their
+ * owner.
  */
 const shownOnPurpose = [
   // The first administrator opens this link. It is deleted when there is an account.

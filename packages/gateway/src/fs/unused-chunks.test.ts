@@ -10,7 +10,7 @@ import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status"
 // The chunks of a refused or repeated write count towards no quota, so they must be freed before their grant expires.
 
 const chunkSizeBytes = 8192;
-/** More chunks than one command releases. */
+/** A segment has more chunks than a single command can release. */
 const segmentBytes = 260 * chunkSizeBytes;
 const quotaBytes = 20 * chunkSizeBytes;
 const uploadId = "a".repeat(32);

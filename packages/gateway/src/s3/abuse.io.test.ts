@@ -78,7 +78,10 @@ async function fillBucket(bucket: string): Promise<Required<Aim>> {
   return aim;
 }
 
-/** Connects without e-mails, because the e-mail about Object Lock would be sent while the tests watch for changes. */
+/**
+ * Connects with e-mails turned off. Otherwise the Object Lock e-mail would be sent while the tests are watching for
+ * changes.
+ */
 const connectWithoutEmails: typeof connectS3 = async (account, ...rest) => {
   const requester = new Requester(account.masters, account.caller, account.scope());
   await requester.execute("setNotificationEmails", { wantsEmails: false });

@@ -3,8 +3,8 @@ import { bestFirst, type Rank } from "./core/ranking.ts";
 import { hitBatches } from "./hit-batches.ts";
 
 test("the hits of all owners come once and in order, and each is fetched once", async () => {
-  // The first owner has all the best hits, the next two alternate, the fourth has exactly one first batch, and the last
-  // has no hits.
+  // The first owner has all the best hits. The hits of the next two owners are interleaved. The fourth owner has
+  // exactly enough hits to fill the first batch, and the last owner has none.
   const scores = [(at: number) => 9 - (at % 2), (at: number) => at % 7, (at: number) => at % 5, () => 3, () => 0];
   const byOwner = [900, 1500, 1500, 250, 0].map((length, ownerId) =>
     Array.from({ length }, (_, at) => ({

@@ -50,7 +50,7 @@ describe("search", () => {
     }
     expect((await ann.send("OPTIONS", "/remote.php/dav")).headers.get("allow")).toContain("SEARCH");
     const rest = orderBy("d:getlastmodified", 2);
-    // The leader suggests the raw files too, which have no type.
+    // The leader also returns the raw files as candidates, but they have no media type.
     expect(await pathsIn(search(between(0, 1_800_000_000), { rest }))).toEqual(["/My trip/a.heic", "/100%.png"]);
     expect(await pathsIn(search(between(1_700_000_000, 1_700_000_002), { rest }))).toEqual(["/My trip/b.mp4"]);
     const always = between("0001-01-01T00:00:00Z", "4001-01-01T01:00:00+01:00");

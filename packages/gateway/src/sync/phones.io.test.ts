@@ -35,7 +35,7 @@ afterAll(() => edge.stop());
 
 const page = (credential = session) => clientOf(edge, DeviceService, credential);
 
-/** Starts the login flow. `request` is what the browser gets. */
+/** Starts the login flow. `request` is the encrypted request that is passed to the browser. */
 async function start(userAgent: string, headers = {}) {
   const init = { method: "POST", headers: { "User-Agent": userAgent, ...headers } };
   const answer = await fetch(`${edge.origin}/index.php/login/v2`, init);

@@ -77,7 +77,7 @@ export interface SimulatedGateway extends ConnectedGateway {
   followRealTime(): RealTime;
   /** Sets the date of all machines ahead. This is much faster than simulating the time in between. */
   advanceDate(byMs: number): Promise<void>;
-  /** Waits for a promise while simulated time advances. */
+  /** Waits for a promise while advancing simulated time. */
   settle<T>(promise: Promise<T>): Promise<T>;
   /** Reads a stream to its end. */
   readAll(source: AsyncIterable<Uint8Array>): Promise<Uint8Array>;

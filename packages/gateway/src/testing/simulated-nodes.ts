@@ -7,7 +7,10 @@ import { SimulatedHost } from "../../../../tests/simulation/src/world/simulated-
 import type { LocalNodes } from "../admin/local-nodes.ts";
 import { requireAdmin } from "../admin/require-admin.ts";
 
-/** Starts and stops chunkservers of a cluster in memory, as the supervisor of `npm start` does with processes. */
+/**
+ * Starts and stops the chunkservers of an in-memory cluster, in the same way that the `npm start` supervisor controls
+ * real processes.
+ */
 export function createSimulatedNodes(world: SimWorld, cluster: SimulatedCluster): LocalNodes {
   const hosts = new Map(cluster.nodes.map((host) => [host.name, host]));
   /** The id that each node had when it last ran, by name. */

@@ -104,7 +104,7 @@ test.each(["PROPFIND", "PROPPATCH", "LOCK"])(
 /** Asks for properties that make the answer for each entry 100 kB long. */
 const wide = `<propfind xmlns="DAV:"><prop>${Array.from({ length: 250 }, (_, number) => `<n${number}${"n".repeat(400)}/>`).join("")}</prop></propfind>`;
 
-/** Runs `instead` in place of the second folder's listing. */
+/** Runs `instead` when the second folder would be listed. */
 function atSecondListing(instead: () => Promise<void>): void {
   const { listFolder } = edge.masters.queries;
   let count = 0;

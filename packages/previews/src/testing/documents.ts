@@ -1,7 +1,7 @@
 /** Makes small documents for tests. */
 import { crc32, deflateRawSync } from "node:zlib";
 
-/** A zip with deflated entries. Names are taken as Latin-1, so that a test can give any bytes. */
+/** Builds a zip with deflated entries. Names are encoded as Latin-1, so that a test can specify arbitrary bytes. */
 export function zipOf(
   files: Readonly<Record<string, string | Uint8Array>>,
   { flags = 0, isStored = false } = {},

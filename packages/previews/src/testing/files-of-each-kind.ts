@@ -67,7 +67,8 @@ async function avifWithBrandOfAnimations(): Promise<Uint8Array> {
 }
 
 /**
- * BMP stores rows from the bottom up and colours from blue to red, which is a mirrored image with its bytes reversed.
+ * BMP stores rows from the bottom up and colours from blue to red, so its data is the mirrored image with the bytes in
+ * reverse order.
  */
 async function bitmap(): Promise<Uint8Array> {
   const mirrored = sharp(await quadrants(320, 240).png().toBuffer()).flop();
@@ -93,7 +94,7 @@ const painted = rectangles.map(([fill, at]) => {
   return `${colour.join(" ")} rg ${left} ${3 - top} 4 3 re f`;
 });
 const onPage = painted.slice(0, 3).join(" ");
-/** The last rectangle is what somebody filled into a form. */
+/** The last rectangle is drawn as the value of a form field. */
 const inField = painted.slice(3).join(" ");
 const page = `%PDF-1.4
 1 0 obj<</Type/Catalog/Pages 2 0 R/AcroForm<</Fields[5 0 R]>>>>endobj

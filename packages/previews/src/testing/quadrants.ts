@@ -6,7 +6,7 @@ export const quadrantColours = ["red", "green", "blue", "yellow"] as const;
 
 type Colour = (typeof quadrantColours)[number];
 
-/** All of them can be represented in CMYK. */
+/** All of these colours can be represented in CMYK. */
 const rgbByColour: Readonly<Record<Colour, readonly [number, number, number]>> = {
   red: [220, 30, 30],
   green: [30, 160, 60],
@@ -29,7 +29,10 @@ export function quadrants(widthPx: number, heightPx: number): Sharp {
   );
 }
 
-/** Returns an image's size and the colour in the middle of each quarter: its name, or its values if unknown. */
+/**
+ * Returns an image's size and the colour at the centre of each quadrant. Known colours are returned by name, and other
+ * colours as values.
+ */
 export async function seen(
   picture: Uint8Array,
 ): Promise<{ readonly format: string | undefined; readonly size: string; readonly colours: readonly string[] }> {
