@@ -5,7 +5,7 @@ import module from "node:module";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
-// An `import` would read all of its exports, and so load Node's streams.
+// An `import` would read all of the module's exports, which would load Node's streams.
 const fs = module.createRequire(import.meta.url)("node:fs");
 
 /** The root of the repository. */
@@ -41,7 +41,7 @@ export function stampOf(file) {
 export function freshBundle({ source, folder }) {
   try {
     const { entries, files, stamps } = JSON.parse(fs.readFileSync(path.join(folder, "manifest.json"), "utf8"));
-    // An image can't make bundles. Its sources never change, but copying them has changed their stamps.
+    // A container image cannot build bundles. Its sources never change, but their stamps changed when they were copied.
     const isImage = !fs.existsSync(path.join(root, "tools/make-bundles.mjs"));
     const isUnchanged = ([file, stamp]) => stampOf(`${root}/${file}`) === stamp;
     const isFresh = path.relative(root, source) in stamps && (isImage || Object.entries(stamps).every(isUnchanged));

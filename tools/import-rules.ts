@@ -23,9 +23,9 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The folders of a package's `src/`, or of a folder in it, lowest first. Each may import only those before it, so no
- * imports can form a circle between them. A single file can be listed like a folder. "." stands for all other files next
- * to the folders; if it is not listed, imports from and to those files are not checked.
+ * The layers within a package's `src/` or one of its subfolders, lowest first. Each folder may import only the folders
+ * listed before it, which prevents import cycles. A single file can be listed like a folder. "." stands for all other
+ * files next to the folders. If "." is not listed, imports from and to those files are not checked.
  */
 export const layers: Readonly<Record<string, readonly string[]>> = {
   master: [
@@ -48,7 +48,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   "master/domain": ["store", "kernel", "cluster", "files", "accounts", "."],
   "master/domain/files": [
-    // The rows and what is read from them, then the rules that several commands share, then the features.
+    // First the rows and their queries, then the rules that several commands share, and then the features.
     "tree",
     "changes",
     "activity",

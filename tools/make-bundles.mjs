@@ -5,7 +5,7 @@ import path from "node:path";
 import { build } from "rolldown";
 import { freshBundle, programs, root, stampOf } from "./bundles.mjs";
 
-/** These find native code or data beside their own files. */
+/** These libraries are not bundled, because they look for native code or data next to their own files. */
 const leftInPlace = /^(level|sharp|@node-rs\/crc32)$/;
 
 /**
@@ -84,7 +84,8 @@ for (const { source, embedded, leavesLibraries, folder } of stale) {
     platform: "node",
     plugins: [leavesLibraries && withoutLibraries(path.dirname(source)), asFromSources(folder, stamps), lazyBuiltins],
     makeAbsoluteExternalsRelative: false,
-    // The worker awaits its jobs at the top level, so a part that imported from its entry would wait for ever.
+    // The worker awaits its jobs at the top level, so any part of the bundle that imported the entry module would wait
+    // forever.
     preserveEntrySignatures: leavesLibraries ? "strict" : embedded.length === 0 ? false : "allow-extension",
     write: false,
     logLevel: "silent",

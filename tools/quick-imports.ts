@@ -1,13 +1,13 @@
 import { registerHooks, setSourceMapsSupport, type ResolveFnOutput } from "node:module";
 
-// Our own code needs no source maps, and Node would read those of every library.
+// Our own code needs no source maps, and Node would otherwise read the source maps of every library.
 setSourceMapsSupport(false);
 
 /** Caches resolved imports, keyed by the importing package, the conditions and the name. */
 const resolvedNames = new Map<string, ResolveFnOutput>();
 
-// Vitest sends a message for each import of ours, so that its watch mode knows what to run again, and Node looks at the
-// disk to resolve it. With thousands of imports that takes each project of `npm test` several seconds.
+// Vitest sends a message for each of our imports, so that its watch mode knows what to rerun, and Node accesses the
+// disk to resolve each one. With thousands of imports, this would add several seconds to each `npm test` project.
 registerHooks({
   resolve(specifier, context, next) {
     const { parentURL, conditions } = context;

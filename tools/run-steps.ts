@@ -20,8 +20,8 @@ export interface Step {
 }
 
 /**
- * Runs a command and resolves with its exit code. Its output is passed through, or with `output: "atEnd"` printed once
- * it has ended, so that it does not mix with that of another command.
+ * Runs a command and resolves with its exit code. Its output is passed through by default. With `output: "atEnd"`, the
+ * output is printed when the command exits, so that it is not interleaved with another command's output.
  */
 export function runStep(step: Step, output: "live" | "atEnd" = "live"): Promise<number> {
   return new Promise((resolve) => {

@@ -26,7 +26,7 @@ const projects = [...waitingProjects, ...computingProjects];
  */
 const jobsAtOnce = 3;
 
-/** A project, or with `shard` such as "1/2" a part of its files. */
+/** A project or, if `shard` is set (for example to "1/2"), a subset of its files. */
 interface Job {
   readonly project: string;
   readonly shard?: string;
@@ -36,8 +36,8 @@ interface Job {
 const halvedProjects = ["process", "browser"];
 
 /**
- * Splits the longest projects in two when they run with others. Without them, `io` is the longest and leaves a core
- * idle.
+ * Splits the longest projects in two when they run together with other projects. If those projects are not selected,
+ * `io` is the longest and leaves a core idle.
  */
 function jobsOf(chosen: readonly string[]): Job[] {
   const halved = halvedProjects.some((project) => chosen.includes(project)) ? halvedProjects : ["io"];

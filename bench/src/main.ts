@@ -250,7 +250,10 @@ const options: BenchOptions = {
   profiles: values.profiles,
   largeGibibytes: values["no-large"] ? [] : [1, 5],
 };
-/** Only run when named, because they take minutes and gigabytes, or need other programs. */
+/**
+ * These benchmarks run only when requested by name, because they need minutes of time, gigabytes of space or other
+ * programs.
+ */
 const rare = ["noisy-neighbour", "scale", "s3", "search-inside", "webdav", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];

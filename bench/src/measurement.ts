@@ -10,7 +10,7 @@ export interface Measurement {
   readonly detail?: string;
 }
 
-/** Roles have processes only with `--processes`; otherwise they run in the supervisor's. */
+/** Roles have their own processes only with `--processes`. Otherwise they run in the supervisor's process. */
 const names = ["supervisor", "gateway-1", "master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4"];
 
 /** Reads the peak resident memory of every process of the cluster from the kernel. */

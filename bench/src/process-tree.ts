@@ -20,7 +20,10 @@ export function processTree(rootPids: readonly number[]): readonly number[] {
   return tree;
 }
 
-/** Processor time of a process tree so far, with that of children that have ended. It grows in steps of 10 ms. */
+/**
+ * Returns the processor time that a process tree has used so far, including children that have exited. The value
+ * increases in steps of 10 ms.
+ */
 export function cpuMsOf(rootPids: readonly number[]): number {
   return cpuMsOfEach(processTree(rootPids));
 }

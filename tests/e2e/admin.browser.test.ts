@@ -277,7 +277,8 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
     });
   }
 
-  // `npm test` checks this page on a phone in page.browser.test.ts, and at a dialog in replace-node.browser.test.ts.
+  // `npm test` checks this page on a phone in page.browser.test.ts, and checks a dialog in
+  // replace-node.browser.test.ts.
   if (inject("isSoak"))
     test("at 360 px the page, its menus and its dialogs fit", async () => {
       const phone = await shown.enter({ width: 360, height: 740, isTouch: true, path: "/admin" });

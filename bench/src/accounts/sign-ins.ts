@@ -12,8 +12,8 @@ const fileBytes = 32 * 1024 * 1024;
 const clientCount = 4;
 
 /**
- * Compares the speed of uploads alone with that during 50 sign-ins a second. The cluster must trust 127.0.0.1 as a proxy,
- * because each sign-in comes from an address of its own.
+ * Compares upload speed with and without a load of 50 sign-ins per second. The cluster must trust 127.0.0.1 as a proxy,
+ * because each sign-in comes from a different address.
  */
 export async function measureSignIns(cluster: LocalCluster): Promise<readonly Measurement[]> {
   const client = await signIn(cluster.origin);
@@ -68,7 +68,7 @@ async function keepSigningIn(
   await Promise.all(running);
 }
 
-/** Returns the duration in ms; nothing if it was refused. */
+/** Returns the duration in ms, or an empty list if the sign-in was refused. */
 async function signInOnce(origin: string, number: number, password: string): Promise<readonly number[]> {
   const sentAtMs = performance.now();
   const email = `person-${number % accountCount}@example.org`;

@@ -20,12 +20,12 @@ const vocabularyWords = 50_000;
 const uploadsMs = 10_000;
 const withoutIndex = ["--search-index-bytes", "0"];
 
-/** The word of a rank; 1 is the most frequent. */
+/** Returns the word with the given frequency rank, where 1 is the most frequent. */
 function wordOf(rank: number): string {
   return `w${(rank * 7919 + 46_656).toString(36)}`;
 }
 
-/** Words are as frequent as in a language, by Zipf's law. */
+/** Generates text whose word frequencies follow Zipf's law, as in natural language. */
 function newText(): Uint8Array {
   const words = Array.from({ length: documentWords }, () => wordOf(Math.floor(vocabularyWords ** Math.random())));
   return Buffer.from(words.join(" "));
@@ -57,7 +57,10 @@ export async function measureSearchInside(documentCount: number): Promise<readon
   }
 }
 
-/** Returns the people's addresses. Each has two folders; the first person gets a tenth of everybody's documents as a share. */
+/**
+ * Creates the users and returns their addresses. Each user has two folders, and a tenth of everybody's documents are
+ * shared with the first user.
+ */
 async function fill(admin: EdgeClient, documentCount: number): Promise<readonly string[]> {
   const emails: string[] = [];
   while (emails.length < peopleCount) {

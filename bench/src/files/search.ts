@@ -9,7 +9,10 @@ const words = "Invoice Résumé holiday notes Straße budget draft report kitche
 );
 const typedNames = 40;
 
-/** Photos, documents and names without words, mixed evenly, which is hard on the filters of the index. */
+/**
+ * Generates an even mix of photo names, document names and names without words. This mix is demanding for the index's
+ * filters.
+ */
 function nameOf(position: number): string {
   const hex = hash("md5", String(position));
   const number = (at: number, below: number): number => Number.parseInt(hex.slice(at, at + 8), 16) % below;

@@ -118,7 +118,10 @@ async function fill({ drive, admin, share }: EdgeClient, shareCount: number) {
   return { large, small, crowded, projects };
 }
 
-/** The durations of each trial in ms. The order changes in every round, and a tenth more rounds come first to warm up. */
+/**
+ * Returns the durations of each trial in ms. The trials run in a different order in every round. An extra 10% of rounds
+ * run first as a warm-up.
+ */
 async function byTurns(trials: readonly Trial[], rounds: number): Promise<readonly (readonly number[])[]> {
   const runs = trials.map((trial) => ({ trial, durationsMs: [] as number[] }));
   for (let round = 0; round < 1.1 * rounds; round++)

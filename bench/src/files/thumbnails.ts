@@ -24,7 +24,8 @@ interface Used {
 }
 
 /**
- * Compares our thumbnail workers with `vipsthumbnail` of libvips-tools: the same 12 MP photos, with as many processes.
+ * Compares our thumbnail workers with `vipsthumbnail` from libvips-tools. Both use the same 12 MP photos and the same
+ * number of processes.
  */
 export async function measureThumbnails(photos: number): Promise<readonly Measurement[]> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-bench-"));
@@ -122,7 +123,7 @@ async function coreSeconds(): Promise<number> {
   return times.reduce((sum, ticks) => sum + ticks, 0) / 100;
 }
 
-/** CPU time of a process and its ended children, in hundredths of a second. Source: proc(5). */
+/** Returns the CPU time of a process and its exited children, in hundredths of a second. See proc(5). */
 async function ticksOf(pid: string): Promise<number> {
   const text = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
   const fields = text

@@ -14,7 +14,7 @@ for (const name of plan.attacks) {
     const key = `${name} by the ${plan.attacker}: ${outcome}`;
     counts[key] = (counts[key] ?? 0) + 1;
   });
-  // Its connections are established before those of the next attack.
+  // Let this attack establish its connections before the next attack starts.
   await delay(50);
 }
 await delay(plan.durationMs);

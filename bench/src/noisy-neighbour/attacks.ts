@@ -26,7 +26,7 @@ export type AttackName = (typeof attackNames)[number];
 /** A flood uses every core of a small host, so it would measure the host rather than the cluster. */
 export const defaultAttacks = attackNames.filter((name) => name !== "request-flood");
 
-/** Each has its own IP address. A visitor has links, and a stranger has no credentials at all. */
+/** Each attacker has its own IP address. A visitor has links, and a stranger has no credentials at all. */
 export const attackerNames = ["account", "visitor", "stranger"] as const;
 export type AttackerName = (typeof attackerNames)[number];
 
@@ -45,11 +45,11 @@ export interface AttackPlan {
   /** The paths of the links, such as `/s/TOKEN`. */
   readonly uploadLink: string;
   readonly downloadLink: string;
-  /** A local Word file that takes long to read. */
+  /** A local Word file that takes a long time to parse. */
   readonly documentFile: string;
 }
 
-/** Counts how an attempt went, such as "HTTP 429". */
+/** Counts the outcome of an attempt, such as "HTTP 429". */
 type Count = (outcome: string) => void;
 
 /** The wait before a refused attempt is repeated. */

@@ -52,7 +52,7 @@ export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: No
   await using cleanup = new AsyncDisposableStack();
   const { scene, ordinary } = await start({ folder: await makeScratchFolder(cleanup), cleanup }, hasProcesses);
   const durationMs = phaseMs * scale;
-  // This comes first, so that workers which end meanwhile do not hide growth.
+  // Measure memory growth first, so that it is not masked by workers that exit during the measurement.
   const growthMebibytes = attacks.includes("stalled-downloads") ? await measureGrowth(scene, durationMs) : undefined;
   await ordinary.prepare();
   const quiet: Phases = { samples: [], cpuMs: 0, durationMs: 0 };
@@ -125,8 +125,9 @@ async function prepareTargets(hostile: EdgeClient, documentFile: string): Promis
 }
 
 /**
- * Starts an attacker's process on its own host, and returns a function that lets it attack until its time is over. The
- * start takes a core for a second, which a real attacker would not take from the cluster, so it precedes the timing.
+ * Starts an attacker's process on its own host, and returns a function that runs the attack for the planned duration.
+ * The process starts before timing begins, because starting it occupies a core for a second. A real attacker would not
+ * take that time from the cluster.
  */
 async function startAttacker(
   { lan, targets, outcomes }: Scene,
@@ -143,7 +144,10 @@ async function startAttacker(
   };
 }
 
-/** How far the memory of all machines rises above its value at rest while a link has 600 stalled downloads, in MiB. */
+/**
+ * Measures how far the total memory of all machines rises above its idle level while a link has 600 stalled downloads,
+ * in MiB.
+ */
 async function measureGrowth(scene: Scene, durationMs: number): Promise<number> {
   const attack = await startAttacker(scene, "visitor");
   await untilAtRest(scene.pids, durationMs);

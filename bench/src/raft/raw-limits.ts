@@ -17,9 +17,9 @@ const measuredCount = 1_000;
 export interface RawLimits {
   /** Appends a record durably with a single system call, as our log does. */
   readonly syncMs: number;
-  /** The same with a write and an fdatasync. */
+  /** The time to append a record with a write followed by an fdatasync. */
   readonly twoCallSyncMs: number;
-  /** Sends as many bytes as an entry has to another process over TCP and back. */
+  /** The time for a TCP round trip to another process, with a message the size of an entry. */
   readonly roundTripMs: number;
   /** Replication without Raft: writes the record here and in two other processes until two of the three have it. */
   readonly replicationMs: number;
@@ -49,7 +49,10 @@ function appended(log: RawLog): Promise<void> {
   return new Promise((resolve) => log.append(resolve));
 }
 
-/** Like Raft, does not wait for the slowest process, which may still be writing when the next entry comes. */
+/**
+ * Like Raft, this function does not wait for the slowest process, which may still be writing when the next entry
+ * arrives.
+ */
 async function replicate(log: RawLog, peers: readonly RawPeer[], recordBytes: number): Promise<void> {
   await new Promise<void>((resolve) => {
     let count = 0;

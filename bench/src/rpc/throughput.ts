@@ -46,7 +46,10 @@ const chunksInFlight = 4;
 
 const block = Buffer.alloc(frameBytes, 7);
 
-/** `way`: a key of `routes`; any other allows direct calls. `authority`: its certificate and key. */
+/**
+ * `way` is a key of `routes`, or any other value to allow direct calls. `authority` contains the certificate
+ * authority's certificate and key.
+ */
 function createNetwork(way: string, role: PeerRole, authority: string): Network {
   const credentials = issueOwnCredentials(openAuthority(authority), { clusterId, role, id: "1" }, Date.now());
   const route = routes[way];
@@ -95,7 +98,7 @@ async function serveNode(network: Network): Promise<string> {
   return listener.address;
 }
 
-/** The nodes of one way, and the client that calls them. */
+/** The nodes for one route, and the client that calls them. */
 interface Chain {
   readonly way: string;
   readonly network: Network;

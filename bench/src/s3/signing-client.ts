@@ -15,7 +15,7 @@ const signedHeaders = "host;x-amz-content-sha256;x-amz-date";
 /** Holdfast hashes every body anyway. Signing the body would force the other stores to do so too. */
 const payload = "UNSIGNED-PAYLOAD";
 
-/** Sends requests to one bucket, each with a Signature V4 of its own. It costs one hash and one HMAC a request. */
+/** Sends requests to one bucket and signs each with Signature V4. Signing costs one hash and one HMAC per request. */
 export class SigningClient {
   readonly #service: Credentials;
   readonly #host: string;

@@ -27,14 +27,14 @@ const partBytes = 16 * 2 ** 20;
 const partsAtOnce = 4;
 const listedPrefix = "photos/2026/summer/";
 
-/** The rows that are compared with the peers. `scale`: see the workloads of `versus`. */
+/** Returns the workloads that are compared with the peers. For `scale`, see the workloads in `versus`. */
 export function smallWorkloads(scale: number): readonly Workload<S3Service>[] {
   const objects = Array.from({ length: Math.ceil(10_000 * scale) }, () => newObject(listedPrefix));
   const filled = perStore((service: S3Service) => fill(service, objects));
   const reading = (read: typeof getObject) => async (service: S3Service) => {
     const client = await filled(service);
     let position = 0;
-    // Their names are random, so neighbours in the order of keys don't follow each other.
+    // The names are random, so consecutive reads do not access adjacent keys.
     return (connection: Connection) => read(client, connection, objects[position++ % objects.length] as StoredObject);
   };
   const many = {
@@ -122,7 +122,7 @@ export function inParts(service: S3Service, sizeBytes: number): LargeUploader {
   };
 }
 
-/** Makes the bucket and waits until it takes uploads. Rejects unless the service checks signatures. */
+/** Creates the bucket and waits until it accepts uploads. Rejects if the service does not check signatures. */
 export async function createBucket(service: S3Service): Promise<void> {
   using connection = await Connection.open(service.origin);
   const client = new SigningClient(service);
@@ -130,7 +130,7 @@ export async function createBucket(service: S3Service): Promise<void> {
   const stranger = new SigningClient({ ...service, secretAccessKey: "wrong" });
   const outcome = await stranger.send(connection, { method: "GET", key: "" }).then(() => "accepted", String);
   if (!outcome.includes("SignatureDoesNotMatch")) throw new Error(`${service.name}, a wrong signature: ${outcome}`);
-  // SeaweedFS fails uploads while it makes the first volumes of a bucket.
+  // SeaweedFS fails uploads while it creates a bucket's first volumes.
   const takesUploads = async (): Promise<boolean> => {
     const upload = () => forEach(service, [newObject("ready/")], 1, (own, object) => putObject(client, own, object));
     return (await Promise.allSettled(Array.from({ length: 16 }, upload))).every(({ status }) => status === "fulfilled");

@@ -8,7 +8,7 @@ import type { FillRequest } from "./fill.ts";
 import { ScaleFleet } from "./fleet.ts";
 import { joinSecret, ScaleMaster } from "./master.ts";
 
-/** Buckets of an inventory, and nodes that can be added later. */
+/** The number of buckets in an inventory, and the number of nodes that can be added later. */
 const bucketCount = 256;
 const spareNodes = 16;
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import path from "node:path";
 import type { NodeCounts, NodesPlace } from "./node.ts";
 
-/** Commands for the process with the nodes. It answers each with its counts. */
+/** Commands for the process that simulates the nodes. It replies to each command with its counts. */
 export type NodesCommand =
   | { readonly kind: "place"; readonly place: NodesPlace }
   | { readonly kind: "join"; readonly firstId: number; readonly lastId: number }
@@ -21,7 +21,7 @@ export class ScaleFleet {
     this.#ended = once(this.#child, "exit").then(() => {
       throw new Error("the process of the simulated nodes ended");
     });
-    // Pending commands report the error; without one it does not matter.
+    // Pending commands report the error. If no command is pending, the error can be ignored.
     this.#ended.catch(() => undefined);
   }
 

@@ -28,7 +28,7 @@ export interface ProcessMemory {
   readonly peak: number;
 }
 
-/** A master in its own process, as the only one of its cluster, with existing data. */
+/** A cluster's only master, which runs in its own process on existing data. */
 export class ScaleMaster {
   readonly address: string;
   readonly #child: ChildProcess;

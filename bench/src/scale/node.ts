@@ -126,7 +126,7 @@ export class ScaleNode {
     }
   }
 
-  /** Removes replicas without reporting it, so that only the digests show it. */
+  /** Removes replicas without reporting the loss, so that only the digests reveal it. */
   lose(replicasMax: number): void {
     for (const chunkId of this.#some(replicasMax)) this.#note(chunkId, false);
   }

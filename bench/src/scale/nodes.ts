@@ -58,7 +58,7 @@ async function obey(order: NodesCommand): Promise<void> {
   }
 }
 
-/** Replaces all nodes after a change of the configuration. */
+/** Replaces all nodes after a configuration change. */
 function settle(place: NodesPlace): void {
   for (const node of nodes.values()) node.stop();
   nodes.clear();

@@ -32,8 +32,8 @@ export interface ScaleBench {
 /** Time until the chunks of a dead node are repaired. The preset's ten minutes would only prolong the benchmark. */
 const repairDelayMs = 15_000;
 /**
- * The initial replicas are spread randomly, so nodes differ by up to a fifth. The threshold for balancing is set so that
- * this causes no moves but an empty node does.
+ * The initial replicas are spread randomly, so the nodes' loads differ by up to a fifth. The balancing threshold is set
+ * so that this difference triggers no moves, but an empty node does.
  */
 function settingsOf({ chunkCount, nodeCount }: ScaleSize): Readonly<Record<string, string>> {
   const meanFillPercent = (chunkCount * 3 * scaleChunkBytes * 100) / (nodeCount * scaleCapacityBytes);
@@ -131,7 +131,7 @@ class ScaleRun {
     await this.#read("start until all nodes are live");
   }
 
-  /** Measures every administrators' query ten times. */
+  /** Measures each administrative query ten times. */
   async #ask(): Promise<void> {
     const questions = Object.entries(this.#questions?.all() ?? {});
     for (const [name, ask] of questions) {

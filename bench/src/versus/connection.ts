@@ -110,7 +110,7 @@ export class Connection {
           : this.#readLine(this.#exchange, bytes, at);
   }
 
-  /** Returns where it stopped. */
+  /** Returns the offset at which reading stopped. */
   #readBody(exchange: Exchange, bytes: Buffer, at: number): number {
     const count = Math.min(exchange.remainingBytes, bytes.length - at);
     if (exchange.request.isBodyKept === true || exchange.status >= 300)
@@ -121,7 +121,7 @@ export class Connection {
     return at + count;
   }
 
-  /** Returns where it stopped. */
+  /** Returns the offset at which reading stopped. */
   #readLine(exchange: Exchange, bytes: Buffer, at: number): number {
     const end = bytes.indexOf(10, at) + 1 || bytes.length;
     this.#line += bytes.toString("latin1", at, end);
@@ -144,7 +144,7 @@ export class Connection {
         if (line === "") this.#beginBody(exchange);
         return;
       case "chunkSize":
-        // An empty line ends the chunk before.
+        // An empty line ends the previous chunk.
         if (line === "") return;
         exchange.remainingBytes = Number.parseInt(line, 16);
         if (exchange.remainingBytes === 0) exchange.expectedLine = "trailer";

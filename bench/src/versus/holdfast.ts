@@ -24,7 +24,7 @@ export interface Build {
 export interface Layout {
   /** Starts Holdfast with `--processes`. Builds without that flag always use separate processes. */
   readonly hasProcesses: boolean;
-  /** On hosts in network namespaces instead of on one machine. */
+  /** Runs the cluster on hosts in network namespaces instead of on one machine. */
   readonly hasHosts: boolean;
 }
 
@@ -42,7 +42,10 @@ export function buildOf(checkout: string): Build {
   return { name, checkout: path.resolve(checkout) };
 }
 
-/** Starts a build by its own launcher, as `npm start` does. On one machine its data is in `data` of the place's folder. */
+/**
+ * Starts a build with its own launcher, as `npm start` does. A single-machine cluster stores its data in the `data`
+ * subfolder of `place.folder`.
+ */
 export async function startHoldfast(build: Build, layout: Layout, place: Place): Promise<Store> {
   return storeOf(build, await (layout.hasHosts ? startHosts : startMachine)(build, layout, place), place);
 }
@@ -118,8 +121,8 @@ async function startMachine(
 }
 
 /**
- * Three hosts have a master and a node each. The gateway that is asked is on a fourth, whose node is drained. So every
- * call to a master or a node crosses the network, whichever master leads.
+ * Starts three hosts with one master and one node each. The gateway under test runs on a fourth host, whose node is
+ * drained. Every call to a master or a node therefore crosses the network, regardless of which master is the leader.
  */
 async function startHosts(build: Build, layout: Layout, place: Place): Promise<Cluster> {
   const inside = "--master yes --gateway no";

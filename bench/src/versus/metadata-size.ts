@@ -9,11 +9,12 @@ import { Connection } from "./connection.ts";
 import { buildOf, startHoldfast, thisBuild } from "./holdfast.ts";
 
 /**
- * Outcomes of requests, digests of nodes, event log and ledgers stop growing (docs/reference/formats/projections.md).
+ * The tables for request outcomes, node digests, the event log and the ledgers have a bounded size
+ * (docs/reference/formats/projections.md).
  */
 const boundedTags = [0x10, 0x11, 0x25, 0x60, 0x62, 0x64];
 
-/** Rows, and their bytes on disk, that a master keeps for each file of 16 KiB from 16 clients. */
+/** Measures how many rows, and how many bytes on disk, a master stores per file when 16 clients upload 16 KiB files. */
 export async function measureMetadataSize(
   against: readonly string[],
   fileCount: number,

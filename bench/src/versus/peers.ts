@@ -21,7 +21,7 @@ async function launchSeaweed(program: string, { folder, cleanup }: Place) {
   const pids = [master.pid];
   for (const number of [1, 2, 3, 4])
     pids.push((await start(`volume-${number}`, `volume -dir=. -max=20 -mserver=${address}`)).pid);
-  // Volumes that are made before all servers have registered would leave one of them without work.
+  // If volumes were created before all servers had registered, one server would have no work.
   await master.until("its four volume servers", (output) => output.split("added volume server").length > 4);
   const filer = await start("filer", `filer -master=${address} -defaultReplicaPlacement=002 -localSocket=filer.sock`);
   const version = /\d+\.\d+/.exec((await run(program, ["version"])).stdout)?.[0] ?? "";
@@ -83,7 +83,7 @@ export async function startMinioS3(program: string, place: Place): Promise<S3Ser
   const server = await startServer(place, [program, "server", "--address", address, "./disk-{1...4}"], {
     MINIO_ROOT_USER: "bench",
     MINIO_ROOT_PASSWORD: password,
-    // Otherwise it refuses folders on the system's disk.
+    // Without this setting, MinIO refuses to use folders on the system disk.
     MINIO_CI_CD: "on",
     MINIO_BROWSER: "off",
     MINIO_UPDATE: "off",

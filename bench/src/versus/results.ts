@@ -86,7 +86,7 @@ export function figureOf(runs: Runs, what: string, key: keyof Figures): readonly
   return mediansOf(runs, ({ figures }) => figures.get(what)?.[key]);
 }
 
-/** Such as 1,234, 56, 7.8 or 0.12. */
+/** Formats a number for display, such as 1,234, 56, 7.8 or 0.12. */
 export function formatNumber(value: number): string {
   const digits = value >= 10 ? 0 : value >= 1 ? 1 : 2;
   return value.toLocaleString("en", { minimumFractionDigits: digits, maximumFractionDigits: digits });

@@ -9,17 +9,17 @@ import type { Connection, Response } from "./connection.ts";
 
 export interface StoredFile {
   readonly path: string;
-  /** Where it is downloaded. */
+  /** The path from which the file is downloaded. */
   readonly target: string;
 }
 
 /** The parts of a store that timing needs, regardless of its protocol. */
 export interface Running {
   readonly name: string;
-  /** How it runs: version, replicas, syncs. */
+  /** Describes the store's version, replicas and sync behaviour. */
   readonly description: string;
   readonly origin: string;
-  /** All its processes are these or their descendants. */
+  /** Every process of the store is one of these or a descendant of one. */
   readonly pids: readonly number[];
   /** Rejects if the store has not run as described. */
   readonly verify?: () => Promise<void>;
@@ -51,7 +51,7 @@ export async function makeScratchFolder(cleanup: AsyncDisposableStack): Promise<
   cleanup.defer(() => rm(folder, { recursive: true }));
   for (const signal of ["SIGINT", "SIGTERM"])
     process.on(signal, () => {
-      // The listeners before this one stop the stores.
+      // Earlier exit listeners have already stopped the stores.
       process.on("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }));
       process.exit(130);
     });

@@ -14,7 +14,10 @@ export function summaryTable(runs: Runs, rows: readonly Row[]): string {
   return table([["", ...names, heading, "goal"], ...lines]);
 }
 
-/** Markdown: the rows in which another store is better, even one that does not count for the goal. */
+/**
+ * Returns Markdown that lists the rows in which another store is better, even if that store does not count towards the
+ * goal.
+ */
 export function whereBehind(runs: Runs, rows: readonly Row[]): string {
   const names = namesOf(runs);
   const lines = rows.flatMap(({ what, unit, values, isCost = false }) => {
@@ -62,7 +65,9 @@ export function detailTable(runs: Runs, rows: readonly Row[]): string {
   ]);
 }
 
-/** Markdown: how each store ran, what else took processor time meanwhile, and what failed. */
+/**
+ * Returns Markdown that describes how each store ran, what else used processor time during the run, and what failed.
+ */
 export function conditions(runs: Runs): string {
   const [stores = []] = runs;
   const lines = stores.map(({ name, description, processCount, figures }, position) => {

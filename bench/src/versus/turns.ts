@@ -8,25 +8,25 @@ import type { Operation, Workload } from "./workloads.ts";
 
 /** A store's results for one workload. */
 export interface Figures {
-  /** Units a second: the median of the rounds. */
+  /** The median rate over all rounds, in units per second. */
   readonly rate: number;
-  /** Of all operations of all rounds. */
+  /** The median latency over all operations in all rounds. */
   readonly p50Ms: number;
   readonly p99Ms: number;
   /** The store's processor time per unit, including work that it deferred until after the round. */
   readonly cpuMs: number;
-  /** Percent of a core that the client took during the rounds. */
+  /** The percentage of one core that the client used during the rounds. */
   readonly clientPercent: number;
-  /** Percent of a core that the other stores took meanwhile. */
+  /** The percentage of one core that the other stores used during the rounds. */
   readonly othersPercent: number;
 }
 
-/** Everything that was measured of a store between its start and its end. */
+/** All measurements of a store, from start to shutdown. */
 export interface StoreRun extends Pick<Running, "name" | "description"> {
   readonly processCount: number;
   /** By `Workload.what`. */
   readonly figures: ReadonlyMap<string, Figures>;
-  /** Undefined if it was not asked for. */
+  /** Undefined if idle measurements were not requested. */
   readonly rest: (Memory & { readonly cpuPercent: number }) | undefined;
   readonly memoryAfter: Memory;
   /** The errors of rounds that were repeated. */

@@ -13,7 +13,7 @@ import { type Workload, workloads } from "./workloads.ts";
 export interface VersusOptions extends Layout {
   /** Other checkouts, with their packages installed. */
   readonly against: readonly string[];
-  /** The programs of SeaweedFS and MinIO. */
+  /** The paths of the SeaweedFS and MinIO executables. */
   readonly weed: string | undefined;
   readonly minio: string | undefined;
   /** Only the rows whose names match. */
@@ -73,7 +73,7 @@ function planComparisons(options: VersusOptions, treePath: string): readonly Com
     others: peers,
     isWithPeers: true,
     workloads: shared,
-    // The goals for costs are those of one process.
+    // The cost goals apply only when all roles share one process.
     measures: [...shared.map(rateOf), ...(isApart ? costs.map(withoutGoal) : costs)],
     runs: [],
   };
@@ -125,7 +125,7 @@ async function report(
   console.log(`\nFor the README:\n${headlines(runs, rows)}`);
 }
 
-/** Says what ran where and when. */
+/** Returns a caption that states what was run, where and when. */
 export function captionOf({
   runCount,
   hasProcesses,

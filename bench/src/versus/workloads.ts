@@ -21,7 +21,7 @@ export interface Workload<Subject = Store> {
   readonly goal?: number;
   /** Only this peer counts. */
   readonly peer?: string;
-  /** The ratio to reach against 4a71fd04 where roles don't share a process; default 1. */
+  /** The target ratio against commit 4a71fd04 when roles run in separate processes. The default is 1. */
   readonly goalApart?: number;
   /** The other stores do not support this operation. */
   readonly isHoldfastOnly?: boolean;
@@ -70,7 +70,7 @@ export function workloads(scale: number, treePath: string): readonly Workload[] 
   } as const;
   const large = { unit: "MB", unitsPerOperation: largeBytes / 1e6, clientCount: 1, roundMs: 0, roundCount: 3 } as const;
   const downloadSmall = async (store: Store) => downloading(store, await smallFiles(store), smallBytes);
-  // MinIO writes parity, which is two thirds of the bytes of three replicas.
+  // MinIO uses parity, so it writes only two thirds as many bytes as three replicas need.
   const likeForLike = { goal: 1.1, peer: "SeaweedFS" };
   return [
     { ...many, what: "16 KiB down, 16 clients", goal: 1.3, goalApart: 2.5, warmUpCount: 3, prepare: downloadSmall },
@@ -205,7 +205,7 @@ export function perStore<Subject, Value>(make: (store: Subject) => Value): (stor
   return (store) => made.get(store) ?? (made.set(store, make(store)).get(store) as Value);
 }
 
-/** Throws unless an answer is as wanted. */
+/** Throws unless the value is the expected one. */
 export function expectSame<Value extends number | string>(found: Value | undefined, wanted: Value): void {
   if (found !== wanted) throw new Error(`expected ${wanted}, but got ${found}`);
 }

@@ -10,7 +10,7 @@ export interface DavServer {
   readonly origin: string;
   /** The base path, which starts and ends with a slash. */
   readonly rootPath: string;
-  /** All its processes are this one or its descendants. */
+  /** Every process of the server is this one or a descendant of it. */
   readonly pid: number;
   /** The credentials. The other servers do not require any. */
   readonly credentials?: { readonly user: string; readonly password: string };
@@ -21,7 +21,7 @@ export function authorizationFor({ credentials }: DavServer): string {
   return credentials ? `Authorization: Basic ${btoa(`${credentials.user}:${credentials.password}`)}\r\n` : "";
 }
 
-/** As `npm start`: three masters, four nodes and three replicas. */
+/** Starts Holdfast as `npm start` does, with three masters, four nodes and three replicas. */
 export async function startHoldfast({ folder, cleanup }: Place): Promise<DavServer & { readonly api: EdgeClient }> {
   const cluster = await startLocalCluster({ dataPath: folder });
   cleanup.defer(() => cluster.destroy());
@@ -32,7 +32,7 @@ export async function startHoldfast({ folder, cleanup }: Place): Promise<DavServ
   return { name: "Holdfast", origin: cluster.origin, rootPath: "/dav/", pid, credentials, api };
 }
 
-/** Debian's Apache (apache2-bin) with `mod_dav`, without a log of requests. */
+/** Starts Debian's Apache (apache2-bin) with `mod_dav` and without request logging. */
 export async function startApache(place: Place): Promise<DavServer> {
   const [program, port, files] = ["/usr/sbin/apache2", await freePort(), await openFolder(place)];
   const modules = ["mpm_event", "authz_core", "mime", "dav", "dav_fs"];
@@ -54,7 +54,7 @@ export async function startRclone(program: string, place: Place): Promise<DavSer
   return startPeer(`rclone serve ${versionOf(program, "version")}`, { place, command, port });
 }
 
-/** The first number with a dot that a program prints. */
+/** Returns the first dotted version number that a program prints. */
 export function versionOf(program: string, word: string): string {
   return /\d+(\.\d+)+/.exec(execFileSync(program, [word], { encoding: "utf8" }))?.[0] ?? "";
 }

@@ -146,7 +146,7 @@ async function measureCopies(
   });
 }
 
-/** Sends a request for each file, over kept connections. */
+/** Sends one request per file over keep-alive connections. */
 async function sendAll(
   origin: string,
   contents: readonly Buffer[],

@@ -51,7 +51,7 @@ export interface Chunkserver {
  * (directory in use, port taken, identity missing), diskFailed.
  */
 export async function buildChunkserver(config: ChunkserverConfig, realPorts: ChunkserverPorts): Promise<Chunkserver> {
-  // The steps of the shutdown run in the reverse order of their registration.
+  // Shutdown steps run in the reverse of the order in which they were registered.
   await using cleanup = new AsyncDisposableStack();
   const { clock, logger } = realPorts;
   const drills = new Drills({ ...realPorts, dataDirectories: dataDirectoriesOf(config) });
@@ -110,7 +110,7 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
   cleanup.defer(() => scrubber.stop());
   writes.onAdded(() => scrubber.wake());
   ports.metrics.beforeRender(createStatusMetrics(ports.metrics, store));
-  // Registered last, so that it runs first: an active drill could block the other steps.
+  // This step is registered last so that it runs first, because an active drill could block the other steps.
   cleanup.defer(async () => drills.stop());
 
   const { chunkCount, usedBytes } = store.status();
@@ -231,7 +231,9 @@ function listen(
   ]);
 }
 
-/** Replaces a wildcard address by the machine's own IP, because others cannot connect to a wildcard. */
+/**
+ * Replaces a wildcard address with the machine's own IP address, because other processes cannot connect to a wildcard.
+ */
 function reachableAddress(listenedAddress: string, ip: string): string {
   const { host, port } = splitAddress(listenedAddress);
   if (host !== "0.0.0.0" && host !== "::") return listenedAddress;

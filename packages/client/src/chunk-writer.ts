@@ -74,9 +74,9 @@ export class ChunkWriter {
 
   /**
    * Writes a chunk and waits until the minimum number of replicas is durable. If a node fails or hangs, the write is
-   * retried with the remaining nodes of the grant, and the replicas written so far stay valid. When too few nodes
-   * remain, a new grant is used. Full nodes are retried while compaction frees space on them. Errors: cancelled,
-   * unavailable, noSpace, tooBusy, and the errors of requesting a grant.
+   * retried with the grant's remaining nodes, and the replicas written so far stay valid. When too few nodes remain, a
+   * new grant is used. Full nodes are retried while compaction frees space on them. Throws `cancelled`, `unavailable`,
+   * `noSpace` or `tooBusy`, and passes on errors from the grant request.
    */
   async write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { willFreeSpace, timers } = this.#options;
@@ -132,8 +132,8 @@ export class ChunkWriter {
   }
 
   /**
-   * Writes a compacted pack to all nodes of the pack that it replaces, using their reserved space if necessary. There
-   * is only one attempt, because no other nodes can be used. Errors: as for `write`.
+   * Writes a compacted pack to all nodes that store the pack it replaces, using their reserved space if necessary.
+   * There is only one attempt, because no other nodes can be used. Throws the same errors as `write`.
    */
   async writeInPlaceOf(
     packId: bigint,

@@ -19,7 +19,7 @@ export class ClusterInfoSource {
     this.#masters = masters;
   }
 
-  /** Returns the cluster's settings. Errors: those of a query to the masters. */
+  /** Returns the cluster's settings. Errors from the query to the masters are passed on. */
   get(): Promise<ClusterInfo> {
     this.#clusterInfo ??= this.#ask().catch((error: unknown) => {
       this.#clusterInfo = undefined;

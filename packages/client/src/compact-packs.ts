@@ -41,8 +41,8 @@ interface Copy {
  * mostly of deleted files are merged. On nodes that are low on space, every pack that contains a deleted file is
  * rewritten in place, one at a time (ADR 35). If two gateways copy the same pack, the masters refuse the second copy.
  *
- * Returns true if a node is low on space, in which case the caller should call again soon. Errors: those of writing a
- * chunk and of the `CompactPacks` command.
+ * Returns true if a node is low on space, in which case the caller should call again soon. Errors from writing a
+ * chunk and from the `CompactPacks` command are passed on.
  */
 export async function compactPacks(options: CompactionOptions, signal: AbortSignal): Promise<boolean> {
   const skippedPackIds: bigint[] = [];
@@ -92,8 +92,8 @@ export async function isCompactionPending(masters: MasterClient, scope: RequestS
  * Copies the intact files out of packs that have no undamaged replica, so that a flipped bit destroys only one file
  * instead of the whole pack. This function verifies each file's CRC-32, and the leader verifies its SHA-256.
  *
- * `exhausted` records the packs that have nothing left to salvage, so that later runs skip them. Errors: the same as
- * for `compactPacks`.
+ * `exhausted` records the packs that have nothing left to salvage, so that later runs skip them. It throws the same
+ * errors as `compactPacks`.
  */
 export async function salvagePacks(
   options: CompactionOptions,

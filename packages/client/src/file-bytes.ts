@@ -45,7 +45,8 @@ export interface FileBytes {
   /**
    * Writes a stream as chunks, and resolves when each chunk has the minimum number of durable replicas. The file
    * becomes visible only after a separate commit. Chunks that are never committed are deleted when they are released or
-   * when their grant expires. Errors: those of the source, cancelled, noSpace, unavailable, tooBusy.
+   * when their grant expires. Throws `cancelled`, `noSpace`, `unavailable` or `tooBusy`, and passes on errors from the
+   * source.
    */
   write(
     source: AsyncIterable<Uint8Array>,
@@ -71,7 +72,7 @@ export interface FileBytes {
    * have too few nodes, or all of them on one machine.
    */
   dropGrants(): void;
-  /** CRC-32 of a whole file. Errors: those of reading. */
+  /** CRC-32 of a whole file. Read errors are passed on. */
   checksum(file: LocatedFile, scope: RequestScope): Promise<number>;
   /** See `addVerificationTimes`. */
   withVerificationTimes(counted: GetFileReplicasResponse, scope: RequestScope): Promise<FileReplicas>;

@@ -16,7 +16,7 @@ export interface FileChecksumOptions extends FileReaderOptions {
 
 /**
  * Computes the CRC-32 of a whole file by combining the checksums that the nodes store for its chunks. A chunk is read
- * only if no node can supply its checksum. Errors: those of `readBytes`.
+ * only if no node can supply its checksum. Errors from `readBytes` are passed on.
  */
 export async function checksumOfFile(
   options: FileChecksumOptions,

@@ -82,7 +82,7 @@ export async function* readBytes(
   }
 }
 
-/** Reads a short range in one piece. Errors: those of `readBytes`. */
+/** Reads a short range in one piece. Errors from `readBytes` are passed on. */
 export async function readAtOnce(
   options: FileReaderOptions,
   file: LocatedFile,

@@ -41,8 +41,8 @@ export interface FileWriterOptions {
 
 /**
  * Writes a stream as chunks, which the caller then has to commit. Only the chunks being written and the chunk being
- * filled are held in memory, so a slow cluster slows down reading from the source. Errors: those of the source and of
- * `ChunkWriter`, cancelled.
+ * filled are held in memory, so a slow cluster slows down reading from the source. Throws `cancelled`, and passes on
+ * errors from the source and from `ChunkWriter`.
  */
 export async function writeBytes(
   options: FileWriterOptions,

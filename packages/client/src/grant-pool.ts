@@ -60,7 +60,7 @@ export class GrantPool {
     this.#options = options;
   }
 
-  /** Returns the next chunk. Errors: cancelled, noSpace, unavailable, and others of `GrantChunks`. */
+  /** Returns the next chunk. Throws `cancelled`, `noSpace`, `unavailable` or another `GrantChunks` error. */
   take(signal: AbortSignal): Promise<GrantedChunk> {
     if (signal.aborted) return Promise.reject(cancelledError());
     this.#dropExpired();
@@ -83,7 +83,7 @@ export class GrantPool {
     });
   }
 
-  /** Requests a chunk on the nodes of a pack that it replaces. Errors: those of `GrantChunks`. */
+  /** Requests a chunk on the nodes of a pack that it replaces. Errors from `GrantChunks` are passed on. */
   async takeInPlaceOf(replacedPackId: bigint, signal: AbortSignal): Promise<GrantedChunk> {
     const [chunk] = await this.#ask({ count: 1, replacedPackId }, signal);
     return must(chunk, "a grant has a chunk");
@@ -121,8 +121,8 @@ export class GrantPool {
   }
 
   /**
-   * Takes the oldest of the free chunks that have the fewest avoided nodes, and moves those nodes to the end of its
-   * chain.
+   * Takes the free chunk with the fewest avoided nodes, choosing the oldest if there is a tie. The avoided nodes are
+   * moved to the end of the chunk's chain.
    */
   #takeBest(): GrantedChunk | undefined {
     const avoidedCounts = this.#free.map(({ places }) => places.filter(({ nodeId }) => this.isAvoided(nodeId)).length);

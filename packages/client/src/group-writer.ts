@@ -60,14 +60,14 @@ export class GroupWriter {
     this.#queue = new GroupQueue(options, (group) => this.#run(group));
   }
 
-  /** Whether a file of this size may be given to `execute`. Errors: those of a query. */
+  /** Whether a file of this size may be given to `execute`. Query errors are passed on. */
   async isSmall(sizeBytes: number): Promise<boolean> {
     return sizeBytes <= packedFileBytesMax && sizeBytes <= (await this.#options.clusterInfo.get()).chunkSizeBytes;
   }
 
   /**
-   * Stores `content` and executes the command. Omit `content` for a folder or for a file with inline content. Errors:
-   * those of `MasterClient.execute` and of `FileBytes.write`.
+   * Stores `content` and executes the command. Omit `content` for a folder or for a file with inline content. Errors
+   * from `MasterClient.execute` and from `FileBytes.write` are passed on.
    */
   async execute(
     command: SmallCommand,

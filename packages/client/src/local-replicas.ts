@@ -87,7 +87,8 @@ export class LocalReplicas {
 
   /**
    * Reads a whole chunk from the local disk. Returns undefined if the caller has to request it from the node instead.
-   * `onLocated` is called when the node has returned the file's path. Errors: those of `LocateChunk`, cancelled.
+   * `onLocated` is called when the node has returned the file's path. Throws `cancelled`, and passes on errors from
+   * `LocateChunk`.
    */
   async tryRead(wanted: WantedReplica, call: ReadCall, onLocated: () => void): Promise<UnverifiedBytes | undefined> {
     const { address, lengthBytes } = wanted;

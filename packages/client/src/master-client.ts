@@ -41,14 +41,20 @@ export interface CommandOptions extends RequestScope {
  * id until its deadline. Retries are safe, because the masters answer a repeated id with the original outcome.
  */
 export interface MasterClient {
-  /** Errors: those of the command, `cancelled`, and a retryable kind after the deadline. */
+  /**
+   * Executes a command. Throws the command's own errors, `cancelled`, or a retryable error once the deadline has
+   * passed.
+   */
   execute(command: CommandCase, options: CommandOptions): Promise<ExecuteResponse>;
   /**
    * Whether the masters currently accept staged files, according to the last answer to `execute` that included this
    * flag. Only ungrouped commits can be staged, so the answers to `executeGroup` are not consulted.
    */
   takesStaged(): boolean;
-  /** Executes small commands as one log entry, and returns the answer or the refusal of each. Errors: see `execute`. */
+  /**
+   * Executes small commands as one log entry, and returns each command's response or refusal. Throws the same errors as
+   * `execute`.
+   */
   executeGroup(
     commands: readonly { readonly command: CommandCase; readonly options: CommandOptions }[],
     pack: WrittenChunk | undefined,
@@ -68,8 +74,8 @@ export interface MasterClient {
    */
   watch(fromIndex: bigint, signal: AbortSignal): AsyncIterable<WatchResponse>;
   /**
-   * Streams an encrypted backup from the master that answered last. The call is not retried. Errors: those of
-   * `BackupService`.
+   * Streams an encrypted backup from the master that answered last. The call is not retried. Errors from
+   * `BackupService` are passed on.
    */
   backup(recipient: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }

@@ -6,7 +6,7 @@ const avoidanceMs = 5000;
 /** Weight of the newest measurement in a node's moving averages. */
 const averageWeight = 0.2;
 const initialAverageMs = 20;
-/** A local node is no longer preferred if its time to first byte is this many times that of the fastest node. */
+/** A local node is no longer preferred if its time to first byte exceeds the fastest node's by this factor. */
 const slowFactor = 2;
 /** A read is late after this many times the node's average time to first byte. */
 const hedgeFactor = 4;

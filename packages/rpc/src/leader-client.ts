@@ -37,7 +37,7 @@ export interface LeaderCaller {
   /**
    * Calls the leader. After `notLeader`, `unavailable`, `tooBusy` or a timeout, the call is retried with backoff until
    * the deadline, so `call` must be safe to repeat. All attempts have the same request id, and masters answer a
-   * repeated id with its first outcome. Errors: `cancelled`, a refusal by the leader, or, after the deadline, the last
+   * repeated id with its first outcome. Throws `cancelled`, the leader's refusal or, after the deadline, the last
    * retryable error. A `notLeader` error does not replace an earlier, more informative error.
    */
   call<S extends DescService, T>(service: S, call: LeaderCall<S, T>, options?: LeaderCallOptions): Promise<T>;
@@ -48,7 +48,10 @@ export interface LeaderCaller {
   leaderAddress(): string;
   /** Records the address of the new leader. Pass undefined to report that the presumed leader does not respond. */
   learn(leaderAddress: string | undefined): void;
-  /** Calls `listener` whenever a different master than before answers a call. Returns a function that unsubscribes. */
+  /**
+   * Calls `listener` whenever a call is answered by a different master from the previous one. Returns a function that
+   * unsubscribes.
+   */
   onNewLeader(listener: () => void): () => void;
 }
 

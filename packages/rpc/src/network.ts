@@ -14,7 +14,7 @@ export interface Network {
    * reopened after a failure.
    */
   client<S extends DescService>(service: S, address: string): ServiceClient<S>;
-  /** Listens on host:port. Port 0 selects any free port. Errors: `precondition` if the port is in use. */
+  /** Listens on host:port. Port 0 selects any free port. Throws `precondition` if the port is in use. */
   listen(address: string, services: readonly ServedService[]): Promise<Listener>;
   /** Closes all outgoing connections. Calls in progress fail with `unavailable`. */
   close(): Promise<void>;

@@ -2,10 +2,11 @@ import { HoldfastError, InFlightSet, isHoldfastError } from "@holdfast/base";
 import type { Timer, Timers } from "@holdfast/runtime";
 
 /**
- * How often to ask the other masters. An election takes about half a second, so a longer interval would delay callers.
+ * How often to ask the other masters whether they are the leader. An election takes about half a second, so a longer
+ * interval would delay callers.
  */
 const roundMs = 100;
-/** An election takes at least 300 ms, so we wait that many rounds before asking the other masters. */
+/** The number of rounds to wait before asking the other masters, because an election takes at least 300 ms. */
 const roundsBeforeAsking = 3;
 
 export interface OpenAttemptsOptions {
@@ -21,9 +22,9 @@ interface Attempt {
 }
 
 /**
- * Detects a change of leader while attempts are waiting for an unresponsive master, such as a master that has lost
- * power. It asks the other masters whether they are the leader. If one of them is, the waiting attempts fail long
- * before their timeout. Attempts continue if the leader is merely slow.
+ * Detects a leader change while attempts are waiting for an unresponsive master, such as one that has lost power. It
+ * asks the other masters whether they are the leader. If one of them is, the waiting attempts fail long before their
+ * timeout. Attempts continue if the leader is merely slow.
  */
 export class OpenAttempts {
   readonly #options: OpenAttemptsOptions;

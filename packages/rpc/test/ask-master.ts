@@ -1,4 +1,4 @@
-// How the cluster is, asked with the ordinary gRPC library: ask-master.ts HOST:PORT CERTIFICATE.pem (see
+// Queries the cluster's status with the standard gRPC library. Usage: ask-master.ts HOST:PORT CERTIFICATE.pem (see
 // docs/reference/grpc.md).
 import { readFileSync } from "node:fs";
 import { create, fromBinary, toBinary, toJsonString } from "@bufbuild/protobuf";

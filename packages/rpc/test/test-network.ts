@@ -7,7 +7,7 @@ import { createGrpcNetwork, type GrpcNetworkOptions } from "../src/node/grpc-net
 
 export interface TestNetwork {
   readonly network: Network;
-  /** How many calls it has made by a transport. */
+  /** Returns the number of calls that the network has made over a transport. */
   callCount(transport: string): number;
 }
 

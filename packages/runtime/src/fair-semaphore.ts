@@ -5,7 +5,7 @@ export interface FairSemaphoreLimits {
   readonly waiting: FairQueueLimits;
 }
 
-/** Limits how many short tasks run at the same time. The other tasks wait, and are started in turn for each client. */
+/** Limits how many short tasks run at the same time. Other tasks wait in a queue, in which clients take turns. */
 export class FairSemaphore {
   readonly #runningMax: number;
   readonly #refusal: () => Error;
@@ -19,7 +19,10 @@ export class FairSemaphore {
     this.#waiting = new FairQueue(waiting);
   }
 
-  /** Runs `work` when it is the client's turn. Errors: those of `work`, and the refusal. */
+  /**
+   * Runs `work` when it is the client's turn. Throws the refusal error if the work is refused, and passes on errors
+   * from `work`.
+   */
   async run<T>(client: ClientId, work: () => Promise<T>): Promise<T> {
     if (this.#running < this.#runningMax) this.#running++;
     else {

@@ -5,7 +5,10 @@ import type { Timer, Timers } from "./ports/timers.ts";
 /** The delay that a job returns when it has nothing to do until something changes. */
 export const untilWoken = Number.POSITIVE_INFINITY;
 
-/** Every job runs at least this often. That limits the harm of a missed wake-up, while tests still notice one. */
+/**
+ * Every job runs at least this often. The interval limits the harm of a missed wake-up, but is long enough for tests to
+ * notice the delay.
+ */
 const sleepMsMax = hourMs;
 
 export interface OnDemandWorkOptions {

@@ -1,6 +1,9 @@
 import type { Disk } from "./ports/disk.ts";
 
-/** Creates or replaces a small file durably; after a crash it has the old or the new content. Errors: the disk's. */
+/**
+ * Creates or replaces a small file durably. After a crash, the file has either the old or the new content. Disk errors
+ * are passed on.
+ */
 export async function replaceFile(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
   const file = await disk.open(`${path}.new`, "openOrCreate");
   try {

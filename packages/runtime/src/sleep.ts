@@ -2,7 +2,7 @@ import { HoldfastError } from "@holdfast/base";
 import type { Timer } from "./ports/timers.ts";
 
 /**
- * Implements `Timers.sleep` with `Timers.after`, for all implementations of the port. Errors: `cancelled` if the signal
+ * Implements `Timers.sleep` with `Timers.after`, for all implementations of the port. Throws `cancelled` if the signal
  * aborts.
  */
 export function sleepWith(

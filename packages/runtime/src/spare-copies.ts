@@ -20,7 +20,8 @@ export function sparePathOf(path: string): string {
 
 /**
  * Protects small, irreplaceable files that have no checksum of their own, such as keys and identities (ADR 37). Each
- * gets a spare copy with a checksum, so it is always clear which of the two is damaged. Errors: those of `files`.
+ * gets a spare copy with a checksum, so it is always clear which of the two is damaged. Errors from `files` are passed
+ * on.
  */
 export class SpareCopies {
   readonly #files: TextFiles;
@@ -73,7 +74,10 @@ export class SpareCopies {
   }
 }
 
-/** An unreadable spare copy counts as a damaged one. Real files fail with system errors, simulated ones with ours. */
+/**
+ * An unreadable spare copy counts as damaged. Real files fail with system errors, and simulated files fail with a
+ * `HoldfastError`.
+ */
 function ignoreDiskError(error: unknown): undefined {
   if (!isSystemError(error) && !isHoldfastError(error)) throw error;
 }

@@ -57,7 +57,8 @@ export async function detectEncoding(bytes: Uint8Array): Promise<Encoding | unde
   if (controlCount > start.length / 100) return undefined;
   const firstNonAscii = bytes.findIndex((byte) => byte >= 0x80);
   if (firstNonAscii < 0) return hasJapaneseEscape(start) ? "iso-2022-jp" : "utf-8";
-  // ASCII is the same in most encodings, so sample around the first other byte. An even offset keeps UTF-16 aligned.
+  // ASCII is the same in most encodings, so take the sample around the first non-ASCII byte. An even offset keeps
+  // UTF-16 aligned.
   const from = Math.max(0, firstNonAscii - 1024) & ~1;
   const sample = bytes.subarray(from, from + sampleBytes);
   return isUtf8(sample) ? "utf-8" : await guess(sample);
@@ -70,7 +71,8 @@ export async function decodeText(bytes: Uint8Array): Promise<string | undefined>
 }
 
 /**
- * Whether a byte is a control code that text does not contain. Text may contain BEL to CR, DOS's end of file and ESC.
+ * Returns whether a byte is a control code that does not occur in text. Text may contain the codes from BEL to CR, ESC,
+ * and the DOS end-of-file marker.
  */
 function isControl(code: number): boolean {
   return code < 0x07 || (code > 0x0d && code < 0x20 && code !== 0x1a && code !== 0x1b);

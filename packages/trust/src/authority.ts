@@ -13,7 +13,10 @@ import { provenKey, type CertificateRequest } from "./certificate-request.ts";
 import { createSelfSigned, signCertificate, spkiOf } from "./certificate.ts";
 import { pemBlock } from "./pem.ts";
 
-/** Lifetime of all certificates except the authority's. They are renewed after two thirds of it. */
+/**
+ * The lifetime of every certificate except the authority's. Certificates are renewed after two thirds of their
+ * lifetime.
+ */
 export const certificateLifetimeMs = 90 * dayMs;
 /**
  * All certificates are valid from 1970 onwards. A later start date would add no security, but would stop the cluster if

@@ -105,6 +105,6 @@ test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 
   await compose("up --detach");
   await untilShown(first, "the same cluster in new containers", isAllWell);
   await writeAndReadAll(first);
-  // Without a link, because there is an account.
+  // No setup link is printed, because an account already exists.
   expect(await compose("run --rm welcome")).toMatch(/^Holdfast is ready: /);
 });

@@ -16,9 +16,12 @@ import { Workload } from "./workload/workload.ts";
 export interface ChaosRunOptions {
   readonly driver: DriverName;
   readonly seed: number;
-  /** Duration of the faults, without start and final checks. */
+  /** The duration of the fault phase, excluding startup and the final checks. */
   readonly durationMs: number;
-  /** The minimum number of faults. The run continues until it is reached, so a slow machine does not test less. */
+  /**
+   * The minimum number of faults. The run continues until this many have been injected, so that a slow machine gets the
+   * same coverage.
+   */
   readonly faultsMin?: number;
   readonly report: (line: string) => void;
   /** Defects to plant into every process, to check that the suite finds them. Not for the driver "machine". */
@@ -139,7 +142,7 @@ async function hurt(nemesis: FaultSource, options: ChaosRunOptions, workload: Wo
   }
 }
 
-/** A process may end because its disk is full; any other unexpected end is a bug. */
+/** Reports unexpected exits. A process may exit because its disk is full, but any other unexpected exit is a bug. */
 function noteExits(cluster: CheckedCluster, violations: Violations): void {
   for (const exit of cluster.unexpectedExits) {
     if (!exit.wasDiskFull)

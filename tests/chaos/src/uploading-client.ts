@@ -65,7 +65,7 @@ async function putWithRetries(
 
 class Refused extends Error {}
 
-/** Downloads all files and returns what is wrong with them. */
+/** Downloads all files and returns any problems found. */
 export async function findLosses(
   client: EdgeClient,
   acknowledged: readonly Acknowledged[],

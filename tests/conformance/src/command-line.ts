@@ -18,7 +18,7 @@ export interface RunOptions {
   /** Runs as another user, which needs root. */
   readonly userId?: number;
   readonly folder?: string;
-  /** Sends SIGINT when it settles, like Ctrl+C. */
+  /** When this promise settles, the command receives SIGINT, as with Ctrl+C. */
   readonly interrupt?: Promise<void>;
   /** Nobody reads standard output, as after `| head`. */
   readonly isOutputClosed?: boolean;

@@ -10,7 +10,7 @@ import { choosePorts } from "../../../packages/supervisor/src/ports.ts";
 const firstPort = 10_000;
 const blockCount = 25;
 const blockPorts = 400;
-/** The part of a block, after its first port, for the inner ports of clusters. */
+/** The number of ports in each block, after the first port, that are reserved for clusters' internal use. */
 const clusterPorts = 100;
 
 let block: Promise<number> | undefined;
@@ -31,17 +31,17 @@ async function holdBlock(): Promise<number> {
   throw new Error(`all ${blockCount} blocks of ports from ${firstPort} on are held by other tests`);
 }
 
-/** For `--base-port`: no other process of tests uses the ports from here on. */
+/** Returns a value for `--base-port`. No other test process uses the ports that start there. */
 export async function clusterBasePort(): Promise<number> {
   return (await (block ??= holdBlock())) + 1;
 }
 
-/** A TCP port on loopback that is free, and that no other recent call and no other process of tests gets. */
+/** Returns a free TCP port on loopback. No other recent call and no other test process receives the same port. */
 export async function freePort(): Promise<number> {
   const basePort = (await clusterBasePort()) + clusterPorts;
   for (;;) {
     const { port = 0 } = await choosePorts(["port"], { previous: {}, basePort, taken: given });
-    // Another call may have got it meanwhile.
+    // Another call may have taken the port in the meantime.
     if (given.includes(port)) continue;
     if (given.push(port) > givenMax) given.shift();
     return port;

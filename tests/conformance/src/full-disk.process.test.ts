@@ -38,7 +38,7 @@ async function smallDisk(sizeBytes = diskBytes): Promise<string> {
 /** Fills a disk completely. Returns a function that frees the space. */
 async function fill(folder: string): Promise<() => Promise<void>> {
   const filler = path.join(folder, "filler");
-  // A log that becomes idle meanwhile gives back what it had preallocated.
+  // A log that becomes idle in the meantime releases its preallocated space.
   for (let space = await statfs(folder); space.bavail > 0; space = await statfs(folder))
     await appendFile(filler, Buffer.alloc(space.bavail * space.bsize + 1)).catch((error: NodeJS.ErrnoException) => {
       expect(error.code).toBe("ENOSPC");
@@ -54,7 +54,7 @@ async function hashOf(client: EdgeClient, entryId: bigint): Promise<string> {
     .digest("hex");
 }
 
-// `npm test` reads, refuses and writes again on a real full disk in the last test of this file.
+// In `npm test`, the last test in this file covers reads, refused writes and recovery on a real full disk.
 if (inject("isSoak"))
   it.skipIf(!isRoot)(
     "on a full disk, reads work, writes are refused, no process keeps crashing, and writes resume when space is freed",
@@ -81,8 +81,8 @@ if (inject("isSoak"))
       await free();
       await waitFor("writing to go on", async () => (await client.put("after", bytes)).status === 201, wholeMs);
       expect(await hashOf(client, entryId)).toBe(sha256);
-      // LevelDB ends a master that has no space. It restarts once and uses the space that was reserved for that. node-1
-      // was killed by the test.
+      // LevelDB terminates a master that runs out of space. The master restarts once, using the space reserved for that
+      // purpose. The test itself killed node-1.
       const ended = cluster.output().match(/^\S+ exited/gm) ?? [];
       expect(ended.toSorted()).toEqual([...new Set(ended)].sort());
       for (const name of ended) expect(name).toMatch(/^(master-\d|node-1) exited/);
@@ -117,7 +117,8 @@ async function makeRoomAndUseIt(origin: string): Promise<void> {
   expect([response.status, await response.text()]).toEqual([201, expect.anything()]);
 }
 
-// `npm test` has the reserves in chunk-trash.sim.test.ts and server.sim.test.ts, and deleting on a real full disk below.
+// `npm test` covers the reserves in chunk-trash.sim.test.ts and server.sim.test.ts, and deletion on a real full disk in
+// the test below.
 if (inject("isSoak"))
   it.skipIf(!isRoot)(
     "a cluster that was filled by uploads can be emptied, and deleting files frees space immediately",

@@ -45,7 +45,10 @@ export interface LocalCluster {
   readonly dataPath: string;
   /** The output of the supervisor. */
   output(): string;
-  /** Process id of "supervisor", or with `separateProcesses` of a role such as "master-1"; undefined if there is none. */
+  /**
+   * Returns the process id of "supervisor" or, with `separateProcesses`, of a role such as "master-1". Returns
+   * undefined if there is no such process.
+   */
   pid(name: string): Promise<number | undefined>;
   /** Where a master or a node serves `/healthz`, `/readyz` and `/metrics`. */
   healthOrigin(name: string): Promise<string>;
@@ -61,7 +64,7 @@ export interface LocalCluster {
   destroy(): Promise<void>;
 }
 
-/** Starts a cluster and waits until it is ready. Rejects with the output if it ends before. */
+/** Starts a cluster and waits until it is ready. Rejects with the cluster's output if it exits first. */
 export async function startLocalCluster(options: LocalClusterOptions = {}): Promise<LocalCluster> {
   const dataPath = options.dataPath ?? (await mkdtemp(path.join(tmpdir(), "holdfast-cluster-")));
   const port = options.port ?? (await freePort());
@@ -149,7 +152,7 @@ export function runSupervisor(
       ? {}
       : { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
   const s3 = { HOLDFAST_S3_PORT: String(options.s3Port ?? 0) };
-  // Otherwise each picture of a test would cost seconds on machines that have tesseract.
+  // Turn OCR off, or every test image would take seconds to process on machines that have tesseract.
   const ocr = { HOLDFAST_OCR: "off" };
   const child = spawn(
     process.execPath,

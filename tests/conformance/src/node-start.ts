@@ -18,7 +18,7 @@ export class NodeStart {
     this.exited = once(this.#child, "close").then(([code]) => Number(code ?? -1));
   }
 
-  /** Waits until the leader has accepted the node. Throws with the output if it ends before. */
+  /** Waits until the leader has accepted the node. Throws an error with the command's output if it exits first. */
   async isIn(): Promise<void> {
     await waitFor("the node to be in", () => {
       if (this.#child.exitCode !== null) throw new Error(`the node ended: ${this.output}`);

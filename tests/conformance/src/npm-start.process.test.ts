@@ -66,7 +66,7 @@ class NpmStart {
     return pids.filter((_, index) => lines[index]?.includes(this.dataPath));
   }
 
-  /** From each ready line. */
+  /** The origin from each "ready" line in the output. */
   get origins(): readonly string[] {
     return this.output.match(/(?<=^Holdfast is ready: )\S+/gm) ?? [];
   }

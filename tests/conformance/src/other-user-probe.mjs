@@ -7,7 +7,7 @@ import { connect } from "node:http2";
 /** { services: [{ address, path }], files: [path], pids: [number], pages: [url] } */
 const wanted = JSON.parse(await readFile(process.argv[2], "utf8"));
 
-/** The gRPC status of a call with an empty message, or why there is none. */
+/** Makes a call with an empty message. Returns the gRPC status, or the reason why no status was received. */
 async function call(origin, path) {
   const session = connect(origin, { rejectUnauthorized: false });
   session.on("error", () => undefined);

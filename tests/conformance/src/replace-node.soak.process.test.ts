@@ -28,7 +28,7 @@ class World {
   readonly cluster: LocalCluster;
   readonly #folder: string;
   readonly #holdfast: CommandLine;
-  /** For waiting, which with the command line would start a process for every check. */
+  /** Used for polling, because the CLI would start a new process for every check. */
   readonly #client: EdgeClient;
 
   constructor(cluster: LocalCluster, folder: string, client: EdgeClient) {

@@ -7,13 +7,16 @@ import path from "node:path";
 import { freePort } from "./free-port.ts";
 import { waitFor } from "./wait-for.ts";
 
-/** The tested proxies, named like the language of their snippet in docs/administration/use-a-reverse-proxy.md. */
+/**
+ * The tested proxies. Each name is the language tag of the proxy's snippet in
+ * docs/administration/use-a-reverse-proxy.md.
+ */
 export const proxyKinds = ["nginx", "caddyfile", "haproxy"] as const;
 export type ProxyKind = (typeof proxyKinds)[number];
 
 const programs = { nginx: "/usr/sbin/nginx", caddyfile: "/usr/bin/caddy", haproxy: "/usr/sbin/haproxy" } as const;
 
-/** Minimal configurations for plain HTTP, with the ports of the document. */
+/** Minimal configurations for plain HTTP, using the same ports as the documentation. */
 export const leastConfigurations: Readonly<Record<ProxyKind, string>> = {
   nginx: "server {\n listen 443;\n location / { proxy_pass http://127.0.0.1:8080; }\n}",
   caddyfile: "http://drive.example.org:443 {\n\treverse_proxy 127.0.0.1:8080\n}",
@@ -115,7 +118,7 @@ async function wholeConfiguration(
     return `${shipped.replaceAll(/^\s*(log|chroot|stats|user|group|daemon)\b.*$/gm, "")}\n${site}\n`;
   }
   const scheme = site.startsWith("http://") ? "http" : "https";
-  // Uses another port than 443 and a local certificate.
+  // Use a local certificate and a port other than 443.
   return `{\n\tadmin off\n\tlocal_certs\n\tskip_install_trust\n\tauto_https disable_redirects\n\t${scheme}_port ${port}\n}\n${site}\n`;
 }
 

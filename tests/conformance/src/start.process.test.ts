@@ -129,7 +129,7 @@ async function expectStatus({ origin, dataPath }: LocalCluster, token: string): 
 
 const roleNames = ["master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4", "gateway-1"];
 
-/** Stops a cluster, which has pid files of these names. No process and no pid file remains. */
+/** Stops a cluster that has pid files with these names, and checks that no process or pid file remains. */
 async function expectCleanStop(cluster: LocalCluster, names: readonly string[]): Promise<void> {
   const pidFiles = async () =>
     (await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"));
@@ -141,7 +141,10 @@ async function expectCleanStop(cluster: LocalCluster, names: readonly string[]):
   expect(cluster.output()).not.toMatch(/ exited | did not stop /);
 }
 
-/** Checks that the cluster has these files and no others, and adds a small and a large one to both. */
+/**
+ * Checks that the cluster has exactly these files, and then adds a small and a large file to both the cluster and
+ * `files`.
+ */
 async function expectFilesAndAddSome({ origin }: LocalCluster, files: Map<string, Buffer>): Promise<EdgeClient> {
   const client = await signIn(origin);
   const { entries } = await client.drive.listFolder({});

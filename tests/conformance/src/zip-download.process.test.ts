@@ -23,7 +23,7 @@ beforeAll(async () => {
   folderId = entry?.entryId ?? 0n;
   for (const [name, lengthBytes] of [
     ["a.txt", 10],
-    // For the kill: larger than the socket buffers.
+    // The test that kills the gateway needs a file that is larger than the socket buffers.
     ["film.mp4", inject("isSoak") ? 40_000_000 : 1_000_000],
     ["photo.jpg", 300_000],
   ] as const) {

@@ -11,8 +11,8 @@ export function makePlantable(names: readonly string[]): void {
 }
 
 /**
- * Plants a defect while `run` is running. Not for concurrent runs in one process. Throws when the defect's patches were
- * not applied.
+ * Plants a defect for the duration of `run`. It does not support concurrent runs in one process. Throws if the defect's
+ * patches were not applied.
  */
 export async function withPlanted<T>(defect: string, run: () => T | Promise<T>): Promise<T> {
   if (!plantable.has(defect)) {

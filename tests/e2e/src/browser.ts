@@ -23,7 +23,7 @@ const flags = [
 ];
 
 /**
- * In `npm test`, pages close before optimising their scripts would pay off. Soak runs and benchmarks use the normal
+ * In `npm test`, pages close too soon to benefit from script optimisation. Soak runs and benchmarks use the normal
  * optimiser.
  */
 const isShortLived = process.env["VITEST"] !== undefined && process.env["SOAK_SEED"] === undefined;
@@ -209,7 +209,10 @@ async function freeTab(page: Page, settings: Settings): Promise<void> {
   freeTabs.set(page, settings);
 }
 
-/** Adds latency to the page. Animation frames are delayed too, because dialogs and menus take the focus in them. */
+/**
+ * Adds latency to the page. Animation frames are delayed too, because dialogs and menus take the focus during an
+ * animation frame.
+ */
 async function slowDown(page: Page): Promise<void> {
   await page.route(/\/assets\/|\/holdfast\./, (route) => delay(latencyMs).then(() => route.fallback()));
   await page.addInitScript((delayMs) => {

@@ -1,4 +1,4 @@
-/** Minimal documents that contain the cases that the viewer must handle correctly. */
+/** Minimal documents with the edge cases that the viewer must handle correctly. */
 import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
 

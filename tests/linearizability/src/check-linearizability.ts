@@ -6,13 +6,16 @@ import { searchOrder } from "./search.ts";
 export type LinearizabilityVerdict<Input, Output> =
   /** `steps`: number of model steps that were tried. */
   | { readonly kind: "linearizable"; readonly keys: number; readonly operations: number; readonly steps: number }
-  /** No order explains this key. If there are several such keys, this one has the fewest operations. */
+  /**
+   * No order of operations explains this key's history. If several keys fail, the one with the fewest operations is
+   * reported.
+   */
   | {
       readonly kind: "notLinearizable";
       readonly key: string;
       /** The shortest failing prefix of the key's history, without unnecessary reads. */
       readonly history: History<Input, Output>;
-      /** A description for people. */
+      /** A human-readable description. */
       readonly report: string;
     }
   /** The limit was reached for these keys; all others are linearizable. */

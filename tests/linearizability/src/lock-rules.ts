@@ -1,4 +1,4 @@
-/** The rules of locks (ADR 58) for the model of sharing. They look only at the tree before a change and after it. */
+/** The locking rules (ADR 58) for the sharing model. They depend only on the tree before and after a change. */
 
 export interface ModelLock {
   readonly token: string;
@@ -18,7 +18,7 @@ export interface LockableEntry {
 
 type Tree = readonly LockableEntry[];
 
-/** An entry's own locks, and the deep ones of the folders above it. */
+/** Returns an entry's own locks and the deep locks on its ancestor folders. */
 export function locksCovering(tree: Tree, key: string | undefined): readonly ModelLock[] {
   return lineageOf(tree, key).flatMap(({ locks = [] }, depth) => locks.filter(({ isDeep }) => isDeep || depth === 0));
 }
@@ -30,8 +30,8 @@ export function isInConflict(tree: Tree, key: string, lock: ModelLock): boolean 
 }
 
 /**
- * Returns whether the locks allow a change by a client that presents this holder's tokens. It also removes the locks of
- * entries that were moved or deleted from `after`.
+ * Returns whether the locks allow a change by a client that presents this holder's tokens. It also updates `after` by
+ * removing the locks on entries that were moved or deleted.
  */
 export function judgeChange(before: Tree, after: Tree, holder: string | undefined): boolean {
   const touched: (string | undefined)[] = [];

@@ -9,7 +9,7 @@ export interface Model<State, Input, Output> {
    * unknown, and the operation is assumed to have happened.
    */
   step(state: State, input: Input, output: Output | undefined): State | typeof refusedStep;
-  /** Two states have the same key exactly if they are equal. */
+  /** Two states have the same key if and only if they are equal. */
   keyOf(state: State): string;
   /** Whether the operation never changes the state. */
   isReadOnly(input: Input): boolean;

@@ -15,7 +15,7 @@ export interface Operation<Input, Output> {
   readonly output: Output | undefined;
 }
 
-/** In any order. */
+/** A list of operations, in any order. */
 export type History<Input, Output> = readonly Operation<Input, Output>[];
 
 /** An operation in progress. */

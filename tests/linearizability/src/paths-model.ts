@@ -4,11 +4,14 @@ import type { History } from "./operation.ts";
 /** Operations on files. `content` is a hash. */
 export type PathInput =
   | { readonly kind: "read"; readonly path: string }
-  /** Replaces an existing file, unless `onlyIfAbsent` is set; then it is refused. */
+  /**
+   * Writes a file. If the file exists, it is replaced, unless `onlyIfAbsent` is set, in which case the write is
+   * refused.
+   */
   | { readonly kind: "write"; readonly path: string; readonly content: string; readonly onlyIfAbsent?: boolean }
   /** Refused if there is no file. */
   | { readonly kind: "delete"; readonly path: string }
-  /** Refused if there is no file at `from`, or one at `to` and `replaces` is not set. */
+  /** The rename is refused if there is no file at `from`, or if a file exists at `to` and `replaces` is not set. */
   | { readonly kind: "rename"; readonly from: string; readonly to: string; readonly replaces?: boolean };
 
 /** Reading a missing file gives `content` undefined. */
@@ -59,7 +62,7 @@ function change(state: PathState, input: Exclude<PathInput, { kind: "read" }>): 
   }
 }
 
-/** Gives paths that are connected by renames the same key, and all others different ones. */
+/** Assigns the same key to paths that are connected by renames, and a separate key to every other path. */
 export function connectPaths(history: History<PathInput, PathOutput>): History<PathInput, PathOutput> {
   const parent = new Map<string, string>();
   const rootOf = (path: string): string => {

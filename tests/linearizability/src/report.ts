@@ -40,7 +40,7 @@ function beginningOf<Input, Output>(history: History<Input, Output>, end: number
     );
 }
 
-/** Removes reads without which the history is still broken. Removing a read never breaks a history. */
+/** Removes the reads that are not needed to show the violation. Removing a read never makes a valid history invalid. */
 function withoutNeedlessReads<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,

@@ -8,11 +8,11 @@ export type SearchOutcome<Input, Output> =
   | { readonly kind: "undecided"; readonly steps: number };
 
 /**
- * Searches for an order in which the operations can have happened one after another, each between its call and its
- * return. Source: the algorithm of Wing and Gong with Lowe's cache of (operations done, state). `stepsMax` limits the
- * number of model steps.  Operations with an unknown outcome may be omitted. Orders with fewer of them are tried first,
- * and an order is skipped if one with a subset of them has reached the same state. So a hundred unknown writes cost a
- * hundred attempts instead of 2^100.
+ * Searches for a sequential order in which each operation takes effect between its call and its return. It uses Wing
+ * and Gong's algorithm with Lowe's cache of (operations done, state) pairs. `stepsMax` limits the number of model
+ * steps. Operations with an unknown outcome may be omitted. Orders with fewer such operations are tried first, and an
+ * order is skipped if the same state was already reached with a subset of its unknown operations. A hundred unknown
+ * writes therefore cost a hundred attempts instead of 2^100.
  */
 export function searchOrder<State, Input, Output>(
   model: Model<State, Input, Output>,

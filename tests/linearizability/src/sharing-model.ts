@@ -12,8 +12,8 @@ export type Person = (typeof people)[number];
 const [viewer, editor, manager, owner] = [1, 2, 3, 4] as const;
 
 /**
- * `by` is a person, or the key of a link for its visitor. `key` names an entry, and `made` a new entry, link or lock. With
- * `hasTokens` the request presents the tokens of all locks.
+ * `by` is a person or, for a link's visitor, the link's key. `key` names an entry, and `made` names a new entry, link
+ * or lock. If `hasTokens` is set, the request presents the tokens for all locks.
  */
 export type SharingInput = { readonly by: string; readonly hasTokens?: boolean } & (
   | { readonly kind: "listReceived" | "listTrash" | "emptyTrash" }
@@ -21,7 +21,7 @@ export type SharingInput = { readonly by: string; readonly hasTokens?: boolean }
   /** Creates a file, or a folder if there is no content. */
   | { readonly kind: "create"; readonly key: string; readonly made: string; readonly content?: string }
   | { readonly kind: "write"; readonly key: string; readonly content: string }
-  /** A copy has the key `made`, and what is below it `made.KEY`. */
+  /** A copy has the key `made`, and each of its descendants has the key `made.KEY`. */
   | { readonly kind: "move" | "copy"; readonly key: string; readonly target: string; readonly made: string }
   | { readonly kind: "share"; readonly key: string; readonly person: Person; readonly role: 1 | 2 | 3 }
   | { readonly kind: "unshare"; readonly key: string; readonly person: Person }
@@ -99,7 +99,7 @@ export function isPerson(by: string): by is Person {
   return people.some((person) => person === by);
 }
 
-/** The answer to "stat". `path`: the keys from the topmost folder that is seen down to the entry. */
+/** Builds the answer to "stat". `path` lists the keys from the topmost visible folder down to the entry. */
 export function statAnswer(role: number, path: readonly string[]): string {
   return `role ${role} at ${path.join("/")}`;
 }

@@ -5,7 +5,7 @@ export interface CommandWords {
   has(flag: string): boolean;
   /** Undefined if the flag is missing. */
   text(flag: string): string | undefined;
-  /** Errors: RangeError if the value is no number. */
+  /** Throws a RangeError if the value is not a number. */
   number(flag: string): number | undefined;
 }
 

@@ -6,13 +6,13 @@ import type { HeldChunk } from "../store/chunk-store.ts";
 export interface CorruptReplicaOptions {
   readonly disk: Disk;
   readonly random: Random;
-  /** All data directories of the node; the replica is searched in each. */
+  /** All of the node's data directories. Each is searched for the replica. */
   readonly dataDirectories: readonly string[];
 }
 
 /**
- * Flips one random bit of a replica's data on disk without telling the store. Returns false if there is no such replica.
- * Errors: those of the disk.
+ * Flips one random bit of a replica's data on disk without telling the store. Returns false if there is no such
+ * replica. Disk errors are passed on.
  */
 export async function corruptReplica(
   { disk, random, dataDirectories }: CorruptReplicaOptions,

@@ -121,7 +121,9 @@ export class GatedCall {
   }
 }
 
-/** One shared error object: creating one per call, with its stack trace, would cost more than ending the call. */
+/**
+ * All calls share this error object, because creating an error with a stack trace would cost more than ending the call.
+ */
 const callEnded = new HoldfastError("cancelled", "The call is over.");
 
 function stoppedByDrill(): HoldfastError {

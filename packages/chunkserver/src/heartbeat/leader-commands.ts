@@ -39,7 +39,7 @@ export class LeaderCommands {
 
   /**
    * Durably stores the identity that a leader has assigned to this node. Returns false if that leader has been deposed.
-   * Errors: wrongCluster, those of the disk.
+   * Throws `wrongCluster`, and passes on errors from the disk.
    */
   async welcome(welcome: Welcome): Promise<boolean> {
     const { identity, term, sender, logger } = this.#options;
@@ -58,7 +58,7 @@ export class LeaderCommands {
     return true;
   }
 
-  /** Stores the current addresses of the masters. Errors: those of the disk. */
+  /** Stores the current addresses of the masters. Disk errors are passed on. */
   async masters(masterAddresses: readonly string[]): Promise<void> {
     const { identity } = this.#options;
     await identity.join({ ...identity.info, name: identity.name, masterAddresses });

@@ -12,7 +12,7 @@ import type { ChunkStore } from "../store/chunk-store.ts";
 import type { DeltaLog } from "./delta-log.ts";
 import { reportToWire, type ReportSender } from "./report.ts";
 
-/** The first report of a stream and every tenth one carry digests. */
+/** Digests are included in a stream's first report and in every tenth report. */
 const digestEveryReports = 10;
 const bucketsPerReportMax = 16;
 /** The stream is closed when this many reports are waiting for the master to read them. */

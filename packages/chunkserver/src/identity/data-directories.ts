@@ -47,8 +47,7 @@ export class DataDirectories {
   }
 
   /**
-   * Returns every readable copy of a small file, in the order of the directories. Errors: those of the disk if no
-   * directory can be read.
+   * Returns every readable copy of a small file, in directory order. Throws a disk error if no directory can be read.
    */
   async read(name: string): Promise<readonly FoundFile[]> {
     const found: FoundFile[] = [];
@@ -65,7 +64,7 @@ export class DataDirectories {
     return found;
   }
 
-  /** Replaces a small file in every directory that can be written. Errors: those of the disk if none can. */
+  /** Replaces a small file in every writable directory. Throws a disk error if no directory is writable. */
   async write(name: string, content: string): Promise<void> {
     await this.#writeAll(name, (path) => replaceFile(this.#disk, path, new TextEncoder().encode(content)));
   }
@@ -76,8 +75,8 @@ export class DataDirectories {
   }
 
   /**
-   * Creates the spare copy of a valid file in each directory that lacks one. Errors: those of the disk if this fails in
-   * every directory.
+   * Creates the spare copy of a valid file in each directory that lacks one. Throws a disk error if this fails in every
+   * directory.
    */
   async protect(name: string): Promise<void> {
     await this.#writeAll(name, (path) => this.#spareCopies.protect(path));

@@ -30,8 +30,8 @@ export class HighestTerm {
   }
 
   /**
-   * Records a term and waits until it is durable. Returns false if a higher term has already been seen. Errors: those
-   * of the disk, in which case the next call retries the write.
+   * Records a term and waits until it is durable. Returns false if a higher term has already been seen. If the write
+   * fails, the disk error is thrown and the next call retries the write.
    */
   async observe(term: number): Promise<boolean> {
     this.#term = Math.max(this.#term, term);
@@ -52,7 +52,7 @@ export class HighestTerm {
 /**
  * Reads the highest term stored in any data directory, or 0 if there is none. A damaged file is ignored, because the
  * next heartbeat restores the term, whereas a corrupted term that is too high would make the node reject every leader.
- * Errors: those of the disk, `invalidArgument` (written by a newer version).
+ * Throws `invalidArgument` (written by a newer version), and passes on errors from the disk.
  */
 export async function openHighestTerm(directories: DataDirectories): Promise<HighestTerm> {
   const terms = (await directories.read(fileName)).map(({ text }) => termFrom(text));

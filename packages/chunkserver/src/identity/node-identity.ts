@@ -59,8 +59,8 @@ export class NodeIdentity {
   }
 
   /**
-   * Durably records the cluster and node id that a leader assigned. Idempotent. Errors: wrongCluster (the directory or
-   * the configuration names another cluster), those of the disk.
+   * Durably records the cluster and node id that a leader assigned. Idempotent. Throws `wrongCluster` (the directory or
+   * the configuration names another cluster), and passes on errors from the disk.
    */
   async join(welcome: {
     readonly clusterId: string;
@@ -80,8 +80,8 @@ export class NodeIdentity {
 }
 
 /**
- * Repairs the identity file in one directory from its spare copy. Returns whether a repair was needed. Errors:
- * invalidArgument (written by a newer version), those of the disk.
+ * Repairs the identity file in one directory from its spare copy. Returns whether a repair was needed. Throws
+ * `invalidArgument` (written by a newer version), and passes on errors from the disk.
  */
 export function repairNodeIdentity(directories: DataDirectories, directory: string): Promise<boolean> {
   return directories.repair(directory, fileName, (found, spare) => {
@@ -93,8 +93,9 @@ export function repairNodeIdentity(directories: DataDirectories, directory: stri
 
 /**
  * Reads the identity from a node's data directories and copies it to those that lack it. Creates an identity if none
- * has one. Errors: wrongCluster, invalidArgument (written by a newer version), dataLoss (unreadable), precondition (the
- * directories belong to different nodes or contain unrelated files), those of the disk.
+ * has one. Throws `wrongCluster`, `invalidArgument` (written by a newer version), `dataLoss` (unreadable) or
+ * `precondition` (the directories belong to different nodes or contain unrelated files), and passes on errors from the
+ * disk.
  */
 export async function openNodeIdentity(options: NodeIdentityOptions): Promise<NodeIdentity> {
   const { directories, random, expectedClusterId } = options;

@@ -19,7 +19,7 @@ export interface LatencySummary {
   readonly p99Ms: number;
   readonly writeBytesPerSecond: number;
   readonly readBytesPerSecond: number;
-  /** Share of the time in which at least one operation waited for the disks, from 0 to 1. */
+  /** The fraction of time, from 0 to 1, during which at least one operation was waiting for a disk. */
   readonly busyShare: number;
 }
 

@@ -29,7 +29,7 @@ export class BackgroundReads {
     this.#rateLimiter = new RateLimiter(options.clock, options.timers);
   }
 
-  /** Works like `ChunkStore.read`. Errors: those of that method, and cancelled. */
+  /** Works like `ChunkStore.read` and throws the same errors. It can also throw `cancelled`. */
   async *read(range: ChunkRange, signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
     const { store, throttle, bytesPerSecondMax } = this.#options;
     const leave = await this.#semaphore.enter();

@@ -204,8 +204,8 @@ export class Replicator {
   }
 
   /**
-   * Reads the replica from a source. Errors: those of the call, and unavailable when the source sends nothing for
-   * `stallMs`.
+   * Reads the replica from a source. Throws `unavailable` if the source sends nothing for `stallMs`, and passes on
+   * errors from the call.
    */
   async *#read(source: ReplicaSource, chunk: ChunkKey, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const { network, timers, clusterId, limits } = this.#options;

@@ -20,8 +20,8 @@ export interface ScrubberOptions {
 }
 
 /**
- * Periodically reads all replicas to detect damage, starting with those that were verified longest ago. It reads
- * slowly, and pauses while the node is busy with clients.
+ * Periodically reads all replicas to detect damage, starting with the least recently verified. It reads slowly, and
+ * pauses while the node is busy serving clients.
  */
 export class Scrubber {
   readonly #options: ScrubberOptions;

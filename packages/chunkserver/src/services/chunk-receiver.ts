@@ -45,7 +45,10 @@ export class ChunkReceiver {
     this.#acks = acks;
   }
 
-  /** Receives the write to its end. Errors: those of `WriteChunk`; the partly written chunk is then deleted. */
+  /**
+   * Receives the whole write. On failure, it deletes the partly written chunk and throws one of the `WriteChunk`
+   * errors.
+   */
   async receive(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<void> {
     try {
       const sha256 = await this.#receiveFrames(requests, context);

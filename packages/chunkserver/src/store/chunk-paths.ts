@@ -22,8 +22,8 @@ export class ChunkPaths {
   }
 
   /**
-   * The folder of a chunk's file. It is named after the second-lowest byte of the id, and its parent after the
-   * third-lowest.
+   * Returns the folder for a chunk's file. The folder is named after the id's second-lowest byte, and its parent folder
+   * after the third-lowest byte.
    */
   folder(chunkId: number): string {
     return `${this.upperFolder(chunkId)}/${hexByte(Math.floor(chunkId / 256))}`;

@@ -13,7 +13,7 @@ export function checkNewChunk(chunk: HeldChunk): void {
   }
 }
 
-/** Converts a range to start and end within the chunk. Errors: invalidArgument if it exceeds the chunk. */
+/** Converts a range to start and end within the chunk. Throws `invalidArgument` if it exceeds the chunk. */
 export function checkRange(
   range: ChunkRange,
   chunkLengthBytes: number,

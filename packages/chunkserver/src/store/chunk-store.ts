@@ -127,12 +127,12 @@ export interface ChunkStore {
   readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array>;
   /**
    * Reads a range in one piece without verifying it, for a caller that has its own checksum. The result is shorter than
-   * requested if the file is truncated. Errors: those of `read`.
+   * requested if the file is truncated. Errors from `read` are passed on.
    */
   readUnverified(range: ChunkRange): Promise<Uint8Array>;
   /**
    * Returns the path of a replica's file. It reads the first byte, so that a missing file or a failing disk is detected
-   * here. Errors: those of `read`.
+   * here. Errors from `read` are passed on.
    */
   locate(key: ChunkKey): Promise<LocatedChunk>;
   /** Reads a replica's footer. Returns undefined if there is no such replica. Errors: dataLoss. */
@@ -153,7 +153,7 @@ export interface ChunkStore {
   listTrash(): readonly HeldChunk[];
   /**
    * Verifies a trimmed replica and durably moves it back into the inventory. Does nothing if the trash has no intact
-   * copy; call `has` to find out. Errors: those of the disk.
+   * copy; call `has` to find out. Disk errors are passed on.
    */
   restore(key: ChunkKey): Promise<void>;
   /** Digests of all 256 buckets in order, from memory (docs/reference/formats/chunk-file.md). */

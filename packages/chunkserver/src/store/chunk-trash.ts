@@ -51,7 +51,7 @@ export class ChunkTrash {
     return this.#waitingBytes;
   }
 
-  /** Reads the trash folder. Errors: those of the disk. */
+  /** Reads the trash folder. Disk errors are passed on. */
   async start(): Promise<void> {
     const { disk, folder, timers, retentionMs } = this.#options;
     const names = await disk.list(folder);
@@ -90,7 +90,7 @@ export class ChunkTrash {
 
   /**
    * Calls `moveOut` with the file of a trashed replica. `moveOut` returns whether it moved the file out of the trash.
-   * No files are deleted while it runs. Errors: those of `moveOut`.
+   * No files are deleted while it runs. Errors from `moveOut` are passed on.
    */
   restore(key: ChunkKey, moveOut: (path: string, chunk: HeldChunk) => Promise<boolean>): Promise<void> {
     return this.#lock.run(async () => {

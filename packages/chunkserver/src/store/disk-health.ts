@@ -56,7 +56,7 @@ export class DiskHealth {
     this.#options = options;
   }
 
-  /** Reads the free space now and then at every interval. Errors: those of `Disk.space`. */
+  /** Reads the free space now and then at every interval. Errors from `Disk.space` are passed on. */
   async start(): Promise<void> {
     await this.#checkSpace();
     this.#timer = alignedInterval(
@@ -117,7 +117,10 @@ export class DiskHealth {
     return this.#hasRunOutOfSpace || leftBytes < 2 * reserveBytesOf(this.#space);
   }
 
-  /** Reads the free space and deletes files from the trash if the write needs more. Errors: those of `Disk.space`. */
+  /**
+   * Reads the free space and deletes files from the trash if the write needs more. Errors from `Disk.space` are passed
+   * on.
+   */
   async makeRoom(lengthBytes: number): Promise<void> {
     await this.#checkSpace();
     const missingBytes = this.#missingBytes(lengthBytes);
@@ -139,8 +142,8 @@ export class DiskHealth {
   }
 
   /**
-   * Runs a part of an admitted write, unless other processes used up the space meanwhile. Errors: noSpace, those of
-   * the write.
+   * Runs a part of an admitted write, unless other processes used up the space meanwhile. Throws `noSpace`, and passes
+   * on errors from the write.
    */
   async runWrite(
     { reserveReplicaCount = 0 }: NewChunk,
@@ -149,8 +152,8 @@ export class DiskHealth {
   ): Promise<void> {
     if (reserveReplicaCount === 0 && this.isTight(0)) {
       await this.#checkSpace();
-      // The measured free space excludes writes in flight. Assume that other nodes on this disk have as many as this
-      // one.
+      // The measured free space excludes writes in flight. Assume that the other nodes on this disk have as much data
+      // in flight as this node.
       const leftBytes = this.#freeOnDiskBytes() - 2 * this.#writingBytes - lengthBytes;
       if (leftBytes < (1 - reserveShareForWrites) * reserveBytesOf(this.#space)) throw diskFull();
     }
@@ -188,7 +191,7 @@ export class DiskHealth {
     return error;
   }
 
-  /** Measures the free space. Concurrent calls share one measurement. Errors: those of `Disk.space`. */
+  /** Measures the free space. Concurrent calls share one measurement. Errors from `Disk.space` are passed on. */
   #checkSpace(): Promise<void> {
     this.#spaceCheck ??= this.#checkOnce().finally(() => (this.#spaceCheck = undefined));
     return this.#spaceCheck;

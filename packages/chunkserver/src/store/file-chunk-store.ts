@@ -217,7 +217,10 @@ export class FileChunkStore implements ChunkStore {
     return this.#index.all();
   }
 
-  /** Removes a replica from the inventory but leaves its file, because another disk has the replica or this disk failed. */
+  /**
+   * Removes a replica from the inventory but leaves its file in place. This is used when another disk has the replica
+   * or this disk has failed.
+   */
   removeFromInventory(key: ChunkKey): void {
     this.#leftoverFiles.add(chunkFileName(key));
     this.#replicas.forget(key);
@@ -280,7 +283,7 @@ export class FileChunkStore implements ChunkStore {
   }
 }
 
-/** Opens the store in a data directory and reads its inventory. Errors: those of the disk. */
+/** Opens the store in a data directory and reads its inventory. Disk errors are passed on. */
 export async function openFileChunkStore(options: FileChunkStoreOptions): Promise<FileChunkStore> {
   const store = new FileChunkStore(options);
   await store.start();

@@ -16,8 +16,8 @@ export interface LoadInventoryOptions {
 
 /**
  * Reads the inventory from file names and sizes, without opening files. A file with an impossible size is moved to
- * quarantine; one with an unknown name is ignored and logged. Every folder is synced, because a killed process may
- * have renamed a file without a sync. Errors: those of the disk.
+ * quarantine; one with an unknown name is ignored and logged. Every folder is synced, because a killed process may have
+ * renamed a file without a sync. Disk errors are passed on.
  */
 export async function loadInventory(options: LoadInventoryOptions): Promise<void> {
   const { disk, paths } = options;

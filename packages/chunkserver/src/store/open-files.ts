@@ -11,7 +11,9 @@ interface OpenFile {
   readCount: number;
 }
 
-/** Keeps the files of replicas open for a few seconds. Opening and closing cost twice as much as a small read. */
+/**
+ * Keeps replica files open for a few seconds, because opening and closing a file costs twice as much as a small read.
+ */
 export class OpenFiles {
   readonly #timers: Timers;
   readonly #keptFilesMax: number;
@@ -27,7 +29,8 @@ export class OpenFiles {
   }
 
   /**
-   * Reads from a replica's file like `DiskFile.read`, opening it if necessary. Errors: those of `open` and of the disk.
+   * Reads from a replica's file like `DiskFile.read`, opening the file if necessary. Errors from `open` and from the
+   * disk are passed on.
    */
   async read(chunk: HeldChunk, positionBytes: number, lengthBytes: number): Promise<Uint8Array> {
     const open = this.#fileOf(chunk);

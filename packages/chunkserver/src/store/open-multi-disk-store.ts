@@ -8,8 +8,8 @@ export interface OpenMultiDiskStoreOptions extends Omit<FileChunkStoreOptions, "
 }
 
 /**
- * Opens the stores on all disks. A disk that cannot be opened counts as failed. Errors: those of the disk if none
- * can be opened.
+ * Opens the stores on all disks. A disk that cannot be opened counts as failed. Throws a disk error if no disk can be
+ * opened.
  */
 export async function openMultiDiskStore(options: OpenMultiDiskStoreOptions): Promise<MultiDiskStore> {
   const multi = new MultiDiskStore(options);

@@ -66,8 +66,8 @@ async function restart(world: SimWorld, wrap: Wrap, promised: Map<number, boolea
 }
 
 /**
- * Cuts the power or kills the process after each step of `work`, perhaps again during the next start, and cuts the power
- * after the start that succeeds. Returns the first broken promise.
+ * Cuts the power or kills the process after each step of `work`, and sometimes again during the next start. Once a
+ * start succeeds, it cuts the power one more time. Returns the first broken guarantee.
  */
 async function cutAtEveryStep(wrap: Wrap, roundCount: number): Promise<string | undefined> {
   for (let round = 0; round < roundCount; round++)

@@ -50,7 +50,7 @@ export class PreparedFiles {
 
   /**
    * Moves the complete replicas that a crash left in `prepared/` to their final paths, and deletes all other files
-   * there. Errors: those of the disk.
+   * there. Disk errors are passed on.
    */
   async recover(): Promise<void> {
     const { disk, paths, syncFolder } = this.#options;
@@ -66,8 +66,8 @@ export class PreparedFiles {
 
   /**
    * Stores a replica in a prepared file. The replica's folder must exist, and `fill` must write the whole file durably.
-   * Returns false if no prepared file is available. Errors: those of `fill` and of the disk, after which a restart may
-   * still find the replica.
+   * Returns false if no prepared file is available. Errors from `fill` and from the disk are passed on. Even after an
+   * error, a restart may find the replica.
    */
   async store(key: ChunkKey, fill: (path: string) => Promise<void>): Promise<boolean> {
     this.#recentWriteCount++;

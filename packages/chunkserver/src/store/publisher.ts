@@ -35,8 +35,9 @@ export class Publisher {
   }
 
   /**
-   * Publishes a synced temporary file, or deletes it if an identical replica exists. Errors: checksumMismatch (the
-   * replica exists with different content), precondition (it was trimmed meanwhile), those of the disk.
+   * Publishes a synced temporary file, or deletes it if an identical replica exists. Throws `checksumMismatch` (the
+   * replica exists with different content) or `precondition` (it was trimmed meanwhile), and passes on errors from the
+   * disk.
    */
   async publish(info: ChunkInfo, temporaryPath: string): Promise<void> {
     const { disk, folders } = this.#options;
@@ -55,7 +56,7 @@ export class Publisher {
 
   /**
    * Moves a synced file into its folder, which must exist. Returns false if the inventory already has the replica.
-   * Errors: precondition (it was trimmed meanwhile), those of the disk.
+   * Throws `precondition` (it was trimmed meanwhile), and passes on errors from the disk.
    */
   move(chunk: HeldChunk, sourcePath: string): Promise<boolean> {
     const { disk, paths, index, serial, writing, syncFolder } = this.#options;
@@ -72,8 +73,8 @@ export class Publisher {
 
   /**
    * Lets `fill` write a replica into a prepared file, and publishes it. Returns false if no file is ready, or if the
-   * replica exists, was trimmed or has a leftover file; the caller must then use `publish`. Errors: those of `fill` and
-   * of the disk.
+   * replica exists, was trimmed or has a leftover file; the caller must then use `publish`. Errors from `fill` and from
+   * the disk are passed on.
    */
   async publishPrepared(chunk: HeldChunk, fill: (path: string) => Promise<void>): Promise<boolean> {
     const { folders, prepared, index, serial, writing, leftoverFiles } = this.#options;

@@ -26,12 +26,12 @@ export class Quarantine {
     this.#options = options;
   }
 
-  /** Reads the quarantine folder. Errors: those of the disk. */
+  /** Reads the quarantine folder. Disk errors are passed on. */
   async start(): Promise<void> {
     for (const name of await this.#options.disk.list(this.#options.folder)) this.#note(name);
   }
 
-  /** Moves a file to quarantine. The caller has to sync the folders. Errors: those of the disk. */
+  /** Moves a file to quarantine. The caller has to sync the folders. Disk errors are passed on. */
   async take(path: string, fileName: string): Promise<void> {
     const { disk, random, folder } = this.#options;
     const name = `${fileName}.${toHex(random.bytes(4))}`;
@@ -44,8 +44,8 @@ export class Quarantine {
   }
 
   /**
-   * Reads a range of a damaged replica without verifying it, stopping at the end of the file. Errors: notFound, those
-   * of the disk.
+   * Reads a range of a damaged replica without verifying it, stopping at the end of the file. Throws `notFound`, and
+   * passes on errors from the disk.
    */
   async *read(range: ChunkRange): AsyncGenerator<Uint8Array, void, undefined> {
     const { disk, folder } = this.#options;

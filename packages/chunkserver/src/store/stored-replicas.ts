@@ -93,7 +93,10 @@ export class StoredReplicas {
     }
   }
 
-  /** Returns the verified footer and checksum table of a replica. Errors: dataLoss, notFound, those of the disk. */
+  /**
+   * Returns the verified footer and checksum table of a replica. Throws `dataLoss` or `notFound`, and passes on errors
+   * from the disk.
+   */
   async tailOf(chunk: HeldChunk, openFile?: DiskFile): Promise<ChunkTail> {
     const cached = this.#tails.get(chunk);
     if (cached !== undefined) return cached;
@@ -109,8 +112,8 @@ export class StoredReplicas {
   }
 
   /**
-   * Verifies a whole file that is not in the inventory. Returns false if it is damaged or missing. Errors: those of the
-   * disk.
+   * Verifies a whole file that is not in the inventory. Returns false if it is damaged or missing. Disk errors are
+   * passed on.
    */
   async isIntact(path: string, chunk: HeldChunk): Promise<boolean> {
     const { disk, clusterId, logger } = this.#options;
@@ -156,7 +159,8 @@ export class StoredReplicas {
       return await disk.open(paths.file(chunk), mode);
     } catch (error) {
       if (!isHoldfastError(error, "notFound")) throw error;
-      // Either a trim has just removed the replica, or somebody deleted its file; only the second is data loss.
+      // Either a trim has just removed the replica or somebody has deleted its file. Only the latter counts as data
+      // loss.
       if (index.lengthOf(chunk) === undefined) throw noSuchReplica(chunk);
       throw await this.#handleDamage(chunk, "the file is gone");
     }

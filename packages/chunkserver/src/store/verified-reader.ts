@@ -7,8 +7,8 @@ import { decodeTail, tailSizeBytes, type ChunkTail, type TailExpectation } from 
 export const pieceBytesMax = 8 * blockSizeBytes;
 
 /**
- * Reads and verifies the footer and the checksum table, or returns a description of the damage. Errors: those of the
- * disk.
+ * Reads and verifies the footer and the checksum table, or returns a description of the damage. Disk errors are passed
+ * on.
  */
 export async function readTail(file: DiskFile, expected: TailExpectation): Promise<Result<ChunkTail, string>> {
   const { lengthBytes } = expected;
@@ -24,8 +24,8 @@ export interface VerifiedRange {
 }
 
 /**
- * Reads a range in pieces and verifies each piece before it is returned. The next piece is read in advance. Ends
- * with a refusal at the first damaged block. Errors: those of the disk.
+ * Reads a range in pieces and verifies each piece before it is returned. The next piece is read in advance. Ends with a
+ * refusal at the first damaged block. Disk errors are passed on.
  */
 export async function* readVerified(range: VerifiedRange): AsyncGenerator<Result<Uint8Array, string>, void, undefined> {
   const firstPiece = range.startBytes - (range.startBytes % blockSizeBytes);

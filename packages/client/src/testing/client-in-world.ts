@@ -54,7 +54,7 @@ export async function withClient(
   await world.settle(run(), 24 * 3_600_000);
 }
 
-/** It has no nodes. Its threads take two hashes of three, and finish them out of order. */
+/** A machine without nodes. Its threads accept two out of every three hashing jobs, and finish them out of order. */
 function machineOf({ disk, timers }: SimProcess): OwnMachine {
   let hashCount = 0;
   return {

@@ -34,9 +34,9 @@ export function measureEventLoopDelay(metrics: Metrics): () => void {
 }
 
 /**
- * Reports the longest delay to the observers once a second. Sampling is paused while the process is idle, because a
- * second with less work than the resolution cannot show a delay. During the pause, the lateness of the one-second timer
- * is reported instead.
+ * Reports the longest delay to the observers once a second. Sampling is paused while the process is idle, because no
+ * delay can be measured if the process works for less than `resolutionMs` in a second. During the pause, the lateness
+ * of the one-second timer is reported instead.
  */
 function startMonitor(): () => void {
   const monitor = monitorEventLoopDelay({ resolution: resolutionMs });

@@ -25,7 +25,7 @@ export interface HealthServer {
 
 /**
  * HTTP server for operators: `GET /healthz` (200 if the process runs), `GET /readyz` (200, or 503 with a reason), `GET
- * /metrics` (Prometheus text). Errors: `precondition` if the port is taken.
+ * /metrics` (Prometheus text). Throws `precondition` if the port is taken.
  */
 export async function startHealthServer(options: HealthServerOptions): Promise<HealthServer> {
   const server = createServer((request, response) => {

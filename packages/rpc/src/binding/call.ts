@@ -7,9 +7,9 @@ export type EncodedMessage = readonly Uint8Array[];
 
 /** Converts messages to and from the form in which a transport carries them. */
 export interface Codec<Sent, Received> {
-  /** Errors: `tooLarge`; `invalidArgument` if a field's value does not fit its type. */
+  /** Throws `tooLarge` if the message is too large, or `invalidArgument` if a field's value does not fit its type. */
   encode(schema: DescMessage, message: Message): Sent;
-  /** Errors: `invalidArgument` if it is malformed. */
+  /** Throws `invalidArgument` if the message is malformed. */
   decode(schema: DescMessage, received: Received): Message;
 }
 

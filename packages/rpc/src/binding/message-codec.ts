@@ -3,7 +3,10 @@ import { errorMessageOf, HoldfastError, plainBytes } from "@holdfast/base";
 import { encodeBulk } from "./bulk-field.ts";
 import { messageBytesMax, sizeOf, type Codec, type EncodedMessage } from "./call.ts";
 
-/** Encodes a message. Errors: `tooLarge`; `invalidArgument` if a field's value does not fit its type. */
+/**
+ * Encodes a message. Throws `tooLarge` if it is too large, or `invalidArgument` if a field's value does not fit its
+ * type.
+ */
 export function encodeMessage<D extends DescMessage>(schema: D, message: MessageShape<D>): EncodedMessage {
   const encoded: EncodedMessage = encodeBulk(schema, message) ?? [toBytes(schema, message)];
   if (sizeOf(encoded) > messageBytesMax) {
@@ -15,7 +18,7 @@ export function encodeMessage<D extends DescMessage>(schema: D, message: Message
   return encoded;
 }
 
-/** Decodes a message. Errors: `invalidArgument` if the bytes are malformed. */
+/** Decodes a message. Throws `invalidArgument` if the bytes are malformed. */
 export function decodeMessage<D extends DescMessage>(schema: D, bytes: Uint8Array): MessageShape<D> {
   try {
     // Decoded `bytes` fields share the memory and the class of the input, so it must not be a Buffer.

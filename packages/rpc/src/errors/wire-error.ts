@@ -12,7 +12,7 @@ export const errorTrailer = "holdfast-error-bin";
 /** Longer error messages are truncated, because HTTP/2 limits the size of trailers. */
 const messageLengthMax = 2048;
 /**
- * A translatable phrase that is longer than this is not sent, because of the same limit. The error is then shown in
+ * Longer translatable phrases are not sent, because HTTP/2 limits the size of trailers. The error is then shown in
  * English.
  */
 const phraseLengthMax = 2048;

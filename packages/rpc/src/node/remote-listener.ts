@@ -14,7 +14,7 @@ const lastAnswersMs = 200;
 /**
  * Serves other processes on one port. A connection goes to grpc-js if the client has a cluster certificate and requests
  * grpc-js through the TLS server name (SNI). All other connections go to the HTTP/2 server, which can explain why it
- * refuses a call. Errors: `precondition` if the address cannot be used.
+ * refuses a call. Throws `precondition` if the address cannot be used.
  */
 export async function listenRemotely(
   address: string,

@@ -256,13 +256,13 @@ export class SimCall {
   }
 }
 
-/** Encodes and decodes the error, so that only what a real network would transport arrives. */
+/** Encodes and decodes the error, so that the client receives only the information that a real network would carry. */
 function throughTheWire(error: HoldfastError, requestId: string): HoldfastError {
   const { status, message, detail } = toWireError(error, requestId);
   return fromWireError(status, message, detail);
 }
 
-/** One shared abort reason: creating one per call would cost more than ending the call. */
+/** All calls share this abort reason, because creating one per call would cost more than ending the call. */
 const notWanted = new HoldfastError("cancelled", "The response is no longer needed.");
 
 /** Returns a promise that never settles, so that the code of a dead process does not continue. */

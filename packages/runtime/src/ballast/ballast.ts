@@ -20,7 +20,7 @@ export const ballastFileName = "holdfast.ballast";
 /** The ballast takes at most this share of the disk. */
 const shareMax = 0.02;
 
-/** The ballast is recreated only when this many times its size is free. */
+/** The ballast is recreated only when the free space is at least this multiple of the ballast's size. */
 const freeSpaceFactor = 4;
 
 const blockBytes = 256 * 1024;
@@ -91,7 +91,7 @@ export class Ballast {
     this.#options.onChanged("given");
   }
 
-  /** Returns the size of the ballast on this disk. Errors: those of `Disk.space`. */
+  /** Returns the size of the ballast on this disk. Errors from `Disk.space` are passed on. */
   async sizeBytes(): Promise<number> {
     const { totalBytes } = await this.#options.disk.space(this.#options.folder);
     return Math.floor(Math.min(this.#options.sizeBytes, totalBytes * shareMax));
@@ -111,7 +111,7 @@ export class Ballast {
     }
   }
 
-  /** Runs one change of the file at a time, and ignores errors of the disk. */
+  /** Runs one file operation at a time, and ignores disk errors. */
   #attempt(work: () => Promise<void>): Promise<void> {
     return this.#lock.run(work).catch(ignoreHoldfastError);
   }

@@ -14,7 +14,10 @@ export interface ClusterAddresses {
 
 /** The polling interval if the folder cannot be watched. */
 const checkIntervalMs = 500;
-/** The polling interval despite a watcher, because some file systems accept watchers but never notify them. */
+/**
+ * The polling interval while a watcher is active. Polling continues because some file systems accept watchers but never
+ * notify them.
+ */
 const watchedCheckIntervalMs = 10_000;
 
 /** Returns undefined if the file is unreadable, damaged or names no master. Callers then keep the addresses they have. */

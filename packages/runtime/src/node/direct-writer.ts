@@ -22,7 +22,7 @@ export class DirectWriter {
 
   /**
    * Writes whole blocks from the start of `parts` and returns the number of bytes written. Returns 0 if the position is
-   * unaligned or the file system lacks direct I/O. Errors: those of the operating system.
+   * unaligned or the file system lacks direct I/O. Operating system errors are passed on.
    */
   async writeBlocks(parts: readonly Uint8Array[], positionBytes: number): Promise<number> {
     const totalBytes = sumOf(parts, (part) => part.length);

@@ -37,7 +37,7 @@ export function fileSystemIdFrom({ path, device, mounts, machineId }: MountInfo)
   return `${machineId}:${device}`;
 }
 
-/** Returns the file system id of an existing path on this machine. Errors: those of the operating system. */
+/** Returns the file system id of an existing path on this machine. Operating system errors are passed on. */
 export async function findFileSystemId(path: string): Promise<string> {
   const [real, { dev }, mounts, bootId] = await Promise.all([
     realpath(path),

@@ -32,7 +32,7 @@ async function fileLike(pattern: RegExp): Promise<string> {
   return join(folder, (await readdir(folder)).find((name) => pattern.test(name)) ?? "none");
 }
 
-/** The offsets at which a flipped bit is not found. LevelDB itself never sees these files. */
+/** Returns the offsets at which a flipped bit goes undetected. LevelDB itself never sees these files. */
 async function unnoticedFlips(file: string, offsets: (sizeBytes: number) => readonly number[]): Promise<number[]> {
   const bytes = await readFile(file);
   const unnoticed: number[] = [];

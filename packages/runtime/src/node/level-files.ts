@@ -8,8 +8,8 @@ import { ByteReader, HoldfastError, ignoringCodes } from "@holdfast/base";
 import { uncompress } from "snappyjs";
 
 /**
- * Verifies the files of the LevelDB in `folder`, which may be missing or in use. Errors: `dataLoss`, naming the damaged
- * file; those of the file system.
+ * Verifies the files of the LevelDB in `folder`, which may be missing or in use. If a file is damaged, it throws a
+ * `dataLoss` error that names the file. File system errors are passed on.
  */
 export async function verifyLevelFiles(folder: string): Promise<void> {
   const names = (await readdir(folder).catch(ignoringCodes("ENOENT"))) ?? [];
@@ -73,7 +73,7 @@ function findInTable(bytes: Buffer): number | undefined {
   const isDamaged = ({ offset, sizeBytes }: Block): boolean =>
     offset + sizeBytes + blockTrailerBytes > bytes.length ||
     maskedChecksum(bytes.subarray(offset, offset + sizeBytes + 1)) !== bytes.readUInt32LE(offset + sizeBytes + 1);
-  // One index lists the block of the Bloom filter, the other the blocks of data.
+  // One index lists the Bloom filter block, and the other lists the data blocks.
   for (const index of [readBlockHandle(footer), readBlockHandle(footer)]) {
     const damaged = isDamaged(index) ? index : blocksListedIn(bytes, index).find(isDamaged);
     if (damaged !== undefined) return Math.min(damaged.offset, bytes.length - footerBytes);

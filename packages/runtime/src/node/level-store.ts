@@ -12,8 +12,9 @@ export interface LevelStoreOptions {
 }
 
 /**
- * Opens or creates a LevelDB in the folder `path`, after verifying the checksums in its files. Errors: `precondition` if
- * another process has opened it, `dataLoss` if a file is damaged or missing, `noSpace`, `diskFailed`.
+ * Opens or creates a LevelDB in the folder `path`, after verifying the checksums in its files. Throws `precondition` if
+ * another process has opened it, or `dataLoss` if a file is damaged or missing. It can also throw `noSpace` or
+ * `diskFailed`.
  */
 export async function openLevelStore(path: string, options: LevelStoreOptions = {}): Promise<KeyValueStore> {
   await diskCall(`verify the store ${path}`, () => verifyLevelFiles(path));
@@ -47,7 +48,7 @@ export function removeLevelStore(path: string): Promise<void> {
 /**
  * Tests whether LevelDB works on a file system, using a temporary store at `path`. LevelDB first maps a file into
  * memory when it writes a table, so an unsuitable file system would otherwise fail only after users have stored data.
- * Errors: `invalidArgument` if it does not work, and those of `openLevelStore`.
+ * Throws `invalidArgument` if it does not work, and passes on errors from `openLevelStore`.
  */
 export async function probeLevelStore(path: string): Promise<void> {
   await removeLevelStore(path);

@@ -42,8 +42,8 @@ export function spawnWithSettings({ program, parameters, stdio, environment, set
 }
 
 /**
- * Returns the settings from the environment and from the parent process. Removes ours from `process.env`, so that child
- * processes do not inherit them. Call it once, before anything else.
+ * Returns the settings from the environment and from the parent process. Removes Holdfast's settings from
+ * `process.env`, so that child processes do not inherit them. Call it once, before anything else.
  */
 export function takeSettings(): EnvironmentSettings {
   const settings: Record<string, string | undefined> = { ...process.env };

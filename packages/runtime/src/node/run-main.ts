@@ -120,7 +120,7 @@ export interface ProgramRun<L extends MainLogger> {
 
 /**
  * Runs a program until it has stopped, and logs each step. If a stop is requested during a slow start, the start is
- * abandoned after a grace period. Errors: those of `start` and `stop`, and the rejection of `failed`.
+ * abandoned after a grace period. Errors from `start`, `stop` and `failed` are passed on.
  */
 export async function runProgram<T extends SettingsTable, L extends MainLogger>(
   program: MainProgram<T, L>,

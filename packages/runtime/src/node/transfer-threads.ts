@@ -14,7 +14,10 @@ const threadsMax = 4;
 const idleMsMax = 10_000;
 /** Handing a smaller job to a thread costs more time than it saves. */
 const jobBytesMin = 512 * 1024;
-/** Hashing is slow, so a thread with more jobs than this accepts no hash. Otherwise downloads would wait behind uploads. */
+/**
+ * Hashing is slow, so a thread with more jobs than this accepts no hashing jobs. Otherwise downloads would wait behind
+ * uploads.
+ */
 const jobsBeforeHashMax = 1;
 
 const threads = new Set<TransferThread>();

@@ -2,8 +2,8 @@ import { open, rename } from "node:fs/promises";
 import path from "node:path";
 
 /**
- * Replaces a small file durably; after a power cut it has the old or the new content. Only its owner can read it.
- * Errors: those of the file system.
+ * Replaces a small file durably; after a power cut it has the old or the new content. Only its owner can read it. File
+ * system errors are passed on.
  */
 export async function writeFileDurably(file: string, content: string): Promise<void> {
   const temporary = `${file}.tmp`;
@@ -20,7 +20,7 @@ export async function writeFileDurably(file: string, content: string): Promise<v
   await syncFolder(path.dirname(file));
 }
 
-/** Makes new, renamed and removed entries of a folder survive a power cut. Errors: those of the file system. */
+/** Makes new, renamed and removed entries of a folder survive a power cut. File system errors are passed on. */
 export async function syncFolder(folder: string): Promise<void> {
   await using handle = await open(folder, "r");
   await handle.sync();

@@ -27,11 +27,11 @@ export interface Disk {
   /** Renames a file atomically. An existing target is replaced. */
   rename(source: string, target: string): Promise<void>;
   /**
-   * Creates a hard link. Errors: `precondition` if the target exists; `diskFailed` if the file system does not support
-   * hard links.
+   * Creates a hard link. Throws `precondition` if the target exists, or `diskFailed` if the file system does not
+   * support hard links.
    */
   link(source: string, target: string): Promise<void>;
-  /** Removes a file. Errors: `notFound` if it does not exist. */
+  /** Removes a file. Throws `notFound` if it does not exist. */
   remove(path: string): Promise<void>;
   /** Creates a folder and its parents durably; does nothing if it exists. */
   makeDirectory(path: string): Promise<void>;
@@ -45,7 +45,7 @@ export interface Disk {
   space(path: string): Promise<DiskSpace>;
   /**
    * Locks an existing folder against other processes on the machine. The lock ends with `release` or with the process.
-   * It may leave a folder `lock` inside. Errors: `precondition` if it is locked.
+   * It may leave a folder `lock` inside. Throws `precondition` if it is locked.
    */
   lockDirectory(path: string): Promise<DirectoryLock>;
 }
@@ -65,7 +65,7 @@ export interface DiskSpace {
   readonly freeBytes: number;
   /** The space that is neither used nor free because it is reserved for root. Absent if there is none. */
   readonly withheldBytes?: number;
-  /** Two paths have the same id exactly if they are on the same file system. */
+  /** Two paths have the same id if and only if they are on the same file system. */
   readonly fileSystemId: string;
 }
 

@@ -27,7 +27,7 @@ export class MemoryStoreData {
   #firstUndo = 0;
   #isOpen = false;
 
-  /** Opens the store for one process. Errors: `precondition` if it is open. */
+  /** Opens the store for one process. Throws `precondition` if it is open. */
   open(delay: WriteDelay = () => Promise.resolve()): MemoryStore {
     if (this.#isOpen)
       throw new HoldfastError("precondition", "the store is open in another process; stop that process first");

@@ -20,9 +20,9 @@ interface Item {
 }
 
 /**
- * Virtual time and a queue of everything that will happen: timers, network messages, completed disk operations. It runs
- * the next item by time and order of scheduling, and then all promise reactions that follow from it, before the next
- * item. So runs are deterministic.
+ * Holds the virtual time and a queue of all future events: timers, network messages and completed disk operations.
+ * Items run in time order, and ties run in the order in which they were scheduled. All promise reactions that an item
+ * triggers run before the next item, which makes runs deterministic.
  */
 export class Scheduler {
   #nowMs = 0;

@@ -24,7 +24,7 @@ export interface DiskUser {
   enter(callback: () => void): void;
 }
 
-/** What makes an operation slower than the minimum. */
+/** The factors that make an operation slower than the minimum. */
 interface Cost {
   readonly isSync?: boolean;
   readonly bytes?: number;

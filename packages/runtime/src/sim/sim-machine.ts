@@ -189,7 +189,7 @@ export class SimProcess {
     if (this.#held.length > 0) this.#catchUp();
   }
 
-  /** Opens the store at a path on this machine. Errors: `precondition` if it is open. */
+  /** Opens the store at a path on this machine. Throws `precondition` if it is open. */
   async openStore(path: string): Promise<KeyValueStore> {
     const store = this.machine.store(path).open((isDurable) => this.#storeDelay(path, isDurable));
     this.#openStores.push(path);

@@ -10,8 +10,8 @@ type Leaf = SortedEntry[];
 const leafEntriesMax = 128;
 
 /**
- * A map sorted by unsigned bytes, with cheap snapshots. Its entries are in leaves, which are copied before their first
- * change after a snapshot. For up to a few hundred thousand keys.
+ * A map sorted by unsigned bytes, with cheap snapshots. Its entries are stored in leaves, which are copied when they
+ * first change after a snapshot. It is suitable for up to a few hundred thousand keys.
  */
 export class SortedMap {
   #leaves: Leaf[] = [];

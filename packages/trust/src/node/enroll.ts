@@ -28,8 +28,8 @@ export interface EnrolmentPorts {
 const pauseMs = 1_000;
 
 /**
- * Creates a new key and gets a certificate for it from the leading master. Errors: those of
- * `JoinService.IssueCertificate`, `unavailable`.
+ * Creates a new key and obtains a certificate for it from the leading master. Throws `unavailable`, and passes on
+ * errors from `JoinService.IssueCertificate`.
  */
 export async function enroll(
   request: EnrolmentRequest,
@@ -51,7 +51,7 @@ export async function enroll(
   }
 }
 
-/** Calls `enroll` repeatedly until a master answers. Errors: the permanent errors of `enroll`. */
+/** Calls `enroll` repeatedly until a master answers. Only permanent errors from `enroll` are thrown. */
 export async function enrollWithRetries(request: EnrolmentRequest, ports: EnrolmentPorts): ReturnType<typeof enroll> {
   for (;;) {
     try {

@@ -4,8 +4,9 @@ import type { Outcome } from "./run-case.ts";
 import { runSweep, sweepTable } from "./run-sweep.ts";
 
 /**
- * One case. `npm run soak` has them all; `npm test` also has damaged rows in damaged-tables.defect.test.ts, a damaged Raft
- * log in log-damage.io.test.ts, and a backup that is cut short in losses.process.test.ts.
+ * This test runs one case, and `npm run soak` runs them all. `npm test` also covers damaged rows in
+ * damaged-tables.defect.test.ts, a damaged Raft log in log-damage.io.test.ts, and a truncated backup in
+ * losses.process.test.ts.
  */
 const expected: Readonly<Record<string, Outcome>> = {
   "leveldb-journal/flip/1": "healed",

@@ -21,7 +21,7 @@ export async function chooseFiles(kind: FileKind, fixture: Fixture): Promise<rea
 
 /** Chooses a matching file of master-1, node-1 or the machine. If several files match, it chooses the largest. */
 async function chooseFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes: Buffer) => true): Promise<string> {
-  // Of a master's two folders of tables, only one is in use.
+  // A master has two table folders, but only one is in use.
   const unused = fixture.tablesFolder.endsWith("-b") ? "/projections/" : "/projections-b/";
   const candidates = await Promise.all(
     fixture.paths
@@ -72,7 +72,7 @@ function unpaddedLength(bytes: Buffer): number {
 
 /** Returns the byte ranges, as start and end, in which a bit of this kind of file may be flipped. */
 function rangesOf(bytes: Buffer, { aim }: FileKind, stored: readonly StoredFile[]): (readonly [number, number])[] {
-  // Damage at the very end of a log looks like a write that a crash has torn; "cut" is the case for that.
+  // Damage at the very end of a log looks like a torn write after a crash, which the "cut" case covers.
   if (aim === undefined) return [[0, Math.ceil(0.7 * unpaddedLength(bytes))]];
   if (aim instanceof RegExp)
     return [...bytes.toString("latin1").matchAll(new RegExp(aim, "dg"))].flatMap(({ indices }) =>

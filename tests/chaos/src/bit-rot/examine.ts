@@ -19,7 +19,7 @@ export interface Finding {
 }
 
 export interface Expectation {
-  /** master-1 has to lead while the files are read. Needs a process for every role. */
+  /** Whether master-1 must be the leader while the files are read. This requires a separate process for each role. */
   readonly isFirstMasterLeading: boolean;
   /** After a restore, files whose folder has a damaged record are in "Recovered". */
   readonly isRestored: boolean;
@@ -147,7 +147,10 @@ async function requireReplicas(cluster: RunningCluster, errors: readonly string[
     throw new Verdict("complaint", `${missing.title}. ${missing.cause} ${missing.action} (${errors[0]})`);
 }
 
-/** Pauses the leader, so that another master is elected. Throws if that is not master-1; the next attempt tries again. */
+/**
+ * Pauses the leader so that another master is elected. Throws if the new leader is not master-1, in which case the
+ * caller retries.
+ */
 async function checkWithFirstMasterLeading(
   cluster: RunningCluster,
   fixture: Fixture,

@@ -2,13 +2,15 @@
 export const damages = ["flip", "cut", "missing"] as const;
 export type Damage = (typeof damages)[number];
 
-/** What a `--restore` reads: the newest backup with the recovery records, or the recovery records alone. */
+/**
+ * The source that `--restore` reads: either the newest backup plus the recovery records, or the recovery records alone.
+ */
 export type RestoreSource = "backup" | "records";
 
 /** A kind of file in a data folder, and how the sweep treats it. */
 export interface FileKind {
   readonly name: string;
-  /** Matches paths in the data folder. Of several files, one of master-1 or node-1 is damaged. */
+  /** Matches paths in the data folder. If several files match, one that belongs to master-1 or node-1 is damaged. */
   readonly pattern: RegExp;
   /**
    * Where to flip the bit: in the first group of a pattern, or in a stored file's content or name. By default, any byte
@@ -23,7 +25,7 @@ export interface FileKind {
   readonly isIrreplaceable?: boolean;
   /** The file counts as healed only when a file that matches this pattern has been written since the damage. */
   readonly replacement?: RegExp;
-  /** With a single node there is no other replica, so the best outcome is a loss that is reported. */
+  /** With a single node there is no other replica, so the best possible outcome is that the loss is reported. */
   readonly isReplica?: boolean;
   /** Whether the file is also, or only, tested on a master that has a snapshot file and a truncated log. */
   readonly afterSnapshot?: "also" | "only";
@@ -31,7 +33,7 @@ export interface FileKind {
   readonly companion?: RegExp;
   /** If set, an additional case deletes all masters and restores the cluster from this source. */
   readonly restoreSource?: RestoreSource;
-  /** Only read by a start with `--https private`. */
+  /** Whether the file is read only when Holdfast starts with `--https private`. */
   readonly needsHttps?: boolean;
 }
 
@@ -61,7 +63,8 @@ export const fileKinds: readonly FileKind[] = [
   { name: "snapshot", pattern: snapshotFile, afterSnapshot: "only" },
   { name: "snapshot-and-table", pattern: snapshotFile, companion: tableFile, afterSnapshot: "only" },
 
-  // The test data has one chunk of a large file, which is the largest, and packs. `chooseFiles` tells them apart.
+  // The test data contains packs and one chunk of a large file. That chunk is the largest file. `chooseFiles` tells
+  // them apart.
   { name: "chunk", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },
   { name: "pack", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },
   { name: "node-identity", pattern: /^node-\d+\/node\.json$/, aim: /"(?:nodeUuid|clusterId)": "(\w+)"/ },

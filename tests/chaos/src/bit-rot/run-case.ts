@@ -50,7 +50,8 @@ export async function runCase(
   const done: string[] = [];
   for (const file of damagedPaths)
     done.push(`${file}: ${await damageFile(path.join(dataPath, file), sweepCase, fixture.files, chance)}`);
-  // A replica that nobody reads is found by the scrub, which begins at once when it has no record of its last round.
+  // Only the scrub finds damage in a replica that nobody reads. It starts immediately if it has no record of its last
+  // round.
   if (sweepCase.kind.isReplica === true) await rm(path.join(dataPath, "node-1/scrub.json"));
   const { outcome, text } = await judge({ sweepCase, fixture, dataPath, damagedPaths, damagedAtMs: Date.now() });
   const damage = done.length <= 2 ? done.join(", ") : `${done.length} files`;
@@ -136,7 +137,7 @@ async function followWayOut(
   if (damagedPath === "backup.key" && message.includes(damagedFile)) {
     // The health check reports the damaged file for as long as it exists, even after a restore with a copy of the key.
     await rm(damagedFile);
-    // The fixture's key stands for the one in the administrator's password manager.
+    // The fixture's key stands in for the copy in the administrator's password manager.
     if (message.includes("--restore-key-file"))
       return [...flags, "--restore-key-file", path.join(fixture.dataPath, damagedPath)];
     return message.includes("--new-backup-key") ? ["--new-backup-key"] : undefined;

@@ -70,7 +70,7 @@ export class RunningCluster {
     return /^Holdfast is ready: /m.test(this.output);
   }
 
-  /** Whether the supervisor has ended, and all of its output is here. */
+  /** Whether the supervisor has exited and all of its output has been received. */
   get hasEnded(): boolean {
     const { exitCode, signalCode, stderr } = this.#supervisor.child;
     return (exitCode !== null || signalCode !== null) && stderr?.readableEnded === true;

@@ -50,7 +50,7 @@ export function joinSecretFileOf(shape: ClusterShape): string {
 export function planProcess(shape: ClusterShape, name: string, endpointOf: (name: string) => Endpoint): ProcessPlan {
   const role = roleOf(name);
   const script = { master: "master", node: "chunkserver", gateway: "gateway" }[role];
-  // Without `--import` a program starts from its bundle, as it does for users. Other builds may only have preload.ts.
+  // Without `--import`, a program starts from its bundle, as it does for users. Other builds may have only preload.ts.
   const preload =
     shape.planted.length === 0 && shape.buildPathOf === undefined
       ? ["--require", "./tests/chaos/src/cluster/wrong-clock.ts"]
@@ -65,7 +65,7 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
       ...preload,
       `packages/${script}/src/main.ts`,
       ...parameters(shape, name, endpointOf),
-      // Without encryption, so that faults are easier to analyse.
+      // Encryption is off so that faults are easier to analyse.
       ...["--cluster-id", shape.clusterId, "--preset", "demo", "--trusted-network"],
     ],
     environment: {

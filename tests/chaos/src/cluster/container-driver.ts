@@ -135,7 +135,7 @@ export class ContainerDriver implements ClusterDriver {
       .withNetworkMode(this.#network)
       .withPullPolicy(PullPolicy.neverPull())
       .withName(`${this.#network}-${plan.name}`)
-      // All containers share the folder of the log, so a restart finds the code compiled.
+      // All containers share the log folder, so a restarted container reuses the compiled code.
       .withEnvironment({ ...plan.environment, NODE_COMPILE_CACHE: path.join(path.dirname(plan.logPath), "compiled") })
       .withBindMounts(binds)
       .withEntrypoint(["/bin/node"])

@@ -87,7 +87,7 @@ export class Lan {
   }
 }
 
-/** Connects a host with the bridge. */
+/** Connects a host to the bridge. */
 function cable(end: string, namespace: string | undefined, port: string, bridge: string): readonly string[] {
   const where = namespace === undefined ? "" : ` netns ${namespace}`;
   return [`link add ${end}${where} type veth peer name ${port} netns ${bridge}`];

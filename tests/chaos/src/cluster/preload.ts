@@ -1,6 +1,9 @@
 import "./wrong-clock.ts";
 
-/** Loaded before the program of a process (`node --import`), only in these tests. Also plants defects. */
+/**
+ * These tests load this module before each process's program (`node --import`). It plants the defects named in this
+ * variable.
+ */
 const planted = process.env["CHAOS_PLANTED"];
 
 if (planted !== undefined) {

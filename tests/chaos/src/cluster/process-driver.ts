@@ -52,7 +52,8 @@ export class ProcessDriver implements ClusterDriver {
     const child = spawn(program, parameters, {
       cwd: plan.buildPath ?? root,
       stdio: ["ignore", log, log],
-      // A separate process group, so that Ctrl+C only reaches the test, which stops the others in order.
+      // Use a separate process group, so that Ctrl+C reaches only the test, which then stops the other processes in
+      // order.
       detached: true,
       // The processes end with this one, even if it is killed.
       env: { ...plainEnvironment(), ...plan.environment, HOLDFAST_PARENT_PID: String(process.pid) },

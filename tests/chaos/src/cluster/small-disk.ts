@@ -12,7 +12,7 @@ export class SmallDisk {
     this.path = folder;
   }
 
-  /** Mounts it over an existing folder. */
+  /** Mounts a small disk over an existing folder. */
   static async mount(folder: string, sizeBytes: number): Promise<SmallDisk> {
     await runCommand(["mount", "-t", "tmpfs", "-o", `size=${sizeBytes},mode=0755`, "holdfast-chaos", folder]);
     return new SmallDisk(folder);
@@ -45,7 +45,7 @@ export class SmallDisk {
   }
 
   async unmount(): Promise<void> {
-    // A lazy unmount, because a container that is stopping may still use it.
+    // Unmount lazily, because a container that is stopping may still be using the disk.
     await runCommand(["umount", "-l", this.path]);
   }
 }

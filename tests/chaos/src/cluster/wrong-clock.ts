@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 
 /**
- * Loaded before the program of a process, only in these tests. Sets a wrong clock, whose offset is read from a file at
- * the start and after every SIGUSR2. No setting of Holdfast can do that.
+ * These tests load this module before each process's program. It shifts the clock by an offset, which it reads from a
+ * file at startup and after every SIGUSR2. Holdfast itself has no setting for this.
  */
 const clockFile = process.env["CHAOS_CLOCK_FILE"];
 

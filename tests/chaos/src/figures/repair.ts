@@ -141,7 +141,7 @@ async function readUntil(reader: {
     if (sha256 === undefined) return;
     reads.push({ beganAtMs, tookMs: performance.now() - beganAtMs });
     if (sha256 !== file.sha256) violations.push(`${file.name} was read as ${sha256}`);
-    // A pause, because a real reader also uses the data.
+    // Pause, because a real reader spends time processing the data.
     await delay(100, undefined, { signal }).catch(() => undefined);
   }
 }
@@ -167,7 +167,7 @@ async function chunkBytes(cluster: ChaosCluster, nodes: readonly string[]): Prom
   return bytes;
 }
 
-/** Waits until as many bytes were added as were lost. There must be no other writes. */
+/** Waits until the other nodes have gained as many bytes as were lost. No other writes may be in progress. */
 async function watchReplicas(options: {
   readonly cluster: ChaosCluster;
   readonly survivors: readonly string[];

@@ -9,7 +9,8 @@ import type { SmallDisk } from "../cluster/small-disk.ts";
 export const repository = path.resolve(import.meta.dirname, "../../../..");
 
 /**
- * The time limit for a command. It catches commands that should have exited, such as a start that should be refused.
+ * The time limit for a command. It catches commands that wrongly keep running, such as a start that should have been
+ * refused.
  */
 const lineMsMax = 300_000;
 
@@ -89,7 +90,7 @@ export class Host {
       if (pattern.test(name)) await rm(this.path(`data/${name}`), { recursive: true });
   }
 
-  /** The metrics that its masters and nodes serve on loopback. */
+  /** Returns the metrics that the host's masters and nodes serve on loopback. */
   async readInnerMetrics(): Promise<readonly string[]> {
     const ports = JSON.parse(await readFile(this.path("data/run/ports.json"), "utf8")) as Record<string, number>;
     const names = (await readdir(this.path("data"))).filter((name) => /^(master|node)-\d+$/.test(name));

@@ -20,7 +20,7 @@ export function cutPowerInTurn(site: Site): Promise<Experience> {
   });
 }
 
-/** Loses the first machine, which runs the gateway that the laptop has signed in to. */
+/** Simulates the loss of the first machine, which runs the gateway that the laptop is signed in to. */
 export function loseOneMachine(site: Site): Promise<Experience> {
   const { cellar, laptop } = site.hosts;
   return site.users.during(async () => {

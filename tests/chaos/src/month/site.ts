@@ -16,7 +16,7 @@ import { Users } from "./users.ts";
 const names = ["cellar", "attic", "slip", "loft", "shelf", "laptop"] as const;
 type Hosts = Readonly<Record<(typeof names)[number], Host>>;
 
-/** The pages of docs/administration about the life of a cluster of several machines. */
+/** The pages in docs/administration that cover the life cycle of a multi-machine cluster. */
 const pages = [
   "add-machines",
   "run-as-a-service",
@@ -27,7 +27,7 @@ const pages = [
   "replace-a-failed-machine",
 ];
 
-/** The commands on these pages, without those for sudo and git. */
+/** The commands on these pages, except for sudo and git commands. */
 export const documentedLines: readonly string[] = pages.flatMap(
   (page) =>
     readFileSync(path.join(repository, `docs/administration/${page}.md`), "utf8").match(/(?<=^ *)np[mx] .*$/gm) ?? [],
@@ -79,7 +79,7 @@ export class Site {
     this.users.session = await signIn(`http://${address}:8080`);
   }
 
-  /** For the time after a recovery or a restore, which may have signed everyone out. */
+  /** Signs in as soon as that is possible. Use it after a recovery or a restore, which may have signed everyone out. */
   async signInWhenPossible(host: Host): Promise<void> {
     const isPossible = () =>
       signIn(`http://${host.address}:8080`).then(

@@ -25,7 +25,7 @@ export class Users {
     this.#origins = origins;
   }
 
-  /** Waits until some more files were acknowledged. */
+  /** Waits until a few more files have been acknowledged. */
   async goOn(): Promise<void> {
     const goal = this.files.size + 2 * sizesBytes.length;
     await waitFor("further uploads", () => this.files.size >= goal, giveUpMs);

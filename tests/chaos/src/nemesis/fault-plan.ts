@@ -30,7 +30,7 @@ export interface PlannedFault {
   readonly targets: readonly string[];
   /** Duration. */
   readonly holdMs: number;
-  /** Only for faults of the clock. */
+  /** Used only by clock faults. */
   readonly offsetMs: number;
 }
 
@@ -58,9 +58,9 @@ const exclusiveKinds: ReadonlySet<FaultKind> = new Set(["restartEverything", "ro
 const networkKinds: ReadonlySet<FaultKind> = new Set(["cutPair", "cutOneWay", "isolate", "isolateLeader", "partition"]);
 
 /**
- * Yields an endless sequence of faults, reproducible by its seed: every kind once in random order, then again. About
- * every third step has two faults at once, which affect different roles, so that a majority of masters and enough
- * replicas remain.
+ * Yields an endless sequence of faults that is determined by the seed. Each round contains every kind of fault once, in
+ * random order. About one step in three has two simultaneous faults. These affect different roles, so that a majority
+ * of the masters and enough replicas remain available.
  */
 export function* planFaults(seed: number, world: FaultWorld): Generator<FaultStep, never> {
   const chance = new SeededChance(seed, "faults");
@@ -84,8 +84,8 @@ function isPossible(kind: FaultKind, world: FaultWorld): boolean {
 }
 
 /**
- * Whether two faults can be combined: they must affect different parts of the cluster, and only one may affect the
- * network, because that is healed as a whole.
+ * Returns whether two faults can be combined. They must affect different parts of the cluster, and only one may affect
+ * the network, because all network faults are healed together.
  */
 function goesWith(kind: FaultKind, other: FaultKind): boolean {
   if (exclusiveKinds.has(kind) || exclusiveKinds.has(other)) return false;

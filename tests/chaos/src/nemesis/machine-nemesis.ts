@@ -96,7 +96,7 @@ export class MachineNemesis implements FaultSource {
     try {
       await this.#send({ case: "startDrill", value: { nodeId, kind, durationMs: 60_000n, delayMs: 200 } });
     } catch (error) {
-      // The cluster refuses a drill that would take away the last replica of a chunk.
+      // The cluster refuses a drill that would make a chunk's last replica unavailable.
       if (error instanceof Refused && error.reason === "precondition") return undefined;
       throw error;
     }

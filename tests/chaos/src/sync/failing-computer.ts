@@ -5,13 +5,13 @@ import { SyncFolder, type EdgeClient, type SyncProgram, type Workplace } from "@
 const quotaBytes = 100_000;
 
 /**
- * A computer whose every sync fails, because one of its files exceeds the quota. Its client therefore never saves the
- * server's fingerprint, and cannot notice a restore.
+ * A computer on which every sync fails, because one of its files exceeds the quota. Its client therefore never saves
+ * the server's fingerprint, and cannot detect a restore.
  */
 export class FailingComputer {
   readonly #program: SyncProgram;
   readonly #folder: SyncFolder;
-  /** The contents that it has saved since the server's state was saved. */
+  /** The file contents that this computer has written since the server's state was saved. */
   #newContents: readonly string[] = [];
 
   private constructor(program: SyncProgram, folder: SyncFolder) {

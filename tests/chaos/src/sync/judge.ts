@@ -6,7 +6,7 @@ export type Tree = ReadonlyMap<string, Sha1>;
 
 /** The facts that are known at the end of a run. */
 export interface SyncOutcome {
-  /** Every content that a person saved, with a description of where it was saved. */
+  /** Every file version that a person saved, with a description of where it was saved. */
   readonly saved: ReadonlyMap<Sha1, string>;
   /** The contents that a person later overwrote or deleted in their own folder. */
   readonly discarded: ReadonlySet<Sha1>;
@@ -24,7 +24,9 @@ export function differences(one: Tree, other: Tree): readonly string[] {
   return [...new Set([...one.keys(), ...other.keys()])].filter((path) => one.get(path) !== other.get(path));
 }
 
-/** Returns the violations. A content may be missing only if a person discarded it before Holdfast acknowledged it. */
+/**
+ * Returns the violations. A file version may be missing only if a person discarded it before Holdfast acknowledged it.
+ */
 export function judge({
   saved,
   discarded,

@@ -10,7 +10,7 @@ import type { Sha1, Tree } from "./judge.ts";
 export interface Ledger {
   readonly saved: Map<Sha1, string>;
   readonly discarded: Set<Sha1>;
-  /** How often the file was saved over before it got this content. */
+  /** The number of times that the file was overwritten before it received this content. */
   readonly generations: Map<Sha1, number>;
 }
 
@@ -75,7 +75,7 @@ export class Person {
     const draw = chance.draw();
     if (files.length < 5 || (draw < 0.25 && files.length < filesMax)) {
       const parent = somewhere() + (chance.draw() < 0.25 ? `${this.#newName("folder")}/` : "");
-      // Both people may make a file of the same name.
+      // Both people may create a file with the same name.
       return this.#save(
         parent + (chance.draw() < 0.3 ? `common ${chance.between(1, 5)}` : this.#newName("file")),
         files,

@@ -1,11 +1,13 @@
-/** The cluster of `npm start`, which can be returned to an earlier state by every method that an administrator has. */
+/**
+ * The `npm start` cluster, which the test can return to an earlier state in every way available to an administrator.
+ */
 import { cp, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { CommandLine, signIn, startLocalCluster, testUser, type LocalCluster } from "@holdfast/tests-conformance";
 import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
 
-/** The ways to go back in time. */
+/** The ways to return the cluster to an earlier state. */
 export const rewinds = [
   "rollback with --rolled-back",
   "restore without recovery records",

@@ -21,7 +21,7 @@ const programs = ["nextcloudcmd", "owncloudcmd"] as const;
 /** The time limit for settling. After a file fails to sync, the clients skip it for 25 s. */
 const settleMsMax = 90_000;
 
-/** Runs rewinds until the time is over, but at least one. The seed decides which comes first. */
+/** Runs rewinds until the time is up, and always runs at least one. The seed determines the first rewind. */
 export async function runRewinds(options: SyncOptions): Promise<FigureReport> {
   const cluster = await RewindingCluster.start();
   const workplaces: Workplace[] = [];
@@ -138,7 +138,8 @@ class Scenario {
       this.violations.push(...(await computer.checkAfterRewind(await this.#confirmAs(computer.email))));
     await this.#shareWithBob("carl", lostName);
     await this.#syncEverywhere();
-    // A client lists a folder again only when something in it changes, and that is when it used to delete files.
+    // A client lists a folder again only when something in it changes. That is the point at which clients used to
+    // delete files.
     const { drive } = this.#sessions.ann;
     const parentId = (await drive.getEntry({ path: `/${quietFolder}` })).entry?.entryId ?? 0n;
     await drive.createFolder({ requestId: randomUUID(), parentId, name: "added" });
@@ -149,7 +150,10 @@ class Scenario {
     await this.#check(`after a change of shares that followed the ${rewind}`);
   }
 
-  /** Checks that Ann's computers eventually match the server, which shows that they have uploaded the files it lost. */
+  /**
+   * Checks that Ann's computers eventually match the server, which shows that they have uploaded the files that the
+   * server lost.
+   */
   async settle(): Promise<void> {
     const untilMs = performance.now() + settleMsMax;
     for (;;) {
@@ -233,7 +237,10 @@ class Scenario {
     return name;
   }
 
-  /** Carl has shared a folder with the name of Ann's lost one. Bob's files for Ann must not be in it. */
+  /**
+   * Checks that Bob's files for Ann have not ended up in Carl's shared folder, which has the same name as Ann's lost
+   * folder.
+   */
   async #checkNothingLeaked(name: string): Promise<void> {
     for (const path of (await readTree(this.#sessions.carl, await this.#folderIdOf("carl", name))).keys())
       if (path.startsWith("secret")) this.violations.push(`"${path}" was uploaded into a stranger's share`);
@@ -272,7 +279,10 @@ class Scenario {
     return new Set(trees.flatMap((tree) => [...tree.values()]));
   }
 
-  /** Every content must be on a computer, or on the server as a file, an older version or in the trash. */
+  /**
+   * Checks that all saved content is either on a computer or on the server, where it may be a file, an older version or
+   * an item in the trash.
+   */
   async #check(when: string): Promise<void> {
     const found = new Set(await this.#localContents());
     for (const session of Object.values(this.#sessions))

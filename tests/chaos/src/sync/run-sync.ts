@@ -14,7 +14,7 @@ import { readRecoverable, readTree } from "./server-contents.ts";
 export interface SyncOptions {
   readonly durationMs: number;
   readonly seed: number;
-  /** Empties the trash before the check, which then has to fail. */
+  /** Empties the trash before the check, which should make the check fail. */
   readonly losesTrash: boolean;
   readonly report: (line: string) => void;
 }
@@ -135,7 +135,9 @@ async function settle(people: readonly Person[], owner: EdgeClient, folderId: bi
   return performance.now() - startMs;
 }
 
-/** The program states the SHA-1 of a file with its PUT, or with the MOVE that ends its chunks. */
+/**
+ * The sync client sends a file's SHA-1 with the PUT request, or with the MOVE request that completes a chunked upload.
+ */
 function acknowledgedTo({ folder }: Person): Sha1[] {
   return folder.proxy.requests
     .filter(({ status }) => status === 201 || status === 204)

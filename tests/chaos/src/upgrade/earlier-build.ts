@@ -10,7 +10,7 @@ export async function installBuild(commit: string, cleanup: AsyncDisposableStack
   const archive = path.join(folder, "source.tar");
   await runCommand(["git", "-C", path.resolve(import.meta.dirname, "../../../.."), "archive", "-o", archive, commit]);
   await runCommand(["tar", "-xf", archive, "-C", folder]);
-  // Every command installs what is missing.
+  // Any command installs the missing dependencies.
   await runCommand([process.execPath, path.join(folder, "tools/launch.mjs"), "holdfast", "help"]);
   return folder;
 }

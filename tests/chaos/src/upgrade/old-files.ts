@@ -33,7 +33,7 @@ export async function writeOldFiles(session: EdgeSession): Promise<readonly OldF
 /** Runs a `holdfast` command that must succeed. */
 export type Holdfast = (...words: readonly string[]) => ReturnType<CommandLine["run"]>;
 
-/** Signs the command line of this build in at the first gateway. */
+/** Signs in to the first gateway with this build's CLI. */
 export async function signInCommandLine(cluster: ChaosCluster): Promise<Holdfast> {
   const line = new CommandLine(cluster.dataPath("profile"));
   const login = ["login", "--server", cluster.originOf("gateway-1"), "--email", chaosUser.email, "--password-stdin"];
@@ -46,7 +46,10 @@ export async function signInCommandLine(cluster: ChaosCluster): Promise<Holdfast
   };
 }
 
-/** Uses search, copies and versions on files of the earlier build, then deletes them and reads their copies. */
+/**
+ * Tests search, copying and versions on files that the earlier build wrote. It then deletes the files and reads their
+ * copies.
+ */
 export async function checkOldFiles(holdfast: Holdfast, files: readonly OldFile[]): Promise<void> {
   const hashOf = async (path: string) => sha256Of((await holdfast("cat", path)).stdout);
   const { entries } = (await holdfast("search", "RESUME", "--json")).json<{ entries: { path: string }[] }>();

@@ -32,7 +32,9 @@ interface Run {
 
 const load = { clients: 6, pauseMs: 80, epochMs: 15_000, keptBytesMax: 512 << 20 };
 
-/** Upgrades a cluster of an earlier build under load. Clients repeat a failed attempt at the other gateway. */
+/**
+ * Upgrades a cluster from an earlier build while it is under load. Clients retry a failed request at the other gateway.
+ */
 export async function runUpgrade({ commit, seed, report }: UpgradeOptions): Promise<FigureReport> {
   await using cleanup = new AsyncDisposableStack();
   const earlier = await installBuild(commit, cleanup);
@@ -87,7 +89,10 @@ export async function runUpgrade({ commit, seed, report }: UpgradeOptions): Prom
   return summarise(workload, violations, earlierErrors);
 }
 
-/** The hardest order: new gateways ask an old leader, then old masters follow a new one. */
+/**
+ * Upgrades in the most demanding order: new gateways first call an old leader, and then old masters follow a new
+ * leader.
+ */
 async function upgradeUnderNewLeader({ cluster, session, upgrade, work, earlierLevel }: Run): Promise<void> {
   await upgrade(["gateway-1", "node-1", "node-2", "master-1"]);
   const leadsAfterElection = async (): Promise<boolean> => {

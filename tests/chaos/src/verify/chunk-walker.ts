@@ -33,8 +33,8 @@ export interface NodeDirectory {
 }
 
 /**
- * Reads and verifies all chunk files of all nodes. Files that are deleted meanwhile are ignored. `sizesByHead` has the
- * size of every content that may be in a pack, by `headOf`.
+ * Reads and verifies the chunk files on all nodes, and ignores files that are deleted during the scan. `sizesByHead`
+ * gives the size of every file that may be in a pack, keyed by `headOf`.
  */
 export async function surveyDisks(
   nodes: readonly NodeDirectory[],
@@ -66,7 +66,7 @@ export async function surveyDisks(
   return { replicas, bad, fileCount, checkedBytes, quarantinedCount };
 }
 
-/** The SHA-256 of each file in a pack; none if the chunk is no pack. */
+/** Yields the SHA-256 of each file in a pack, or nothing if the chunk is not a pack. */
 function* packedHashes(data: Buffer, sizesByHead: ReadonlyMap<string, number>): Generator<string> {
   for (let rest = data; ;) {
     const sizeBytes = sizesByHead.get(headOf(rest)) ?? Infinity;

@@ -9,12 +9,12 @@ const comparedIndexes = 64;
 const disputes = ["master.state_diverged", "master.state_disputed"];
 
 /**
- * Checks that the masters' tables are equal. Returns differences that they found during the run, and masters that do
- * not agree with a majority now.
+ * Checks that the masters' tables are identical. Reports any differences that the masters found during the run, and any
+ * master that currently disagrees with the majority.
  */
 export async function findStateDisputes(cluster: CheckedCluster, session: EdgeSession): Promise<readonly string[]> {
   const found: string[] = [];
-  // New log entries, so that masters that were just started have something to compare.
+  // Create new log entries, so that newly started masters have something to compare.
   const folderId = await session.createFolder("compared");
   for (let number = 0; number < 3 * comparedIndexes; number++) await session.createFolder(`${number}`, folderId);
   const index = Number((await statusOf(session))?.index ?? 0n);

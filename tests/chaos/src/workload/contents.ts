@@ -1,13 +1,13 @@
 import { createCipheriv, createHash } from "node:crypto";
 
-/** The content of a file; each is unique. */
+/** The content of a file. Every file has unique content. */
 export interface Content {
   readonly bytes: Buffer;
   /** Hex. */
   readonly sha256: string;
 }
 
-/** What must be on disk for a content. */
+/** The data that must be on disk for a file's content. */
 export interface ContentInfo {
   readonly sizeBytes: number;
   /** Hex, in order; empty for inline content. */
@@ -25,7 +25,7 @@ export function sha256Of(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-/** The first bytes of a content, by which it is recognised in a pack. */
+/** Returns the first bytes of a file's content, which identify it in a pack. */
 export function headOf(bytes: Buffer): string {
   return bytes.toString("hex", 0, 16);
 }

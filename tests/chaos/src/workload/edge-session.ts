@@ -62,8 +62,8 @@ export interface EdgeSessionOptions {
 const retryPauses = { minMs: 30, maxMs: 500 };
 
 /**
- * A client that repeats each request at all gateways, with the same request id, until it gets an answer. So it knows
- * the outcome of all its requests.
+ * A client that retries each request across all gateways, with the same request id, until it receives a response. It
+ * therefore knows the outcome of every request.
  */
 export class EdgeSession {
   readonly counts: SessionCounts = {
@@ -170,7 +170,7 @@ export class EdgeSession {
     await this.ask(({ gateway, signal }) => gateway.drive.purgeEntry(request, { signal }));
   }
 
-  /** Repeats an attempt at all gateways until there is an answer. Throws `Refused`, or the reason of the abort. */
+  /** Retries an attempt across all gateways until one responds. Throws `Refused` or the abort reason. */
   async ask<T>(attempt: (context: AttemptContext) => Promise<T>): Promise<T> {
     const { signal: runSignal, attemptTimeoutMs = 8_000 } = this.#options;
     this.counts.requests += 1;
@@ -202,7 +202,7 @@ export class EdgeSession {
   }
 
   #reportInternalError({ origin }: Gateway, error: unknown): void {
-    // The body of an `HttpFailure` has the request id already.
+    // The body of an `HttpFailure` already contains the request id.
     const [detail] = error instanceof ConnectError ? error.findDetails(ErrorDetailSchema) : [];
     const request = detail === undefined ? "" : ` (request ${detail.requestId})`;
     const description = `${origin} answered with an internal error: ${errorMessageOf(error)}${request}`;
@@ -248,7 +248,7 @@ const refusedCodes: ReadonlyMap<Code, string> = new Map([
   [Code.PermissionDenied, "denied"],
 ]);
 
-/** Decides whether a retry can help. It does for all temporary errors. */
+/** Decides whether a retry can help, which is the case for all temporary errors. */
 function describeFailure(error: unknown): Failure {
   if (error instanceof HttpFailure) {
     if (error.kind === "internal") return { kind: "internal", reason: error.kind };
@@ -258,7 +258,8 @@ function describeFailure(error: unknown): Failure {
   if (error instanceof ConnectError) {
     const refusal = refusedCodes.get(error.code);
     if (refusal !== undefined) return { kind: "refused", reason: refusal };
-    // Connect's client labels some errors of its own socket `Internal`, such as EPIPE. An answer never has a cause.
+    // Connect's client labels some of its own socket errors, such as EPIPE, as `Internal`. An error from the server
+    // never has a cause.
     const socketErrorCode = errorCodeOf(error.cause);
     if (socketErrorCode !== undefined) return { kind: "again", reason: socketErrorCode };
     if (error.code === Code.Internal) return { kind: "internal", reason: "internal" };

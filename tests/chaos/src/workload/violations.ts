@@ -4,7 +4,7 @@ export interface Violation {
   readonly detail: string;
 }
 
-/** Collects violations; prints the first ones of each kind completely. */
+/** Collects violations, and prints the first few of each kind in full. */
 export class Violations {
   readonly #found: Violation[] = [];
   readonly #report: (line: string) => void;

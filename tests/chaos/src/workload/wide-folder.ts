@@ -46,7 +46,7 @@ export class WideFolder {
       listed.push(...page.entries.map(({ name }) => name));
       ({ cursor, totalCount: total } = page);
     } while (cursor.length > 0);
-    // There can be one more entry, whose creation was never answered.
+    // The folder may have one extra entry, if the request that created it was never answered.
     const at = this.#names.findIndex((name, position) => listed[position] !== name);
     if (at >= 0) return `entry ${at} of ${this.#names.length} is ${listed[at] ?? "not there"}, ${listed.length} listed`;
     if (listed.length > this.#names.length + 1) return `${listed.length} listed, ${this.#names.length} acknowledged`;

@@ -34,7 +34,7 @@ interface WorkFolder {
 
 const namesPerFolder = 8;
 const foldersPerEpoch = 3;
-/** Share of responses that are treated as lost, so that executed requests are repeated. */
+/** The fraction of responses that are treated as lost, so that requests are repeated after they have been executed. */
 const lostAnswersShare = 0.05;
 
 /**
@@ -43,9 +43,9 @@ const lostAnswersShare = 0.05;
 export class Workload {
   readonly #options: WorkloadOptions;
   readonly #recorder = new HistoryRecorder<FolderInput, FolderOutput>();
-  /** The size of every content that was written, by `headOf`. */
+  /** The size of every file that was written, keyed by `headOf`. */
   readonly sizesByHead = new Map<string, number>();
-  /** Describes each internal error with which a gateway has answered a client. */
+  /** Describes each internal error that a gateway has returned to a client. */
   readonly internalErrors: string[] = [];
   readonly #contents = new Map<string, ContentInfo>();
   readonly #abort = new AbortController();
@@ -295,7 +295,10 @@ interface Turn {
   readonly label: string;
 }
 
-/** Of the files 40 % are inline, 20 % can be staged, 25 % have one chunk, and the rest several. */
+/**
+ * Chooses a file size. 40% of the files are inline, 20% can be staged, 25% have one chunk, and the rest have several
+ * chunks.
+ */
 function drawSize(chance: SeededChance, chunkSizeBytes: number): number {
   const draw = chance.draw();
   if (draw < 0.4) return chance.between(32, 4096);

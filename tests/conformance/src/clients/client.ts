@@ -18,7 +18,7 @@ export interface Client {
   readonly needsRoot?: boolean;
   /** A command that prints the client's version. The first dotted number in its output is used. */
   readonly versionCommand: readonly [program: string, ...words: string[]];
-  /** Only in `npm run soak -- clients`. */
+  /** Whether the client is tested only by `npm run soak -- clients`. */
   readonly isCostly?: boolean;
   /** Runs before the first check. */
   readonly prepare?: (workplace: Workplace) => Promise<void>;
@@ -27,14 +27,14 @@ export interface Client {
   readonly costlyChecks?: Checks;
 }
 
-/** The checks of a client, with the costly ones. */
+/** Returns all of a client's checks, including the costly ones. */
 export function allChecksOf({ checks, costlyChecks }: Client): Checks {
   return { ...checks, ...costlyChecks };
 }
 
 /** A running Holdfast. */
 export interface Drive {
-  /** The address that people use, without a slash at the end. It may have a path. */
+  /** The URL that users open, without a trailing slash. It may include a path. */
   readonly url: string;
   /** An administrator, who talks to the gateway directly. */
   readonly admin: EdgeClient;
@@ -52,7 +52,7 @@ export interface RunOptions {
 }
 
 interface RunResult {
-  /** Null after a signal. */
+  /** The exit code, or null if a signal ended the program. */
   readonly code: number | null;
   /** Standard output and standard error. */
   readonly output: string;
@@ -60,7 +60,7 @@ interface RunResult {
 
 const runMsMax = 110_000;
 
-/** A new account with an app password, and an empty folder in which programs run. It is also their home. */
+/** A new account with an app password, and an empty folder that programs use as their working and home directory. */
 export class Workplace {
   readonly drive: Drive;
   /** The account's own session, which checks use to see what the server has stored. */
@@ -83,7 +83,7 @@ export class Workplace {
     this.atEnd(() => rm(folder, { recursive: true, force: true }));
   }
 
-  /** The address of WebDAV, with a slash at the end. */
+  /** The WebDAV URL, with a trailing slash. */
   get davUrl(): string {
     return `${this.drive.url}/dav/`;
   }
@@ -97,7 +97,7 @@ export class Workplace {
     return child;
   }
 
-  /** Runs a program to its end. */
+  /** Runs a program to completion. */
   attempt(program: string, words: readonly string[], options: RunOptions = {}): Promise<RunResult> {
     const child = this.start(program, words, options);
     const limit = setTimeout(() => child.kill("SIGKILL"), options.timeoutMs ?? runMsMax);

@@ -1,4 +1,7 @@
-/** Real clients against the cluster in memory. `clients.soak.network.test.ts` has all of them, on real processes. */
+/**
+ * Tests real clients against an in-memory cluster. `clients.soak.network.test.ts` tests every client against real
+ * processes.
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../../../packages/gateway/src/testing/http-gateway.ts";
 import { signIn } from "../edge-client.ts";

@@ -94,7 +94,7 @@ describe.skipIf(mustSkipProxy("nginx"))("behind nginx", () => {
   tryAll([...davClients, ...s3Clients], () => drive);
 });
 
-// Here AWS's SDKs send checksums as trailers, and no length.
+// Over HTTPS, the AWS SDKs send checksums as trailers and omit the content length.
 describe("over HTTPS", () => {
   const trusted = getCACertificates();
   let folder: string;

@@ -1,4 +1,7 @@
-/** S3 clients for the command line. Each begins with its snippet of the guide, which copies the folder "photos". */
+/**
+ * Command-line S3 clients. Each client's checks begin with its snippet from the guide, which copies the "photos"
+ * folder.
+ */
 import { readFile, rm, utimes } from "node:fs/promises";
 import path from "node:path";
 import { expect } from "vitest";
@@ -21,7 +24,7 @@ import {
   type Tree,
 } from "./s3-workplace.ts";
 
-/** For programs that conda-forge builds without their version. */
+/** Returns a version command for programs that conda-forge builds without a version number. */
 function packageVersion(name: string): Client["versionCommand"] {
   return ["sh", "-c", `cd "$0" && ls ${name}-* | cut -d . -f 1-3`, path.join(condaBin, "../conda-meta")];
 }
@@ -35,7 +38,7 @@ const copyUpAndDown = (heading: string) => async (workplace: Workplace) => {
   await expectLocal(workplace, "photos-back", tree);
 };
 
-/** Changes, adds and removes files in "photos", and returns what it holds then. */
+/** Changes, adds and removes files in "photos", and returns the folder's new contents. */
 async function changePhotos(workplace: Workplace): Promise<Tree> {
   for (const name of ["large", "a/c", "Z"]) await rm(path.join(workplace.folder, "photos", name), { recursive: true });
   const changed = { "a.txt": "other and longer than before", "new/file": "new" };
@@ -56,7 +59,7 @@ const syncTwice = (command: string) => async (workplace: Workplace) => {
   await expectStored(workplace, "/data/photos", tree);
 };
 
-/** The commands store "large" as "data/large", in parts, and move that to "data/moved/large". */
+/** The commands upload "large" in parts to "data/large", and then move it to "data/moved/large". */
 const uploadAndMove =
   (...commands: readonly string[]) =>
   async (workplace: Workplace) => {

@@ -1,4 +1,4 @@
-/** S3 libraries. Those of Python do their work in `s3_libraries.py`. */
+/** S3 libraries. The checks for the Python libraries are in `s3_libraries.py`. */
 import { hash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { symlink } from "node:fs/promises";
@@ -22,7 +22,7 @@ import {
 
 const packageFolder = path.resolve(import.meta.dirname, "../..");
 
-/** Runs a snippet of the guide, and then a function of `s3_libraries.py` that gets its variables. */
+/** Runs a snippet from the guide, and then passes the snippet's variables to a function in `s3_libraries.py`. */
 async function runPython(workplace: Workplace, snippet: string, ...call: readonly string[]): Promise<string> {
   const file = await workplace.write("snippet.py", snippet);
   return workplace.run("python", [path.join(import.meta.dirname, "s3_libraries.py"), file, ...call]);

@@ -37,8 +37,8 @@ export function largeContent(shortFormMiB = 1): Buffer {
 }
 
 /**
- * Returns a client's `prepare`. It makes the folder "data" in the Drive and a key, and sets the variables that
- * `holdfast s3-key create --allow-object-lock` prints. Programs are looked for in `bin` first.
+ * Returns a client's `prepare` function, which creates a key and a "data" folder in the Drive. It sets the variables
+ * that `holdfast s3-key create --allow-object-lock` prints, and puts `bin` first on the search path.
  */
 export function prepareS3(bin: string): (workplace: Workplace) => Promise<void> {
   return async ({ api, drive: { s3Endpoint = "", certificateFile }, environment }) => {
@@ -58,7 +58,7 @@ export function loginOf({ environment, drive }: Workplace): S3Login {
   return { accessKeyId, secretAccessKey, s3Endpoint: drive.s3Endpoint ?? "" };
 }
 
-/** Runs lines for a shell, and throws at the first that fails. */
+/** Runs shell commands, and throws as soon as one fails. */
 export function shell(workplace: Workplace, ...lines: readonly string[]): Promise<string> {
   return workplace.run("bash", ["--norc", "-euo", "pipefail", "-c", lines.join("\n")]);
 }
@@ -71,7 +71,7 @@ export async function guideSnippet(heading: string, fileName = "use-s3.md"): Pro
   return snippet;
 }
 
-/** Runs the lines that "Connect a device" shows, in a shell that knows nothing of the key. */
+/** Runs the commands shown by "Connect a device", in a shell that has none of the key's variables. */
 export function runPageSnippet(workplace: Workplace, program: keyof typeof s3Snippets): Promise<string> {
   const forget = "unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_DEFAULT_REGION AWS_ENDPOINT_URL";
   return shell(workplace, forget, ...s3Snippets[program](loginOf(workplace)));
@@ -86,7 +86,7 @@ function hashesOf(tree: Tree): Record<string, string> {
   return Object.fromEntries(Object.entries(tree).map(([name, content]) => [name, hash("sha256", content)]));
 }
 
-/** A local folder must hold these files and no others. */
+/** Checks that a local folder contains exactly these files. */
 export async function expectLocal(workplace: Workplace, folder: string, tree: Tree): Promise<void> {
   const top = path.join(workplace.folder, folder);
   const found: Record<string, Uint8Array> = {};
@@ -110,7 +110,7 @@ export async function storedTree(workplace: Workplace, folder: string): Promise<
   return found;
 }
 
-/** A folder of the Drive must hold these files and no others. */
+/** Checks that a Drive folder contains exactly these files. */
 export async function expectStored(workplace: Workplace, folder: string, tree: Tree): Promise<void> {
   expect(hashesOf(await storedTree(workplace, folder))).toEqual(hashesOf(tree));
 }

@@ -22,7 +22,7 @@ async function saveIn(api: EdgeClient, folderName: string, name: string, text: s
   return parentId;
 }
 
-/** Uploads a file in chunks and states no checksum, so that the server does not know one. */
+/** Uploads a file in chunks without a checksum, so that the server has no checksum for it. */
 async function storeInChunks(
   { api, appPassword }: Workplace,
   name: string,
@@ -196,7 +196,7 @@ function asVendor(vendor: "nextcloud" | "owncloud") {
         RCLONE_CONFIG_DRIVE_VENDOR: vendor,
         RCLONE_CONFIG_DRIVE_URL: `${workplace.drive.url}/remote.php/webdav`,
       }),
-      // From release 1.63 on.
+      // This setting exists in release 1.63 and later.
       RCLONE_CONFIG_DRIVE_NEXTCLOUD_CHUNK_SIZE: "100k",
     };
     Object.assign(workplace.environment, overrides);

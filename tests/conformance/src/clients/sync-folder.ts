@@ -12,18 +12,18 @@ export type SyncProgram = "nextcloudcmd" | "owncloudcmd";
 
 export interface SyncFolderOptions {
   readonly program: SyncProgram;
-  /** The name of the local folder, for a workplace with several. Default: "synced". */
+  /** The name of the local folder, for a workplace with more than one. The default is "synced". */
   readonly name?: string;
   /** The folder of the Drive that is synced; only for nextcloudcmd. Default: all files. */
   readonly drivePath?: string;
-  /** The program may take an hour, and writes no log. */
+  /** Allows the program to run for up to an hour, and turns off its log. */
   readonly isLarge?: boolean;
   /** Returns the origin for the next request. The default is the workplace's server. */
   readonly originOf?: () => string;
 }
 
 export interface SyncRun {
-  /** Null after a signal. */
+  /** The exit code, or null if a signal ended the program. */
   readonly code: number | null;
   readonly output: string;
   /** The client's requests, except for requests for the server's status, its capabilities and the user. */
@@ -73,7 +73,10 @@ export class SyncFolder {
     return atSeconds;
   }
 
-  /** All names below the folder, sorted, without the program's own files. Those of folders end with a slash. */
+  /**
+   * Returns the sorted names of everything below the folder, except the program's own files. Folder names end with a
+   * slash.
+   */
   async names(): Promise<string[]> {
     const found = await readdir(this.pathOf(""), { recursive: true, withFileTypes: true });
     return found

@@ -1,4 +1,7 @@
-/** Checks of the desktop sync clients with shares that end, return, or are deleted and moved on the computer. */
+/**
+ * Checks how the desktop sync clients handle shares that end, are granted again, or are deleted or moved on the
+ * computer.
+ */
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, readFile, rename, rm } from "node:fs/promises";
@@ -9,7 +12,7 @@ import { SyncFolder, type SyncProgram } from "./sync-folder.ts";
 
 const shared = "Shared with me";
 
-/** A new account that has synced the folder "P" of another new account, in which it is an editor. */
+/** Creates two accounts. One is an editor of the other's folder "P", and has synced that folder. */
 async function syncedShare(outer: Workplace, program: SyncProgram) {
   const newAccount = async () => {
     const workplace = await Workplace.open(outer.drive);
@@ -82,7 +85,7 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
         await folder.sync();
         expect([name, String(await owner.stored(`/P/sub/${name}`))]).toEqual([name, "unsent"]);
       }
-      // Deleting what an ended share has left behind must not delete anything when the folder is shared again.
+      // Deleting the local leftovers of an ended share must not delete anything when the folder is shared again.
       await unshare();
       await folder.sync();
       await rm(folder.pathOf(`${shared}/P`), { recursive: true, force: true });

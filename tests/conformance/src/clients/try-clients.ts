@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, inject, test } from "vitest";
 import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 
-/** Declares a test for each check of a client. `onPassed` gets the name of each that passed. */
+/** Declares a test for each of a client's checks. `onPassed` receives the name of each check that passes. */
 export function tryClient(client: Client, drive: () => Drive, onPassed?: (check: string) => void): void {
   describe.skipIf(mustSkip(client))(client.name, () => {
     let workplace: Workplace | undefined;

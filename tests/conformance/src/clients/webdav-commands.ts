@@ -5,7 +5,7 @@ import path from "node:path";
 import { expect } from "vitest";
 import type { Client, Workplace } from "./client.ts";
 
-/** Needs escaping in an address and in XML. */
+/** A name that needs escaping in both URLs and XML. */
 export const awkwardName = "Grüße & 100% #1 + (日本).txt";
 
 const litmusSuite = (suite: string, count: number) => async (workplace: Workplace) => {
@@ -28,7 +28,7 @@ export const litmus: Client = {
   },
 };
 
-/** Without retries, which would hide errors. */
+/** Runs rclone without retries, because they would hide errors. */
 export function runRclone(workplace: Workplace, ...words: readonly string[]): Promise<string> {
   return workplace.run("rclone", ["--retries", "1", "--low-level-retries", "1", ...words]);
 }

@@ -18,7 +18,7 @@ export const gvfs: Client = {
   checks: {
     async connect(workplace) {
       Object.assign(workplace.environment, { GVFS_DISABLE_FUSE: "1", XDG_RUNTIME_DIR: workplace.folder });
-      // The bus, and with it the daemons of gvfs, end when `cat` does.
+      // The bus and the gvfs daemons exit when `cat` does.
       const bus = workplace.start("dbus-run-session", ["--", "sh", "-c", "echo $DBUS_SESSION_BUS_ADDRESS; exec cat"]);
       const ended = once(bus, "exit");
       workplace.atEnd(() => (bus.stdin.end(), ended));
@@ -48,7 +48,7 @@ export const gvfs: Client = {
 };
 
 const shell = (workplace: Workplace, script: string) => workplace.run("sh", ["-ec", script]);
-/** davfs2 uploads after the file was closed. */
+/** Waits for an upload, which davfs2 starts only after the file has been closed. */
 const arrival = (workplace: Workplace, drivePath: string) =>
   expect.poll(async () => String(await workplace.stored(drivePath)));
 

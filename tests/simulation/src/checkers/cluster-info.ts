@@ -9,7 +9,7 @@ export interface ChunkInfo extends ExpectedReplica {
   readonly confirmed: Set<number>;
   /** Nodes that were told to delete their replica, with the term of the command. */
   readonly trims: Map<number, number>;
-  /** What uses the chunk: "entry/version" or an upload's id. */
+  /** The users of the chunk, each given as "entry/version" or as an upload id. */
   readonly holders: Set<string>;
 }
 

@@ -10,8 +10,9 @@ export interface FullReplicasOptions extends Omit<Awaited, "until"> {
 }
 
 /**
- * Waits until the leader reports no chunk with too few replicas and every chunk is valid on enough disks. The disks are
- * checked independently of the leader's report. Returns what is missing after the time limit; undefined if nothing is.
+ * Waits until the leader reports no under-replicated chunks and every chunk is valid on enough disks. The disks are
+ * checked independently of the leader's report. Returns a description of anything that is still missing at the time
+ * limit, or undefined if nothing is missing.
  */
 export async function awaitFullReplicas(world: SimWorld, options: FullReplicasOptions): Promise<string | undefined> {
   const { checker, without } = options;

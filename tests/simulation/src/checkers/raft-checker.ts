@@ -9,15 +9,16 @@ export interface MasterView {
   /** Hex; hash over (index, key changes) up to the applied index. */
   readonly stateHash: string;
   readonly commitIndex: number;
-  /** False while a master that has lost its log joins again. Its old state is ignored. */
+  /** False while a master that has lost its log is rejoining. Its old state is ignored. */
   readonly isMember: boolean;
   /** Number of starts of the process. Indexes may only decrease between two starts. */
   readonly startCount: number;
 }
 
 /**
- * Checks the masters: one leader per term, on whom all agree; equal state at equal index; and indexes that only
- * increase while a process lives. Source: Raft dissertation §3.2, figure 3.2 (election safety, state machine safety).
+ * Checks that all masters agree on a single leader per term, that their states are identical at the same index, and
+ * that indexes never decrease while a process is running. See the Raft dissertation §3.2, figure 3.2 (election safety
+ * and state machine safety).
  */
 export class RaftChecker {
   readonly violations: string[] = [];

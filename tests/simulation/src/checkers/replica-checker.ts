@@ -17,9 +17,9 @@ export interface ReplicaCheckerOptions {
 }
 
 /**
- * Checks the disks at every step: acknowledged data must be durable on enough disks, confirmed replicas must exist and be
- * valid, and replicas may only be removed by a committed command that left enough others. It takes into account what faults
- * have damaged.
+ * Checks the disks at every step. Acknowledged data must be durable on enough disks, and confirmed replicas must exist
+ * and be valid. A replica may be removed only by a committed command that leaves enough other replicas. The checks
+ * allow for damage caused by injected faults.
  */
 export class ReplicaChecker implements ReplicaHarm {
   readonly clusterInfo = new ClusterInfo();
@@ -58,7 +58,7 @@ export class ReplicaChecker implements ReplicaHarm {
     const candidates = [...this.clusterInfo.held()].filter(
       (chunk) =>
         this.files.isDurable(machine, chunk) &&
-        // After a power cut it may be only in its prepared file.
+        // After a power cut, the replica may exist only in its prepared file.
         this.files.isThere(machine, chunk) &&
         !this.#isHarmed(chunk.chunkId) &&
         this.#intactReplicas(chunk).filter((name) => name !== machineName).length > 0,
@@ -92,8 +92,8 @@ export class ReplicaChecker implements ReplicaHarm {
   }
 
   /**
-   * Describes everything that is wrong after all faults were healed and repaired. `without`: a machine that is gone for
-   * good.
+   * Describes every problem that remains after all faults have been healed and repaired. `without` names a machine that
+   * is permanently gone.
    */
   flaws(without: string | undefined): readonly string[] {
     const wrong = [...this.clusterInfo.staged].map((key) => `version ${key} is still only on the masters`);
@@ -250,7 +250,7 @@ export class ReplicaChecker implements ReplicaHarm {
     };
   }
 
-  /** Files in the trash are named `<term>-<chunk>`; there must be a committed order of that term. */
+  /** Files in the trash are named `<term>-<chunk>`. Each must correspond to a committed trim command from that term. */
   #checkTrashed(machine: SimMachine, chunkId: number, target: string): void {
     const node = this.clusterInfo.nodeOn(machine.name);
     if (node === undefined) return this.#report(`${machine.name} dropped chunk ${chunkId} and is no node`);

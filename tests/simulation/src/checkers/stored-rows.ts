@@ -28,8 +28,9 @@ export async function awaitEqualRows(
 }
 
 /**
- * Damages one row of a master while no client is left, and waits until all are equal again. During the faults, a request
- * or a restart nearly always finds such a row before the scrub does.
+ * Damages one row on a master after all clients have stopped, and waits until the masters' rows are identical again.
+ * This is a separate test because, during the fault phase, a request or a restart nearly always finds a damaged row
+ * before the scrub does.
  */
 export function isIdleDamageMended(world: SimWorld, masters: readonly SimMachine[], limitMs: number): Promise<boolean> {
   const random = world.random.fork("idle damage");

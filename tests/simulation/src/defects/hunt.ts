@@ -4,9 +4,9 @@ import { defectBank, type PlantedDefect } from "./bank.ts";
 /** The result for one defect. */
 export interface HuntResult {
   readonly defect: PlantedDefect;
-  /** Number of seeds until it was found, or of all seeds. */
+  /** The number of seeds that ran before the defect was found, or the total number of seeds if it was not found. */
   readonly seedCount: number;
-  /** The seed that found it, with the violation; undefined if none did. */
+  /** The seed that found the defect, and the violation that it reported. Undefined if no seed found the defect. */
   readonly caught: { readonly seed: number; readonly violation: string } | undefined;
 }
 

@@ -12,15 +12,18 @@ export interface ReplicaHarm {
   /** Whether everything on this machine has valid replicas elsewhere. */
   mayWipe(machine: string): boolean;
   noteWiped(machine: string): void;
-  /** The node on this machine was removed; the next one there is a different node. */
+  /** Records that the node on this machine was removed. The next node on the machine is a different one. */
   noteRemoved(machine: string): void;
 }
 
-/** Actions of an administrator. They may fail without being an error. */
+/** An administrator's actions. A failed action does not count as an error. */
 export interface Steering {
   drain(machine: string): void;
   activate(machine: string): void;
-  /** Removes a node once it is empty and calls back. If that takes too long, it is used again instead. */
+  /**
+   * Removes a node once it is empty, and then calls `onRemoved`. If draining takes too long, the node is reactivated
+   * instead.
+   */
   removeOrActivate(machine: string, onRemoved: () => void): void;
 }
 
@@ -153,7 +156,7 @@ export class FaultInjector {
       case "failSync":
         disk.failingSyncCount = 1;
         disk.failsAfterSyncFault = true;
-        // The disk has failed until the machine restarts; then it has its old content.
+        // The disk stays failed until the machine restarts, and then has its old content again.
         return () => {
           disk.failingSyncCount = 0;
           disk.failsAfterSyncFault = false;

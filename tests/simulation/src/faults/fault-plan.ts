@@ -184,7 +184,8 @@ function drawFault(random: SeededRandom, targets: FaultTargets, kind: FaultKind)
 }
 
 function drawRotTables(random: SeededRandom, machine: string): Fault {
-  // A row, a block, or a whole file of LevelDB. Only the last is likely to be read before the scrub finds it.
+  // Damage a row, a block or a whole LevelDB file. Only file-sized damage is likely to be read before the scrub finds
+  // it.
   const rowCount = [1, 1 + random.integer(40), 10_000][random.integer(3)] ?? 1;
   return {
     kind: "rotTables",
@@ -196,7 +197,7 @@ function drawRotTables(random: SeededRandom, machine: string): Fault {
   };
 }
 
-/** Describes a fault for people. */
+/** Returns a human-readable description of a fault. */
 export function describeFault(fault: Fault): string {
   switch (fault.kind) {
     case "powerCut":

@@ -20,7 +20,7 @@ function wordOf(value: unknown): string {
   return isPlain ? value.slice(0, 12).join(" ") : `${value.length}`;
 }
 
-/** Returns the changes of replicas in an event. `nodeId` 0 = about the chunk itself. */
+/** Returns the replica changes in an event. A `nodeId` of 0 means that the change concerns the chunk itself. */
 export function replicaChangesOf(
   event: DomainEvent,
 ): readonly { readonly chunkId: number; readonly nodeId: number; readonly change: ReplicaChange }[] {

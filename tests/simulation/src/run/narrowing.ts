@@ -20,7 +20,7 @@ export function optionsOf(narrowing: Narrowing): RunOptions {
   };
 }
 
-/** Parses the value of `--only`. Errors: SyntaxError. */
+/** Parses the value of `--only`. Throws a SyntaxError if it is invalid. */
 export function parseNarrowing(text: string): Narrowing {
   const value: unknown = JSON.parse(text);
   if (typeof value !== "object" || value === null) throw new SyntaxError("--only needs a JSON object");

@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { chunkserverOf, gatewayOf, masterOf, simulatedUser } from "../world/process-configs.ts";
 import { drawShape } from "../world/world-shape.ts";
 
-/** Counts the timers that fire, but for those that Raft sets itself. */
+/** Counts the timers that fire, except those that Raft sets itself. */
 function counted(timers: Timers, count: () => void): Timers {
   const noting = (callback: () => void): (() => void) =>
     new Error().stack?.split("\n")[3]?.includes("/packages/raft/") === true ? callback : () => (count(), callback());
@@ -20,7 +20,7 @@ function counted(timers: Timers, count: () => void): Timers {
   };
 }
 
-/** The cluster of `npm start`, with its intervals. It holds files, a session and something in the trash, and is at rest. */
+/** An idle `npm start` cluster with its usual intervals. It holds files, a session and an item in the trash. */
 async function restingCluster(masterCount: number) {
   const world = createSimWorld(1);
   const network = createSimNetwork(world);
@@ -82,18 +82,19 @@ test("in a minute at rest only the periodic timers of ADR 56 fire", async () => 
   const { world, fired, eventsAtMs } = await restingCluster(3);
   await world.runFor(60_000);
   expect([...eventsAtMs.keys()]).toEqual([]);
-  // Each: 60 looks at its clock, 66 at its log, 12 at its disk, 12 samples, 2 comparisons of clocks, 1 scrub of its
-  // tables. The leader: 30 looks at the heartbeats, and the last 7 steps after the uploads.
+  // Each master does 60 clock checks, 66 log checks, 12 disk checks, 12 samples, 2 clock comparisons and 1 table scrub.
+  // The leader adds 30 heartbeat checks and the last 7 steps after the uploads.
   expect(fired.get("master")).toBeLessThanOrEqual(3 * (60 + 66 + 12 + 12 + 2 + 1) + 30 + 7);
-  // Each: 60 heartbeats, 12 looks at its disk, 1 at its trash.
+  // Each node does 60 heartbeats, 12 disk checks and 1 trash check.
   expect(fired.get("node")).toBeLessThanOrEqual(4 * (60 + 12 + 1));
-  // 6 looks for sparse packs, 6 for damaged ones, 4 at the change feed.
+  // There are 6 checks for sparse packs, 6 checks for damaged packs and 4 checks of the change feed.
   expect(fired.get("gateway")).toBeLessThanOrEqual(6 + 6 + 4);
 });
 
 test("a node that falls silent at rest is down after 10 s, and repair begins 5 s later", async () => {
   const { world, eventsAtMs } = await restingCluster(1);
-  // Just after a heartbeat. The stream of a paused process stays open, so nothing but a deadline tells the leader.
+  // Pause just after a heartbeat. A paused process's stream stays open, so the leader can detect the pause only through
+  // a deadline.
   await world.runFor(1050 - (world.nowMs() % 1000));
   const heardAtMs = world.nowMs() - 50;
   world.machine("node-1").pause();

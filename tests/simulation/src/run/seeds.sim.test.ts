@@ -12,7 +12,7 @@ describe("the whole cluster, simulated", () => {
     const broken: string[] = [];
     let next = 1;
     await runSeedPool({
-      // Each process needs some seeds until its code is compiled.
+      // Each process has to run a few seeds before its code is compiled.
       workers: 1,
       next: () => (next <= seedCount ? { seed: next++ } : undefined),
       onAnswer: ({ seed, report }) => {

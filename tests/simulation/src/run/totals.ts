@@ -13,7 +13,8 @@ export interface SimulationTotals {
   readonly failedSeeds: number[];
   violations: number;
   /**
-   * Median over all seeds of the 99th percentile of reads, in ms of virtual time, with and without repair in progress.
+   * The 99th percentile of read latency, in ms of virtual time, with and without a repair in progress. Each value is
+   * the median over all seeds.
    */
   readP99Ms: { calm: number; repairing: number };
 }

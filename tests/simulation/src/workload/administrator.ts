@@ -4,7 +4,7 @@ import { FleetCommandSchema, type FleetCommand } from "@holdfast/proto/fleet/v1/
 import type { Steering } from "../faults/fault-injector.ts";
 import { type Outcome, PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";
 
-/** Interval and maximum number of checks whether a node is empty. */
+/** How often, and at most how many times, to check whether a node is empty. */
 const emptyCheckMs = 400;
 const emptyChecksMax = 12;
 

@@ -2,9 +2,9 @@
 export type Content = string | undefined;
 
 /**
- * The expected files of one client. The client is the only one that uses its names and does one operation at a time. So
- * the content is certain after an acknowledged operation; while one has no answer, both the old and the new content are
- * possible.
+ * The files that one client expects to exist. No other client uses the same names, and the client runs one operation at
+ * a time. A file's content is therefore certain once an operation is acknowledged. While an operation is unanswered,
+ * the file may have either its old or its new content.
  */
 export class ModelDrive {
   readonly #certain = new Map<string, Content>();

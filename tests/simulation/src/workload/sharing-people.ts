@@ -36,7 +36,7 @@ export interface SharingPeopleDeps {
 
 /** The average number of steps for each person. */
 const stepsInSpan = 10;
-/** A lock without a timeout lasts longer. */
+/** A lock without a timeout lasts longer than this. */
 const lockedMsMin = 80 * 60_000;
 const checkStepsMax = 200_000;
 const onConflict = ConflictPolicy.REPLACE;
@@ -182,7 +182,7 @@ export class SharingPeople {
     const { kind } = outcome.error;
     const isTold = isPerson(input.by) && (kind === "notFound" || kind === "denied" || kind === "locked");
     this.#recorder.end(open, isTold ? kind : "refused", world.nowMs());
-    // Refusals are not remembered, so an attempt that was given up may still arrive and succeed.
+    // Refusals are not remembered, so an abandoned attempt may still arrive and succeed.
     if (attemptCount > 1) this.#recorder.begin({ ...operation });
   }
 

@@ -270,7 +270,7 @@ export class SimulatedClient {
     else shared.end(open, { kind: "done" });
   }
 
-  /** Reports a violation if an operation is refused that the model allows. */
+  /** Runs a change, and reports a violation if the cluster refuses an operation that the model allows. */
   async #change(
     what: string,
     bytes: number,
@@ -331,7 +331,10 @@ export class SimulatedClient {
     return `${this.#deps.label}-${this.#nextName++}`;
   }
 
-  /** Empty, inline, one short chunk, slightly more than a chunk, several chunks. */
+  /**
+   * Generates content in one of five size classes: empty, inline, one short chunk, slightly more than a chunk, or
+   * several chunks.
+   */
   #draw(classMin = 0): Uint8Array {
     const { random, chunkSizeBytes } = this.#deps;
     const sizesBytes = [0, 900, 5_000, chunkSizeBytes + 100, Math.round(2.6 * chunkSizeBytes)];

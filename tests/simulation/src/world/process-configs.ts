@@ -55,7 +55,7 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
     writeCopiesMin: replicaCounts.durableMin,
     chunkSizeBytes: shape.chunkSizeBytes,
     preset: "demo",
-    // Fewer ticks for the same times. The log is short, so that masters that were away get snapshots.
+    // Use fewer ticks for the same timeouts. The log is short, so that masters that were offline receive snapshots.
     raft: {
       tickMs: 50,
       heartbeatTicks: 3,
@@ -138,7 +138,7 @@ export function gatewayOf(id: number, shape: WorldShape, ports: HostPorts): [Gat
     name: `gateway-${id}`,
     masterAddresses: addressesOf(shape),
     clusterId,
-    // So that several files fit into the small chunks of this world.
+    // This low limit lets several files fit into the simulation's small chunks.
     inlineBytesMax: 1000,
     compactionIntervalMs: 900,
     partSizeBytes: 2 * shape.chunkSizeBytes,

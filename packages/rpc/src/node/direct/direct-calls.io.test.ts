@@ -41,7 +41,7 @@ test("a call is direct exactly if a connection would reach a listener of this pr
   const { port } = splitAddress(listener.address);
   const ask = (host: string) => network.client(ChunkControlService, `${host}:${port}`).statChunk(stat);
   expect((await ask("127.0.0.1")).isPresent).toBe(true);
-  // No interface has this address, though the system answers at it.
+  // No interface has this address, but the system still accepts connections to it.
   expect((await ask("127.0.0.2")).isPresent).toBe(false);
   await listener.close();
   await start(tellsWay, {}, `127.0.0.2:${port}`);

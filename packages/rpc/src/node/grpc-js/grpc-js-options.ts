@@ -15,7 +15,7 @@ const common: ChannelOptions = {
   "grpc.keepalive_timeout_ms": 5_000,
 };
 
-/** Options of every client. We retry ourselves (`createLeaderCaller`), so grpc-js need not buffer requests. */
+/** The options for every client. `createLeaderCaller` handles retries, so grpc-js does not need to buffer requests. */
 export const channelOptions: ChannelOptions = {
   ...common,
   "grpc.enable_retries": 0,

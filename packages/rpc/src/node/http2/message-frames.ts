@@ -45,8 +45,8 @@ export class MessageParser {
   }
 
   /**
-   * Parses a chunk and calls `take` for each complete message. Errors: `tooLarge`, `precondition` for compressed
-   * messages.
+   * Parses a chunk and calls `take` for each complete message. Throws `tooLarge` for an oversized message and
+   * `precondition` for a compressed one.
    */
   push(chunk: Buffer, take: (message: Buffer) => void): void {
     let position = 0;

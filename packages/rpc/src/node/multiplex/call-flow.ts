@@ -42,7 +42,7 @@ export class CallFlow {
   }
 
   /**
-   * Processes the message and the credit in an incoming frame. Errors: `invalidArgument` if the sender exceeded the
+   * Processes the message and the credit in an incoming frame. Throws `invalidArgument` if the sender exceeded the
    * window.
    */
   take({ message, creditBytes }: Frame): void {
