@@ -51,7 +51,7 @@ export class S3Keys {
     this.#deps = deps;
   }
 
-  /** Creates a key and returns its secret, which is never shown again. Errors: those of `AppPasswords.create`. */
+  /** Creates a key and returns its secret, which is never shown again. Throws as `AppPasswords.create` does. */
   async create(
     caller: Caller,
     request: AppPasswordRequest & { readonly mayLockObjects?: boolean },

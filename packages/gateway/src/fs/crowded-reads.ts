@@ -38,7 +38,7 @@ export class CrowdedReads {
     this.#deps = deps;
   }
 
-  /** Fetches one piece when it is the client's turn. Errors: those of `fetchPiece`. */
+  /** Fetches one piece when it is the client's turn. Errors from `fetchPiece` are passed on. */
   run<T>(client: ClientId, fetchPiece: () => Promise<T>): Promise<T> {
     return this.#semaphore.run(client, async () => {
       const pauseMs = this.#nextPauseMs();
