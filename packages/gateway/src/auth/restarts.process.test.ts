@@ -46,7 +46,7 @@ afterAll(async () => {
 });
 
 test("an account that does not exist gets no recovery link", () => {
-  expect(cluster.output()).toContain("There is no account nobody@example.org");
+  expect(cluster.output()).toContain("There is no account with the e-mail address nobody@example.org");
 });
 
 test("an authenticator app and an S3 key still work after the encryption key is rotated and the old key is deleted", async () => {
