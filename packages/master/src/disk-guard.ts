@@ -65,8 +65,8 @@ export class DiskGuard {
   }
 
   /**
-   * A submitter that refuses changes with `noSpace` while the disk is nearly full. Commands without events still
-   * succeed.
+   * Wraps a submitter so that it refuses changes with `noSpace` while the disk is nearly full. Commands that produce no
+   * events still succeed.
    */
   guard(submitter: Submitter): Submitter {
     return {

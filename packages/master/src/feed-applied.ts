@@ -21,7 +21,10 @@ export interface FeedAppliedOptions {
   readonly fleet: Fleet;
   readonly observer: FleetObserver;
   readonly leadership: Leadership;
-  /** Receives the reason for each removed node, by its uuid. It is called at the start and after every change. */
+  /**
+   * Receives the uuid of each removed node, with the reason why that node is refused. It is called at startup and
+   * whenever the list changes.
+   */
   readonly refuseNodes: (reasons: ReadonlyMap<string, string>) => void;
 }
 

@@ -51,8 +51,9 @@ async function readAddedEncryptionKeys(file: string): Promise<string> {
 }
 
 /**
- * When LevelDB opens, it rewrites its journal as a table. On a full disk, only the ballast's space is available, so the
- * journal is limited to two thirds of the ballast size.
+ * Opens LevelDB with a journal that is limited to two thirds of the ballast size. LevelDB rewrites its journal as a
+ * table when it opens, and on a full disk the only space available for that table is the space that the ballast
+ * reserves.
  */
 async function openStoreWithin(ballast: MaintainedBallast, path: string): Promise<KeyValueStore> {
   const writeBufferSizeBytes = Math.floor(((await ballast.sizeBytes()) * 2) / 3);

@@ -30,7 +30,10 @@ export interface MasterReadiness {
 export interface Master {
   /** The host:port on which it listens. */
   readonly address: string;
-  /** Ready when there is a leader, nearly all committed entries are applied, and the cluster was initialised. */
+  /**
+   * Returns whether the master is ready. It is ready if there is a leader, nearly all committed entries have been
+   * applied, and the cluster has been initialised.
+   */
   readiness(): MasterReadiness;
   /**
    * Resolves with the reason when this master cannot continue, because its disk has failed or its tables are wrong. The
@@ -115,7 +118,8 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
     return await startMaster(config, ports, { tables, store, copySets, digests, packs, hashes, names, stateMachine });
   } catch (error) {
     await names.stop();
-    // A failing disk may fail again here, but the first error is more informative.
+    // Closing the store may fail too if the disk is failing. That error is ignored, because the first error is more
+    // informative.
     await store.close().catch(ignoreHoldfastError);
     throw error;
   }
@@ -189,7 +193,10 @@ async function startMaster(
   };
 }
 
-/** Without this, a master that lost both its tables and its log would found a new, empty cluster. */
+/**
+ * Refuses to start a cluster's only master if it has lost both its tables and its log, because it would otherwise found
+ * a new, empty cluster.
+ */
 async function refuseEmptyLoneMaster(
   { data, peers }: MasterConfig,
   { disk }: MasterPorts,
@@ -220,8 +227,8 @@ function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }:
         return fail(cause);
       }
       logger.error("master.disk_failed", { message });
-      // A restart does not help after `invalidArgument`, which means data from a newer version. It does help after
-      // damage.
+      // An `invalidArgument` error means that the data comes from a newer Holdfast version, so its kind is kept to show
+      // that a restart will not help. After damage, a restart does help.
       fail(new HoldfastError(isHoldfastError(cause, "invalidArgument") ? cause.kind : "internal", message, { cause }));
     });
   });

@@ -2,15 +2,16 @@ import { handledElsewhere } from "@holdfast/base";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 import { keyText, layeredRead, type LayeredView, type RowChange } from "./write-buffer.ts";
 
-/** The default size of one generation. The cache holds up to twice as much. */
+/** The default size of one cache generation. The cache has two generations, so it holds up to twice this many bytes. */
 const defaultHalfBytes = 16 * 2 ** 20;
-/** Estimated memory of a cached row besides key and value. */
+/** The estimated memory that a cached row uses in addition to its key and value. */
 const rowOverheadBytes = 128;
 /** Larger values are not cached. */
 const valueBytesMax = 64 * 1024;
 /**
- * How long writes that need not be durable are delayed. Every batch rewrites counters and folders, so merging saves
- * writes. Most staged files have also moved to the nodes by then, so their bytes never reach the store.
+ * How long the cache delays writes that need not be durable. Every batch rewrites the same counters and folders, so
+ * merging the batches saves writes. Most staged files also move to the nodes during this delay, so their bytes never
+ * reach the store.
  */
 const gatherMs = 1000;
 /** Writers wait for the store when more than this number of rows is delayed. */
@@ -89,7 +90,7 @@ export class CachedStore implements KeyValueStore, LayeredView {
     return this.store.range(range);
   }
 
-  /** Hands the delayed writes to the store now. An error is thrown by the next write. */
+  /** Passes the delayed writes to the store immediately. If the store fails, the next write throws the error. */
   passDelayed(): void {
     if (this.gathered.size > 0) this.flush(false).catch(handledElsewhere);
   }
@@ -161,7 +162,10 @@ export class CachedStore implements KeyValueStore, LayeredView {
     }
   }
 
-  /** Updates a cached row. New rows are not cached until they are read, because most never are and they slow the GC. */
+  /**
+   * Updates a row that is already cached. New rows are not cached until they are read, because most of them are never
+   * read and caching them would slow down garbage collection.
+   */
   private refresh(text: string, value: Uint8Array | undefined): void {
     if (this.young.get(text) !== undefined) return this.remember(text, value);
     this.young.delete(text);
@@ -174,7 +178,8 @@ export class CachedStore implements KeyValueStore, LayeredView {
       this.old.delete(text);
       return;
     }
-    // A rewritten row is counted twice, which only ends the generation a little earlier.
+    // A rewritten row is counted twice. This is harmless, because it only makes the cache start a new generation a
+    // little earlier.
     this.youngBytes += rowOverheadBytes + text.length + (value?.length ?? 0);
     this.young.set(text, value);
     if (this.youngBytes < this.halfBytes) return;

@@ -8,11 +8,14 @@ type Row = readonly [key: Uint8Array, value: Uint8Array];
 
 export interface CheckedStoreOptions {
   readonly random: Random;
-  /** Whether a missing digest is damage. A new store has none yet, and its rows are trusted. */
+  /** If true, a missing digest is treated as damage. A new store has no digest yet, so its rows are trusted. */
   readonly isDigestRequired: boolean;
-  /** Called for damage that is found after opening. */
+  /** Called if damage is found after the store has been opened. */
   readonly onDamage: (reason: string) => void;
-  /** Opening waits for this many rows, and reads the rest in the background. The default is 500,000. */
+  /**
+   * The number of rows that `open` reads before it returns. The remaining rows are read in the background. The default
+   * is 500,000.
+   */
   readonly awaitedRowsMax?: number;
 }
 
@@ -41,7 +44,8 @@ export class CheckedStore implements KeyValueStore {
   }
 
   /**
-   * Reads the rows and compares them with their digest. Errors: `dataLoss` and those of the store, which is left open.
+   * Opens the store by reading its rows and comparing them with their stored digest. Throws `dataLoss` if they do not
+   * match, and passes on the underlying store's errors. The underlying store stays open after an error.
    */
   static async open(store: KeyValueStore, options: CheckedStoreOptions): Promise<CheckedStore> {
     const checked = new CheckedStore(store, options.random);
@@ -76,7 +80,10 @@ export class CheckedStore implements KeyValueStore {
     });
   }
 
-  /** A range without limits includes the digest, and fails at its end if a row is missing. */
+  /**
+   * Reads a range of rows. A range without limits includes the digest row, and throws after the last row if any row was
+   * missing.
+   */
   async *range(range: KeyValueRange): AsyncGenerator<Row> {
     const former = this.#openView();
     try {
@@ -146,7 +153,8 @@ export class CheckedStore implements KeyValueStore {
       }
       this.#writtenWhileLoading = undefined;
     };
-    // A failure after the opening is not lost: `onDamage` has been called, or the next read fails in the same way.
+    // A failure that occurs after the store has opened is still noticed, because either `onDamage` has been called or
+    // the next read fails in the same way.
     this.#loading = load()
       .finally(() => view.close())
       .then(resolve, reject);
@@ -161,7 +169,7 @@ export class CheckedStore implements KeyValueStore {
     for (const former of this.#views) former.add(before ?? checksumOfRow(key, undefined));
   }
 
-  /** The checksum of a row that loading may not have reached yet. */
+  /** Returns the checksum of a row that the background load may not have reached yet. */
   #readBeforeFirstWrite(key: Uint8Array): number | undefined {
     if (this.#writtenWhileLoading?.has(keyText(key)) !== false) return undefined;
     this.#writtenWhileLoading.add(keyText(key));

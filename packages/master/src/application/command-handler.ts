@@ -40,14 +40,17 @@ export interface CommandHandlerOptions {
   readonly writeCopiesMin: number;
   /** While this returns true, commands are refused as if this master were not the leader yet. */
   readonly isHolding?: () => boolean;
-  /** Beyond this number, commands are refused with `tooBusy`. */
+  /** The maximum number of batches in flight. Additional commands are refused with `tooBusy`. */
   readonly inFlightBatchesMax?: number;
 }
 
-/** A batch that was proposed and is not settled yet. */
+/** A batch that has been proposed to Raft, but has neither been applied nor failed yet. */
 interface InFlight {
   readonly sequence: number;
-  /** Resolves when applied. Rejects if the batch failed or its fate is unknown. */
+  /**
+   * Resolves when the batch has been applied. Rejects if the batch failed, or if it is unknown whether it was
+   * committed.
+   */
   readonly done: Promise<number>;
 }
 
@@ -82,7 +85,7 @@ export class CommandHandler implements Submitter {
   private term = 0;
   private nextSequence = 1;
   private lastAtMs = 0;
-  /** A batch failed, and later batches are not settled yet. */
+  /** True from the moment a batch fails until all later batches in flight have been settled. */
   private isDraining = false;
   private tail: InFlight | undefined;
   private group: Group | undefined;
@@ -227,8 +230,9 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Answers a refusal or a command without events. Such a decision may depend on batches in flight, and a deposed
-   * leader must not answer. So it waits for the last batch in flight, or confirms its leadership with Raft.
+   * Returns the result of a command that was refused or produced no events. The decision may depend on batches in
+   * flight, and a deposed leader must not answer, so this method first waits for the last batch in flight or confirms
+   * its leadership with Raft.
    */
   private async settleWithoutEvents(decided: Result<Decision, Refusal>): Promise<SubmitResult> {
     const { tail } = this;
@@ -261,8 +265,8 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Applies a batch's events, but not its outcome, before the batch is proposed. An exception at this stage cannot stop
-   * the other masters.
+   * Applies a batch's events, but not its outcome, before the batch is proposed. If applying the events throws an
+   * exception, the batch is not in the log yet, so it cannot crash the other masters.
    */
   private evolveAhead(tables: Tables, batch: EventBatch): void {
     const { atMs, actor } = batch;
@@ -279,7 +283,8 @@ export class CommandHandler implements Submitter {
     rows.flush();
     const data = encodeWithinLimit(batch);
     const afterIndex = raft.status().lastIndex;
-    // The changes are exact only if nothing was in flight: the rows of such batches contain guessed indexes.
+    // The computed changes can be reused only if no other batch was in flight, because the rows written by batches in
+    // flight contain guessed log indexes.
     if (this.inFlight === 0 && readProgress(readerOf(store)).appliedIndex === afterIndex)
       stateMachine.keepFoldedAhead(data, { afterIndex, batch, changes });
     return this.send(batch, data, changes);

@@ -6,7 +6,10 @@ import { parseTableKey } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
 export interface CopySetSource {
-  /** Returns the sets in no particular order, as the same array until something changes. Errors: those of the store. */
+  /**
+   * Returns the copy sets in no particular order. The same array is returned until a set changes. Errors from the store
+   * are passed on.
+   */
   sets(): Promise<readonly CountedSet[]>;
 }
 
@@ -18,10 +21,13 @@ export class CopySetIndex implements CopySetSource {
   #rows: Map<string, CountedSet> | undefined;
   #store: KeyValueStore | undefined;
   #loading: Promise<Map<string, CountedSet>> | undefined;
-  /** Changes that arrived during the first read. */
+  /** The changes that arrived while the copy sets were first being loaded from the store. */
   #late: KeyValueChange[] = [];
   #listed: readonly CountedSet[] | undefined;
-  /** Incremented when the state is replaced. A read that began before is discarded. */
+  /**
+   * Incremented whenever the state is replaced, so that the result of a read that began before the replacement can be
+   * discarded.
+   */
   #epoch = 0;
 
   /** Sets the store to read from. Call it before `sets`. */

@@ -24,7 +24,8 @@ export async function dropOldLog(
     await snapshotFile.write(snapshot, async () => undefined);
     logger.info("master.snapshot_written", { index: snapshot.index });
   } catch (error) {
-    // A full disk must not prevent the start. `TableUpkeep` writes the file when there is room again.
+    // A full disk must not prevent the master from starting. `TableUpkeep` writes the snapshot file once there is free
+    // space again.
     if (!isHoldfastError(error, "noSpace")) throw error;
     logger.warn("master.table_upkeep_failed", { kind: error.kind, message: error.message });
   } finally {

@@ -60,7 +60,10 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
   await output.finish();
 }
 
-/** Version 0.1.0 may have ended uploads since the last computation, without updating these rows. */
+/**
+ * Clears the stored upload totals, because version 0.1.0 may have ended uploads since the totals were last computed,
+ * without updating them.
+ */
 async function clearUploadTotals(store: KeyValueStore, output: BatchedOutput): Promise<void> {
   const prefix: [number] = [orderedFamily.linkUploads];
   for await (const [key] of tableRange(store, uploadMetadataTable)) output.tables.delete(uploadMetadataTable, key);

@@ -30,11 +30,14 @@ export function leaderTimeMs(clock: Clock, tables: TableReader): number {
 
 export interface FoldedEntry {
   readonly batch: EventBatch;
-  /** The progress before this entry. */
+  /** The applied index and state hash before this entry was applied. */
   readonly before: ProgressRecord;
   /** True if the entry changed nothing, because it depends on an earlier batch that never reached the log. */
   readonly isVoid: boolean;
-  /** The tables after this entry, with the rows that it touched already decoded. Valid until the next entry. */
+  /**
+   * The tables after this entry was applied, with the rows that it touched already decoded. They are valid until the
+   * next entry is applied.
+   */
   readonly tables: TableReader;
 }
 

@@ -1,6 +1,8 @@
 import type { Clock } from "@holdfast/runtime";
 
-/** The speed of leader time while the log's time is ahead of the clock. */
+/**
+ * How fast leader time advances, relative to real time, while the newest timestamp in the log is ahead of the clock.
+ */
 const slewPace = 0.5;
 
 /** The correct time, as far as it is known. */
@@ -28,7 +30,7 @@ export class LogClock implements Clock {
     this.#reading = { wallMs: stampMs, monotonicMs: machine.monotonicMs() };
   }
 
-  /** Never goes back, not even after a change of leader. */
+  /** Returns the current leader time, which never moves backwards, even when another master becomes the leader. */
   wallMs(): number {
     const isClockTrusted = this.#machine.isCompared !== false || this.#reading.wallMs === 0;
     return Math.floor(isClockTrusted ? this.#advance(this.#machine.wallMs()) : this.#advance(0, 1));

@@ -45,7 +45,10 @@ export class NodeDigests {
     }
   }
 
-  /** Returns the expected digest of a node's bucket, or 0 if no replica is expected. Errors: those of the store. */
+  /**
+   * Returns the expected digest of a node's bucket, or 0 if no replica is expected. Errors from the store are passed
+   * on.
+   */
   digestOf(nodeId: number, bucket: number): number {
     const digests = this.#byNode.get(nodeId) ?? this.#readNow(nodeId);
     return digests[bucket] ?? 0;

@@ -17,8 +17,9 @@ interface Scan {
 }
 
 /**
- * An in-memory index of the packs that contain bytes of deleted files. The first query starts a scan of the chunk table
- * in the background, so only masters that have led pay for it. Until the scan ends, queries return undefined.
+ * An in-memory index of the packs that contain bytes of deleted files. The first query starts a background scan of the
+ * chunk table, so a master that has never been the leader does not pay for the scan. Queries return undefined until the
+ * scan has finished.
  */
 export class PackIndex {
   readonly #store: KeyValueStore;

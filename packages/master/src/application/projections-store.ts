@@ -62,7 +62,7 @@ export interface Replacement {
    * `invalidArgument` when they are from before version 0.1.0.
    */
   activate(onSwap: () => void): Promise<void>;
-  /** Deletes the added rows. Does nothing when it was cancelled or activated. */
+  /** Deletes the added rows. Does nothing if the replacement has already been cancelled or activated. */
   discard(): Promise<void>;
 }
 
@@ -242,7 +242,10 @@ const ignore = (_error: unknown): void => undefined;
 const otherSlot = (slot: Slot): Slot => (slot === slots[0] ? slots[1] : slots[0]);
 const pathOf = ({ data }: ProjectionsPlace, slot: Slot): string => `${data}/${slot}`;
 
-/** `mayLackDigest` is for a folder that no pointer file names: it is new, or from before version 0.1.0. */
+/**
+ * Opens a folder's store and checks its rows. Set `mayLackDigest` if no pointer file names the folder, because such a
+ * folder is either new or was written before version 0.1.0.
+ */
 async function openChecked(
   place: ProjectionsPlace,
   slot: Slot,

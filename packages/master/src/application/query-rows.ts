@@ -2,7 +2,10 @@ import { progressTable } from "../domain/kernel/state.ts";
 import { decodingOnce } from "../domain/store/decoded-rows.ts";
 import { readerOf, tableKey, type ByteView, type TableReader } from "../domain/store/tables.ts";
 
-/** The limit applies to the stored size. Decoded rows take about five times as much. */
+/**
+ * The maximum size of the rows that are kept, measured in their stored form. Decoded rows use about five times as much
+ * memory.
+ */
 const keptBytesMax = 1024 * 1024;
 const rowOverheadBytes = 32;
 

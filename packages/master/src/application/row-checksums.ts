@@ -2,7 +2,9 @@ import { crc32 } from "node:zlib";
 import { crc32OfSmall } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 
-/** Up to this size, calling zlib costs more than it saves. */
+/**
+ * Values up to this size are checksummed without zlib, because the overhead of calling zlib would outweigh its speed.
+ */
 const smallValueBytesMax = 64;
 
 /**

@@ -4,7 +4,7 @@ import type { StateSnapshot } from "@holdfast/raft";
 import type { Disk, DiskFile } from "@holdfast/runtime";
 
 const lengthBytes = 4;
-/** No piece is this large, so a larger length means damage. */
+/** No valid snapshot piece is this large, so a record that states a larger length must be damaged. */
 const recordBytesMax = 64 << 20;
 
 /**
@@ -23,7 +23,10 @@ export class SnapshotFile {
     this.#path = `${folder}/snapshot`;
   }
 
-  /** A file that is missing, or whose beginning is damaged, counts as the empty state. Errors: those of the disk. */
+  /**
+   * Opens the snapshot file. If the file is missing or its beginning is damaged, it is treated as a snapshot of the
+   * empty state. Disk errors are passed on.
+   */
   static async open(disk: Disk, folder: string): Promise<SnapshotFile> {
     const file = new SnapshotFile(disk, folder);
     try {
@@ -53,8 +56,8 @@ export class SnapshotFile {
   }
 
   /**
-   * Replaces the file durably. `pause` is awaited before each step and may throw to cancel. After an error the earlier
-   * file is still there. Errors: those of `snapshot`, `pause` and the disk.
+   * Replaces the snapshot file durably. `pause` is awaited before each step, and may throw to cancel the write. Errors
+   * from `snapshot`, `pause` and the disk are passed on, and leave the previous file in place.
    */
   async write(snapshot: StateSnapshot, pause: () => Promise<void>): Promise<void> {
     const unfinished = `${this.#path}.new`;
@@ -72,7 +75,7 @@ export class SnapshotFile {
     this.#index = snapshot.index;
   }
 
-  /** Does nothing if there is no file. Errors: those of the disk. */
+  /** Deletes the snapshot file, if there is one. Disk errors are passed on. */
   async remove(): Promise<void> {
     this.#index = 0;
     if ((await this.#disk.stat(this.#path)) !== undefined) await this.#disk.remove(this.#path);

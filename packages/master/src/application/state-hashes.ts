@@ -1,7 +1,10 @@
-/** Masters compare their state hashes at multiples of this index. */
+/** Masters compare their state hashes at log indexes that are multiples of this number. */
 const comparedIndexes = 64;
 const hashesMax = 64;
-/** Masters compare the digests of their stored rows at multiples of this index, which flushes delayed writes. */
+/**
+ * Masters compare the digests of their stored rows at log indexes that are multiples of this number. Recording a digest
+ * requires the delayed writes to be flushed.
+ */
 const comparedDigestIndexes = 1024;
 const digestsMax = 8;
 
@@ -26,8 +29,8 @@ export class StateHashes {
   }
 
   /**
-   * Call it between two steps, when everything up to `appliedIndex` is applied and no application entry lies between
-   * that and `nextIndex`.
+   * Records the state hash if it is needed for a comparison. Call this between two apply steps, when all entries up to
+   * `appliedIndex` have been applied and there is no application entry between that index and `nextIndex`.
    */
   note(folded: { readonly appliedIndex: number; readonly stateHash: Uint8Array }, nextIndex: number): void {
     const index = lastMultipleBefore(nextIndex, comparedIndexes);
@@ -46,7 +49,10 @@ export class StateHashes {
     return lastMultipleBefore(nextIndex, comparedDigestIndexes) >= Math.max(1, appliedIndex);
   }
 
-  /** Call it when `isDigestDue`, and all changes before `nextIndex` are written. */
+  /**
+   * Records the current digest. Call this when `isDigestDue` returns true and all changes before `nextIndex` have been
+   * written.
+   */
   noteDigest(nextIndex: number): void {
     const index = lastMultipleBefore(nextIndex, comparedDigestIndexes);
     this.#digests = [...this.#digests, { ...this.#readDigest(), index }].slice(-digestsMax);
@@ -57,7 +63,7 @@ export class StateHashes {
     return [...this.#digests, this.#readDigest()];
   }
 
-  /** Call it when the state was replaced. */
+  /** Discards the recorded hashes and digests. Call this when a snapshot has replaced the state. */
   forget(): void {
     this.#hashes = [];
     this.#digests = [];

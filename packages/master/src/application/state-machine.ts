@@ -18,7 +18,10 @@ import { WriteBuffer } from "./write-buffer.ts";
 /** Entries are applied in steps of at most this many rows or entries, so that the event loop is not blocked for long. */
 const stepRowsMax = 1024;
 const stepEntriesMax = 256;
-/** How many void entries are remembered, so that the commands that proposed them can be told. */
+/**
+ * The number of void log entries that are remembered, so that the commands that proposed them can be told that they had
+ * no effect.
+ */
 const voidIndexesMax = 10_000;
 
 export interface ProjectionsOptions {
@@ -27,7 +30,10 @@ export interface ProjectionsOptions {
   readonly logger: Logger;
   /** Yields to the event loop. */
   readonly pause: () => Promise<void>;
-  /** Called in this order for every batch, before the changes are written. May add rows of its own. */
+  /**
+   * The projections that are called, in this order, for every batch before its changes are written. Each projection may
+   * add its own rows.
+   */
   readonly projections?: readonly Projection[];
   /** The lowest data format that may open the store. It is raised before data in a newer format is written. */
   readonly formats?: { readonly format: number; raiseFormat(format: number): Promise<void> };
@@ -182,7 +188,10 @@ export class ProjectionsStateMachine implements StateMachine {
     this.hasFilledSums = true;
   }
 
-  /** Below feature level 10, a release that does not count metadata may have written the tables since they were filled. */
+  /**
+   * Whether the stored usage sums are up to date. Below feature level 10 they may not be, because a release that does
+   * not count metadata may have written to the tables since the sums were computed.
+   */
   private areSumsCurrent(): boolean {
     const tables = readerOf(this.options.store);
     return areSumsFilled(tables) && (this.hasFilledSums || hasLevel(tables, featureLevels.isolation));

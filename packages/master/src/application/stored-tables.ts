@@ -21,20 +21,26 @@ export interface StoredTables {
   readonly snapshotFile: SnapshotFile;
   /** The last damage that was repaired, whether by this process or by an earlier one. */
   readonly repaired: Damage | undefined;
-  /** Resolves when damage was found in the open tables. The master must stop then; its next start rebuilds them. */
+  /**
+   * Resolves when damage is found in the open tables. The master must then stop, and it rebuilds the tables when it
+   * next starts.
+   */
   readonly damaged: Promise<Damage>;
-  /** Resolves when damage that was found is noted on the disk. */
+  /** Resolves once any damage that has been found is recorded on disk. */
   settled(): Promise<void>;
 }
 
-/** Files in the master's folder, each with a time and a reason. The first one makes the next start rebuild the tables. */
+/**
+ * The names of the files in the master's folder that record damage, each with a time and a reason. If `damage.found`
+ * exists, the master rebuilds its tables at startup.
+ */
 const damagedName = "damage.found";
 const repairedName = "damage.repaired";
 
 /**
- * Opens and checks the tables. Damaged ones are replaced by the content of the snapshot file, or by empty ones, and
- * Raft then applies its log to these. The damaged rows stay on the disk until `ProjectionsStore.removeInactive`.
- * Errors: those of `ProjectionsStore.open` other than `dataLoss`.
+ * Opens and checks the tables. If they are damaged, they are replaced by the content of the snapshot file, or by empty
+ * tables, and Raft then applies its log to the replacement. The damaged rows stay on disk until
+ * `ProjectionsStore.removeInactive` is called. Errors from `ProjectionsStore.open` are passed on, except `dataLoss`.
  */
 export async function openStoredTables(options: StoredTablesOptions): Promise<StoredTables> {
   const snapshotFile = await SnapshotFile.open(options.disk, options.data);
@@ -60,7 +66,8 @@ export async function openStoredTables(options: StoredTablesOptions): Promise<St
 }
 
 /**
- * Records damage that was repaired without a rebuild, so that the health check reports it. Errors: those of the disk.
+ * Records damage that was repaired without rebuilding the tables, so that the health check reports it. Disk errors are
+ * passed on.
  */
 export function noteRepair(
   options: Pick<StoredTablesOptions, "disk" | "data" | "clock">,
@@ -76,7 +83,8 @@ async function openIntact(
 ): Promise<ProjectionsStore> {
   const projections = await ProjectionsStore.open(options, onDamage);
   const { appliedIndex } = readProgress(readerOf(projections));
-  // The tables were durable up to the snapshot's index before it was written.
+  // The tables were durable up to the snapshot's index before the snapshot file was written, so intact tables are never
+  // behind that file.
   if (appliedIndex >= snapshotFile.index) return projections;
   await projections.close();
   throw new HoldfastError(
@@ -86,8 +94,8 @@ async function openIntact(
 }
 
 /**
- * Records that the next start must rebuild the tables. It never rejects: if the record cannot be written, the next
- * start has to detect the damage again.
+ * Records that the tables must be rebuilt when the master next starts. It never rejects. If the record cannot be
+ * written, the master has to detect the damage again at startup.
  */
 async function requestRebuild(options: StoredTablesOptions, reason: string): Promise<Damage> {
   const damage = { atMs: options.clock.wallMs(), reason };
@@ -102,7 +110,8 @@ async function requestRebuild(options: StoredTablesOptions, reason: string): Pro
 
 async function rebuild(options: StoredTablesOptions, snapshotFile: SnapshotFile, damage: Damage): Promise<void> {
   const { disk, data, logger } = options;
-  // Damaged tables may not have been opened, so their own lock has not shown that no other process uses the folder.
+  // Damaged tables may never have been opened, so their lock cannot be relied on to prove that no other process is
+  // using the folder.
   await disk.makeDirectory(`${data}/raft`);
   const lock = await disk.lockDirectory(`${data}/raft`);
   try {

@@ -8,9 +8,12 @@ import type { RequestFingerprint } from "./request-fingerprint.ts";
 export interface Submission {
   /** 1 to 64 characters of [0-9A-Za-z_-] that every retry repeats. Controllers do not retry, and have no request id. */
   readonly requestId?: string | undefined;
-  /** Stored with the outcome. The same request id with another fingerprint is refused. */
+  /**
+   * The fingerprint is stored with the outcome. A later request with the same request id but a different fingerprint is
+   * refused.
+   */
   readonly fingerprint?: RequestFingerprint;
-  /** The submission is accepted while the master refuses all other changes; see `RollbackGuard`. */
+  /** If set, the submission is accepted even while the master refuses all other changes; see `RollbackGuard`. */
   readonly bypassesHold?: true;
   /** See `EventBatch.actor`. */
   readonly actor: string;
@@ -19,7 +22,7 @@ export interface Submission {
 }
 
 export interface SubmitResult {
-  /** Log index of the change. A read with this index sees it. */
+  /** The log index of the change. A read that asks for at least this index sees the change. */
   readonly index: number;
   readonly outcome: CommandOutcome;
   /** The committed events. Empty for a retried request and when nothing had to change. */

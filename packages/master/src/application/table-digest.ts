@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter } from "@holdfast/base";
 import { progressTable } from "../domain/kernel/state.ts";
 import { isDerivedKey, isProjectionTag } from "../domain/store/tables.ts";
 
-/** The key of the row that holds the digest of all others. */
+/** The key of the row that holds the digest of all the other rows. */
 export const digestKey = Uint8Array.of(0x7f);
 
 /** Whether this is `digestKey`. */

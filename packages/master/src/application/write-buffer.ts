@@ -6,7 +6,8 @@ const codesByLength: number[][] = [];
 
 /** A key as a string for use in maps, with one character per byte. */
 export function keyText(key: Uint8Array): string {
-  // Called dozens of times per batch. Spreading the key itself, or a Buffer's `latin1`, would call native code.
+  // This function is called dozens of times per batch, so it avoids native calls. Both spreading the key itself and
+  // decoding it as `latin1` with a Buffer would call native code.
   const codes = (codesByLength[key.length] ??= [...key]);
   for (let at = 0; at < key.length; at++) codes[at] = key[at] ?? 0;
   return String.fromCharCode(...codes);
@@ -18,7 +19,10 @@ export function keyText(key: Uint8Array): string {
  */
 export type RowChange = KeyValueChange & { readonly text?: string };
 
-/** A view on top of another one that looks rows up by text. The text of a key is computed once for all layers. */
+/**
+ * A view that is layered on top of another view, and looks up rows by the text form of their keys. The text is computed
+ * only once for all layers.
+ */
 export interface LayeredView extends ByteView {
   getText(text: string, key: Uint8Array): Uint8Array | undefined;
 }

@@ -49,7 +49,10 @@ export interface SnapshotSituation {
   readonly settings: { readonly retainedEntriesMin: number; readonly laggingEntriesMax: number };
 }
 
-/** Larger tables are written less often, so that snapshots cost about this many rows for each log entry. */
+/**
+ * The number of table rows that snapshots may write per log entry, on average. As a result, larger tables get a new
+ * snapshot less often.
+ */
 const snapshotRowsPerEntry = 16;
 
 /**

@@ -64,7 +64,7 @@ export class StateAuditor {
     this.#comparisons.start(auditIntervalMs);
   }
 
-  /** Call it when the tables have changed. */
+  /** Schedules a comparison with the other masters. Call this when the tables have changed. */
   wake(): void {
     this.#comparisons.wake();
   }
@@ -81,7 +81,7 @@ export class StateAuditor {
   async #compare(): Promise<number> {
     const { raft, hashes } = this.#options;
     const { id, voters } = raft.status();
-    // Learners are compared when they have become voters.
+    // A learner does not compare its tables until it has become a voter.
     if (!voters.includes(id) || voters.length === 1) {
       this.#isDisputed = false;
       return untilWoken;
@@ -137,7 +137,7 @@ export class StateAuditor {
       await this.#options.noteRepair(reason);
       if (raft.status().role === "leader") await raft.transferLeadership();
     } catch (error) {
-      // This master must leave even if the handover fails. The others then elect a leader.
+      // This master must exit even if it fails to hand over its leadership. The other masters then elect a new leader.
       if (!isHoldfastError(error)) throw error;
     }
     await raft.setAside(reason);

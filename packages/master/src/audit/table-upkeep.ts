@@ -44,7 +44,7 @@ export class TableUpkeep {
     this.#options = options;
     const intervalMs = options.raftSettings.compactionCheckMs;
     this.#work = new OnDemandWork({ ...options, intervalMs }, () => this.#step());
-    // Opening the tables has read all rows.
+    // All rows were read and verified when the tables were opened, so that counts as the first scrub.
     this.#scrubbedAtMs = options.clock.monotonicMs();
     this.#scrubs = options.metrics.counter({
       name: "holdfast_master_table_scrubs_total",
@@ -114,7 +114,7 @@ export class TableUpkeep {
       rowCount: projections.digest.rowCount,
       settings: raftSettings,
     });
-    // After a failure Raft may shorten its log at any time, which makes a snapshot due.
+    // After a snapshot has failed, Raft may shorten its log at any time, which would make a new snapshot due.
     const retryInMs = this.#snapshotFailedAtMs + snapshotRetryMs - clock.monotonicMs();
     if (retryInMs > 0) return retryInMs;
     if (!isDue) return untilWoken;

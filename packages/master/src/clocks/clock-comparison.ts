@@ -39,10 +39,16 @@ interface Answer {
   readonly baseMs: number | undefined;
 }
 
-/** The interval while a majority agrees with this clock. Clocks drift slowly, and a jump triggers a comparison. */
+/**
+ * The interval between comparisons while a majority of the masters agrees with this machine's clock. It can be long,
+ * because clocks drift slowly and a sudden jump triggers an extra comparison.
+ */
 const agreedIntervalMs = 30_000;
 const disagreedIntervalMs = 1000;
-/** The interval until a majority has answered once. It is short so that the first leader knows the time. */
+/**
+ * The interval between comparisons until a majority of the masters has answered for the first time. It is short so that
+ * the first leader already knows the correct time.
+ */
 const firstIntervalMs = 100;
 /** The operating system does not announce that its clock was set, so the clock is polled. */
 const jumpCheckMs = 1000;

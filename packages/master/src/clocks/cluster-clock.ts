@@ -21,7 +21,7 @@ export class ClusterClock implements Clock {
     this.#known = { wallMs: machine.wallMs(), monotonicMs: machine.monotonicMs() };
   }
 
-  /** Whether a majority of the masters has ever been compared. */
+  /** True once this machine's clock has been compared with the clocks of a majority of the masters. */
   get isCompared(): boolean {
     return this.#isCompared;
   }

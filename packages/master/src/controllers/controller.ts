@@ -24,7 +24,9 @@ export interface Controller {
   readonly step: (isLeading: () => boolean) => Promise<number>;
 }
 
-/** Submits the events that `decide` computes, in the name of a controller. Errors: see `Submitter.submit`. */
+/**
+ * Submits the events that `decide` computes on behalf of a controller. It throws the same errors as `Submitter.submit`.
+ */
 export function submitEvents(
   submitter: Submitter,
   controllerName: string,
@@ -36,7 +38,10 @@ export function submitEvents(
   });
 }
 
-/** A bug in a step that keeps no state of its own, so that the master can continue without it. */
+/**
+ * An error caused by a bug in a controller step that keeps no state of its own. The master can safely continue to run
+ * after such an error.
+ */
 export class StatelessStepError extends Error {}
 
 /** How long a controller waits after a `StatelessStepError`, unless the tables change. */
@@ -52,7 +57,7 @@ export interface ControllerRunnerOptions {
 /** Runs the controllers while this master leads. Steps of the same controller never overlap. */
 export class ControllerRunner {
   readonly #options: ControllerRunnerOptions;
-  /** Empty unless this master leads. */
+  /** The running controllers. The list is empty unless this master is the leader. */
   #running: readonly { readonly controller: Controller; readonly work: OnDemandWork }[] = [];
   #stopped: Promise<unknown> = Promise.resolve();
 
@@ -60,7 +65,10 @@ export class ControllerRunner {
     this.#options = options;
   }
 
-  /** Call it when leadership begins. Every controller runs its first step at once. */
+  /**
+   * Starts the controllers, each of which runs its first step immediately. Call this when this master becomes the
+   * leader.
+   */
   start(): void {
     this.stop();
     const { controllers, timers, clock } = this.#options;
@@ -79,17 +87,20 @@ export class ControllerRunner {
     for (const { work } of running) work.start();
   }
 
-  /** Call it when the tables have changed, or leader time has jumped. */
+  /** Wakes all controllers. Call this when the tables have changed or leader time has jumped. */
   wakeAll(): void {
     for (const { work } of this.#running) work.wake();
   }
 
-  /** Call it when an observation has changed; see `Controller.usesObservations`. */
+  /**
+   * Wakes the controllers that depend on state outside the tables (see `Controller.usesObservations`). Call this when
+   * that state has changed.
+   */
   wakeObservers(): void {
     for (const { controller, work } of this.#running) if (controller.usesObservations === true) work.wake();
   }
 
-  /** Call it when leadership ends. Idempotent. */
+  /** Stops the controllers. Call this when this master stops being the leader. It is safe to call more than once. */
   stop(): void {
     const ends = this.#running.map(({ work }) => work.stop());
     this.#running = [];

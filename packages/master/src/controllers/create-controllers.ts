@@ -46,7 +46,8 @@ export interface ControllersOptions
 
 /** Creates the leader's background tasks. */
 export function createControllers(options: ControllersOptions): readonly Controller[] {
-  // The step controllers keep the intervals of the initial preset, which only determine how soon work is noticed.
+  // The controllers keep the step intervals of the initial preset, even if the preset changes later. The intervals only
+  // determine how soon a controller notices new work.
   const preset = options.preset();
   const { store, copySets, submitter, observer, clock, timers, logger, metrics } = options;
   const steps = { store, submitter: createRestingSubmitter({ submitter, clock, timers }), clock };

@@ -21,7 +21,10 @@ const noBalancing: BalanceNumbers = {
   stoppedReason: "",
 };
 
-/** The latest progress of draining and balancing, for the status. Only the leader's is up to date. */
+/**
+ * Holds the latest progress of draining and balancing for the cluster status. The figures are up to date only on the
+ * leader.
+ */
 export class FleetProgress {
   #balance = noBalancing;
   #drains: ReadonlyMap<number, DrainNumbers> = new Map();
@@ -42,7 +45,7 @@ export class FleetProgress {
     this.#drains = drains;
   }
 
-  /** Call it when leadership begins. */
+  /** Clears the progress. Call this when this master becomes the leader. */
   reset(): void {
     this.#balance = noBalancing;
     this.#drains = new Map();

@@ -27,9 +27,9 @@ export interface PresetInForce extends Preset {
 }
 
 /**
- * Returns the preset that an administrator chose. Without a choice, the short times of `demo` apply only while the
- * cluster is one machine, because with several machines every reboot would start a repair. Tuning that is stored in the
- * log overrides the preset; a stored 0 means that the value is not set.
+ * Returns the preset that an administrator chose. If none was chosen, the short delays of `demo` apply only while the
+ * cluster has a single machine, because with several machines they would make every reboot start a repair. Tuning that
+ * is stored in the log overrides the preset. A stored 0 means that the value is not set.
  */
 export function presetInForce(config: PresetConfig, tables: TableReader): PresetInForce {
   const { preset: choice, presetValues, presetChanges } = config;

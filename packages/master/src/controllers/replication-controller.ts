@@ -123,7 +123,10 @@ class Replication {
     return isBusy || copies.length > 0 || this.#balancer.hasWork ? 0 : this.#dueInMs(clusterView);
   }
 
-  /** Returns how soon the plans or the status will change merely because time has passed. */
+  /**
+   * Returns how long it will be until the plans or the status change through the passing of time alone, without any
+   * change in the cluster.
+   */
   #dueInMs({ wanting, over, memory, ageMs }: ClusterView): number {
     const { delayMs, extraGraceMs } = this.#options.preset.repair;
     // The status shows a countdown until repair begins, and rates that decay over time.
@@ -151,7 +154,9 @@ class Replication {
     );
   }
 
-  /** Forgets the copy commands that have ended, and returns those that were given up because they took too long. */
+  /**
+   * Forgets the copy commands that have ended, and returns the commands that were abandoned because they took too long.
+   */
   #reviewCopies({ nodes, nowMs }: ClusterView): readonly SentCopy[] {
     const live = liveNodeIds(nodes);
     const judge = ({ chunkId, targetId }: SentCopy): CopyEnd | undefined => {

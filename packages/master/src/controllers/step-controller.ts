@@ -18,8 +18,8 @@ export interface StepControllerOptions {
 }
 
 /**
- * Creates a controller from a pure function that finds and decides its work. It first runs on the applied tables, so
- * steps without work submit nothing.
+ * Creates a controller from a pure function that finds work and decides its events. The function is first tried on the
+ * applied tables, so that nothing is submitted if there is no work.
  */
 export function createStepController(options: StepControllerOptions): Controller {
   const { name, intervalMs, store, submitter, clock, decide, dueAtMs } = options;

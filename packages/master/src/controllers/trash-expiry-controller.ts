@@ -28,7 +28,7 @@ export function createTrashExpiryController(
     step: async (isLeading) => {
       const submit = (decide: StepControllerOptions["decide"]) =>
         createStepController({ ...options, name, intervalMs, decide }).step(isLeading);
-      // Only a trash that is not empty has a row of totals.
+      // A trash has a row of totals only if it contains something, so these rows identify the trashes to check.
       const ownerIds: number[] = [];
       for await (const [[ownerId]] of tableRange(store, trashSumsTable)) ownerIds.push(ownerId);
       let dueAtMs = untilWoken;

@@ -3,7 +3,10 @@ import { featureLevels, hasLevel, oldestFeatureLevel } from "../domain/kernel/fe
 import { clusterTable } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
-/** The newest version of the tables and events that this build knows. A release that adds to either increases it. */
+/**
+ * The newest data format, which is the version of the tables and events, that this build supports. Any release that
+ * adds to the tables or events must increase it.
+ */
 export const dataFormat = 13;
 
 /** The data format of the oldest supported feature level. New tables start with it, so that older builds refuse them. */

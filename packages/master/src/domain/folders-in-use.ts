@@ -7,8 +7,8 @@ import type { TableReader } from "./store/tables.ts";
 import { restOfTimeKey } from "./store/time-key.ts";
 
 /**
- * Returns the folders that an account's unfinished uploads and app passwords refer to. It reads one row for each, and
- * both are limited in number.
+ * Returns the folders that an account's unfinished uploads and app passwords refer to. It reads one row for each upload
+ * and each app password, and an account can have only a limited number of both.
  */
 export function foldersInUse(tables: TableReader, userId: number): ReadonlySet<number> {
   const uploads = orderedPage(tables, uploadsOfUserSet(userId), { offset: 0, limit: Infinity });

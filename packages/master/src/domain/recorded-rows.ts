@@ -42,8 +42,8 @@ import { parseTableKey, tableKey, type Table, type Tables } from "./store/tables
 type AnyTable = Table<readonly unknown[], unknown>;
 
 /**
- * A restore replaces these tables with their recorded contents. A count of their rows may therefore be stored only in
- * these tables or in `copiedFamilies`.
+ * The tables that a restore replaces entirely with their contents from the recovery records. Any count of their rows
+ * must be stored in these tables or in `copiedFamilies`, so that the restore replaces the count too.
  */
 const copiedTables = [
   sessionTable,
@@ -105,8 +105,9 @@ const replayedTables = [
 ];
 
 /**
- * A restore needs only one property of these rows, and they are journalled only when it changes. The cluster changes the
- * other properties automatically, which would make a machine that was briefly offline look as if it had missed a revocation.
+ * The tables for which a restore needs only one property of each row. A row is added to the change journal only when
+ * that property changes. The cluster changes the other properties automatically, and journalling those changes would
+ * make a machine that was briefly offline look as if it had missed a revocation.
  */
 const watchedProperties = new Map([
   watch(nodeTable, ({ intent }) => (intent === nodeIntent.removed ? intent : undefined)),

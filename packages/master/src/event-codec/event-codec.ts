@@ -53,7 +53,7 @@ export function eventToWire(event: DomainEvent): Event {
   return { $typeName: "holdfast.events.v1.Event", event: caseToMessage<Event["event"]>(EventSchema, event) };
 }
 
-/** The plain form of one event. Errors: see `decodeBatch`. */
+/** Converts an event from its protobuf form to plain data. It throws the same errors as `decodeBatch`. */
 export function eventFromWire(wire: Event): DomainEvent {
   const { event } = wire;
   if (event.case === undefined) throw unknownEvent("an event");

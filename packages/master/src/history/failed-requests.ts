@@ -1,4 +1,7 @@
-/** A gateway retries a report for a few seconds only, so duplicates are always among the most recent ids. */
+/**
+ * The number of report ids that are remembered in order to detect duplicates. A gateway retries a report for only a few
+ * seconds, so a duplicate is always among the most recent ids.
+ */
 const reportIdsMax = 1000;
 
 /** Counts the failed requests that gateways report to the leader. */

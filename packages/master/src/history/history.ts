@@ -13,7 +13,10 @@ import { resolutions, sampleIntervalMs, SampleStore } from "./sample-store.ts";
 const gapMsMin = 11_000;
 /** How often the file is saved. If all masters crash, the samples since the last save are lost. */
 const saveIntervalMs = 60_000;
-/** Samples further in the future than this are dropped, because they would block all new samples until then. */
+/**
+ * Samples that are dated more than this far in the future are dropped, because no new sample could be added until that
+ * time was reached.
+ */
 export const clockToleranceMs = 60_000;
 /**
  * If more than this much history lies in the future, the clock may be wrong, as can happen after a reboot. Those
@@ -153,7 +156,10 @@ export class History {
     return { timeoutMs: fetchTimeoutMs, signal: this.#stopping.signal };
   }
 
-  /** Errors are expected during elections and while a master is offline. The samples are fetched later, or leave a gap. */
+  /**
+   * Waits for `work` and logs any error. Errors are expected during elections and while a master is offline. The
+   * affected samples are either fetched later or leave a gap in the history.
+   */
   async #logFailure(work: Promise<void>): Promise<void> {
     try {
       await work;

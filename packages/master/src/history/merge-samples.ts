@@ -1,7 +1,10 @@
 import type { HistorySample, NodeSample, Spread } from "@holdfast/proto/fleet/v1/fleet";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 
-/** When the per-node data of an old sample is dropped, it still keeps up to this many troubled nodes. */
+/**
+ * When the per-node data of an old sample is dropped, the data of up to this many unreachable or out-of-service nodes
+ * is kept.
+ */
 const troubledNodesMax = 20;
 
 /** Returns the first few nodes of a sample for which `isTroubled` is true. */

@@ -119,7 +119,10 @@ function withoutOverlap(last: HistorySample | undefined, sample: HistorySample):
   return last !== undefined && sample.fromMs < last.atMs ? { ...sample, fromMs: last.atMs } : sample;
 }
 
-/** Samples are only merged within one interval, and never across a gap. */
+/**
+ * Returns whether two samples may be merged, which requires that they lie in the same interval and have no gap between
+ * them.
+ */
 function canMerge({ intervalMs }: Resolution, earlier: HistorySample, later: HistorySample): boolean {
   const intervalOf = ({ atMs }: HistorySample): number => Math.ceil(Number(atMs) / intervalMs);
   return intervalMs > sampleIntervalMs && later.fromMs === earlier.atMs && intervalOf(earlier) === intervalOf(later);

@@ -30,9 +30,9 @@ export interface SampleSources {
 }
 
 /**
- * Returns the current state of the cluster as a sample without timestamps. After an election, throws `unavailable`
- * until every node has reported to the new leader or is considered dead, because a sample would show the other nodes as
- * empty.
+ * Returns the current state of the cluster as a sample without timestamps. After an election, it throws `unavailable`
+ * until every node has either reported to the new leader or is considered dead, because the sample would otherwise show
+ * the nodes that have not reported as empty.
  */
 export function takeSample(sources: SampleSources): HistorySample {
   const { status, observer } = sources;

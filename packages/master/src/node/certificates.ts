@@ -24,9 +24,9 @@ export interface Certificates {
 }
 
 /**
- * Opens the certificate authority and issues this master's certificate, which happens at every start. Returns undefined
- * without an authority file: connections are not encrypted then. Errors: `precondition` (the file can't be read or is
- * invalid).
+ * Opens the certificate authority and issues a new certificate for this master, which happens every time the master
+ * starts. Returns undefined if there is no authority file, in which case connections are not encrypted. Throws
+ * `precondition` if the file cannot be read or is invalid.
  */
 export async function openCertificates(
   { clusterId, id }: { readonly clusterId: string; readonly id: number },

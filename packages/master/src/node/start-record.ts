@@ -41,13 +41,17 @@ export class StartRecord {
     this.#outsidePath = path.join(stateHome || path.join(homedir(), ".local", "state"), "holdfast", name);
   }
 
-  /** Returns the evidence that the folder was rolled back, if there is any. It remains until `renew`. Errors: those of the disk. */
+  /**
+   * Returns evidence that the master's folder was rolled back, if there is any. The evidence stays on disk until
+   * `renew` is called. Disk errors are passed on.
+   */
   async inspect(): Promise<RollbackEvidence | undefined> {
     const { data } = this.#options;
     if (existsSync(path.join(data, flagName))) return RollbackEvidence.FLAG;
     if (!existsSync(path.join(data, "raft"))) return undefined;
     const outsideCount = await this.#readOutsideCount();
-    // The folder comes from a version that kept no start record, although a later version has run on this machine.
+    // The folder has no start record, so it was last used by a Holdfast version that did not keep one. If the outside
+    // file exists, a newer version has run on this machine since then, so the folder must be an old copy.
     if (!existsSync(this.#insidePath)) return outsideCount > 0 ? RollbackEvidence.COPIED_FOLDER : undefined;
     const inside = await readRecord(this.#insidePath);
     if (inside === undefined) return undefined;
@@ -73,7 +77,10 @@ export class StartRecord {
     }
   }
 
-  /** A service or container may have no home folder. */
+  /**
+   * Reads the count from the file outside the master's folder. That file may not exist, because a service or container
+   * may have no home folder.
+   */
   async #readOutsideCount(): Promise<number> {
     return (await readRecord(this.#outsidePath).catch(ignoringCodes("EACCES", "ENOTDIR")))?.count ?? 0;
   }
@@ -95,12 +102,18 @@ export class StartRecord {
   }
 }
 
-/** Makes the next start accept a folder that a restore or recovery has just given a new epoch. Errors: those of the disk. */
+/**
+ * Resets the start record after a restore or recovery has given the folder a new epoch, so that the master does not
+ * report a rollback when it next starts. Disk errors are passed on.
+ */
 export function resetStartRecord(data: string): Promise<void> {
   return writeFileDurably(path.join(data, recordName), "");
 }
 
-/** Unlike an inode number, a creation time is never reused, and it survives remounting a network file system. */
+/**
+ * Returns a file's identity, which is its creation time if the file system has one, or else its inode number. The
+ * creation time is preferred because it is never reused, and stays the same when a network file system is remounted.
+ */
 async function identityOf(file: string): Promise<string> {
   const { birthtimeNs, ino } = await stat(file, { bigint: true });
   return birthtimeNs > 0n ? `born:${birthtimeNs}` : `inode:${ino}`;

@@ -82,7 +82,7 @@ export class FleetObserver {
   readonly #breaksMs = new Map<number, number[]>();
   #cache: { readonly atMs: number; readonly nodes: ReadonlyMap<number, ObservedNode>; isOutdated: boolean } | undefined;
 
-  /** `dateMs` returns the correct time, which `clock` may be ahead of. */
+  /** `dateMs` returns the correct time. It can be earlier than the time of `clock`. */
   constructor(
     clock: Clock,
     limits: { readonly liveness: LivenessLimits; readonly warning: WarningLimits },
@@ -95,7 +95,10 @@ export class FleetObserver {
     this.#watchingSinceMs = clock.monotonicMs();
   }
 
-  /** Calls the listener when this view has changed. A heartbeat with the same load as the previous one is no change. */
+  /**
+   * Calls the listener whenever the observed state of the nodes changes. A heartbeat that reports the same load as the
+   * previous heartbeat does not count as a change.
+   */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
@@ -190,7 +193,7 @@ export class FleetObserver {
     observed.lastHeartbeatMs = nowMs;
     observed.load = report.load;
     observed.details = report.details;
-    // Older nodes do not report their clock, which arrives as 0.
+    // A node that runs an older Holdfast version does not report its clock, in which case the value is 0.
     const clockMs = report.details?.clockMs ?? 0;
     observed.clockAheadMs = clockMs === 0 ? 0 : Math.round(clockMs - this.#dateMs());
     return "accepted";

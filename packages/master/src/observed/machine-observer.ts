@@ -16,7 +16,7 @@ export class MachineObserver {
     this.#clock = clock;
   }
 
-  /** Call it when leadership begins. */
+  /** Forgets all earlier reports. Call this when this master becomes the leader. */
   restart(): void {
     this.#reports.clear();
     this.#sinceMs = this.#clock.monotonicMs();

@@ -191,7 +191,10 @@ function latencyOf(latency: LatencyReport | undefined): NodeLatency {
   };
 }
 
-/** A longer credential cannot be valid, so it is refused before it is hashed. */
+/**
+ * The maximum length of a join secret or token. A longer credential cannot be valid, so it is refused before it is
+ * hashed.
+ */
 const credentialLengthMax = 4096;
 
 function credentialOf(credential: string): string {
@@ -221,7 +224,10 @@ function bucketOf(bucket: number): number {
   return bucket;
 }
 
-/** An unknown state counts as failed, so that no new replicas are placed there. */
+/**
+ * Parses the disk state that a node reports. An unknown state is treated as failed, so that no new replicas are placed
+ * on the node.
+ */
 function diskStateOf(word: string): NodeLoad["diskState"] {
   return word === "ok" || word === "full" ? word : "failed";
 }

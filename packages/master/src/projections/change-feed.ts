@@ -31,12 +31,15 @@ export const changeFeedLimits: ChangeFeedLimits = { itemsMax: 4096, changesMax: 
  */
 export class ChangeFeed {
   readonly #limits: ChangeFeedLimits;
-  /** Kept items start at `#head`, whose sequence number is `#firstSequence`. Earlier ones are deleted. */
+  /**
+   * The items that are still kept start at `#head`, whose sequence number is `#firstSequence`. Items before `#head`
+   * have been deleted.
+   */
   #items: (FeedItem | undefined)[] = [];
   #head = 0;
   #firstSequence = 0;
   #changeCount = 0;
-  /** All changes with a greater index are kept. */
+  /** The feed still has every change whose log index is greater than this. */
   #floorIndex: number;
   #latest: { readonly index: number; readonly atMs: number };
   #isClosed = false;
@@ -48,7 +51,7 @@ export class ChangeFeed {
     this.#limits = limits;
   }
 
-  /** Adds the changes of the next index. Without changes only the current index advances. */
+  /** Adds the changes of the next log entry. If the entry has no changes, only the feed's current index advances. */
   publish(item: FeedItem): void {
     assert(item.index > this.#latest.index, "the feed follows the log");
     this.#latest = { index: item.index, atMs: item.atMs };
@@ -89,7 +92,10 @@ export class ChangeFeed {
     }
   }
 
-  /** Call it when the state was replaced. The changes are unknown, so every watcher gets a reset. */
+  /**
+   * Sends every watcher a reset. Call this when a snapshot has replaced the state, because the individual changes are
+   * then unknown.
+   */
   reset(at: { readonly index: number; readonly atMs: number }): void {
     // Skipping one sequence number puts the position of every watcher before the first item.
     this.#firstSequence = this.#end() + 1;

@@ -67,7 +67,8 @@ function defineRing(name: string, tag: number): LedgerRing {
 }
 
 /**
- * Records how replicas were added. Removals are much rarer and have a separate ring, so that they are kept much longer.
+ * The ring buffer that records how replicas were added. Removals are much rarer, and have their own ring so that
+ * additions do not push them out.
  */
 export const arrivalsRing = defineRing("ledgerArrivals", 0x62);
 /** Records how replicas were removed. */
@@ -90,7 +91,7 @@ function append(tables: Tables, { rows, cursor }: LedgerRing, row: LedgerRow): v
   tables.set(rows, [before.next], row);
   let { first, recordCount } = before;
   recordCount += countRecords(row);
-  // The newest row is kept, even if it exceeds the limit alone.
+  // The newest row is always kept, even if it exceeds the limit on its own.
   while (recordCount > ledgerRecordsMax && first < before.next) {
     const oldest = tables.get(rows, [first]);
     assert(oldest !== undefined, "every number of the ring has its row");

@@ -39,13 +39,19 @@ const stepBytesMax = 1 << 20;
  */
 export interface RecoveryPosition {
   readonly versionId: number;
-  /** The last row of the change journal that they cover; undefined if they don't follow it. */
+  /**
+   * The number of the last change journal row that the records cover, or undefined if the records do not follow the
+   * journal.
+   */
   readonly changeNumber: number | undefined;
 }
 
 type Snapshot = Pick<KeyValueSnapshot, "get" | "range">;
 
-/** The template for records. It is copied once, because V8 stores the result of `create` as a slow dictionary. */
+/**
+ * The template for new recovery records. It is a plain copy of an empty message, because V8 stores the object that
+ * `create` returns as a slow dictionary.
+ */
 const emptyRecord = { ...create(LabelSchema) };
 
 /** Returns the position after `listRecoveryRecords`, and whether `from` is too old to follow the journal. */
@@ -92,7 +98,10 @@ export async function* listRecoveryRecords(
   if (group.length > 0) yield group;
 }
 
-/** The records for one row. Undefined stands for a row that was read without giving a record, which counts as work. */
+/**
+ * The recovery records for one table row. An undefined item stands for a row that was read but produced no record,
+ * which still counts towards the work done before a pause.
+ */
 type RecordsOfRow = Iterable<Label | undefined>;
 
 const noRecord: RecordsOfRow = [undefined];
@@ -136,7 +145,10 @@ async function* allEntries(snapshot: Snapshot, builder: RecoveryRecordBuilder): 
     yield builder.record(entryId, entry, { withListedVersions });
 }
 
-/** The records of the files whose current version is in a range. A version is within its entry or has a row of its own. */
+/**
+ * Yields the recovery records of the files whose current version id is in a range. A version is either embedded in its
+ * file's row or has its own row.
+ */
 async function* newVersions(
   snapshot: Snapshot,
   builder: RecoveryRecordBuilder,
@@ -212,8 +224,8 @@ function recordedChunk(tables: TableReader, chunkId: number): LabelledChunk {
 }
 
 /**
- * Builds the recovery records of entries. It caches folders, the last owner and the last pack, which neighbours often
- * share.
+ * Builds the recovery records of entries. It caches folder paths, the last owner and the last pack, because consecutive
+ * entries often have these in common.
  */
 class RecoveryRecordBuilder {
   /** The number of records that `row` has made. */
@@ -239,7 +251,10 @@ class RecoveryRecordBuilder {
     return { ...emptyRecord, row: create(LabelledRowSchema, { key, value }) };
   }
 
-  /** The record of a listed version whose row has changed. `newVersions` covers a current one above `knownVersionId`. */
+  /**
+   * Yields the recovery record of a version that a bucket lists, after the version's row has changed. A current version
+   * with an id above `knownVersionId` is left to `newVersions`.
+   */
   *changedVersion(versionId: number, knownVersionId: number): Generator<Label | undefined> {
     const version = readVersion(this.#tables, versionId);
     const entry = version && this.#tables.get(entryTable, [version.entryId]);

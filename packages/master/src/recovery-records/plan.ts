@@ -44,7 +44,10 @@ export function findOwnerId(tables: TableReader, owner: RecordedOwner): number |
   return undefined;
 }
 
-/** Yields the events that make a recorded owner, if the backup lacks it. Returns its ids. */
+/**
+ * Yields the events that create the owner named in a recovery record, if that owner is not in the backup. Returns the
+ * owner's ids.
+ */
 export function* planOwner(
   tables: TableReader,
   owner: RecordedOwner,
@@ -54,8 +57,8 @@ export function* planOwner(
 }
 
 /**
- * Creates an owner for records that lack the rows of accounts. Such records hold no passwords and no shares, so an
- * account gets no password, and a team folder has no members until an administrator appoints a manager.
+ * Creates an owner from recovery records that do not include account rows. Such records contain no passwords or shares,
+ * so a new account has no password, and a new team folder has no members until an administrator appoints a manager.
  */
 function* createOwner(tables: TableReader, owner: RecordedOwner): Steps<number> {
   const { ownerEmail: email, isOwnerAdmin: isAdmin, teamName } = owner;
@@ -134,7 +137,8 @@ export function contentEvents(
   { entryId, versionId }: { readonly entryId: number; readonly versionId: number },
 ): readonly DomainEvent[] {
   const chunkIds = record.chunks.map(({ chunkId }) => Number(chunkId));
-  // A chunk that an upload only shares with a version does not show that the upload was finished.
+  // An upload can share a chunk with an existing version, so a shared chunk is not evidence that the upload was
+  // finished.
   const rows = chunkIds.map((chunkId) => tables.get(chunkTable, [chunkId]));
   const uploadIds = new Set(
     rows.flatMap((row) => (row?.holderVersionId === 0 && row.holderUploadId !== "" ? row.holderUploadId : [])),
@@ -157,7 +161,8 @@ export function contentEvents(
       crc32: record.crc32,
       offsetBytes: record.offsetBytes,
     },
-    // The backup knows this file as an unfinished upload, which must not be finished a second time.
+    // In the backup, this file is still an unfinished upload. End that upload, so that it cannot be finished a second
+    // time.
     ...[...uploadIds].map((uploadId): DomainEvent => ({ kind: "uploadEnded", uploadId, isCommitted: true })),
   ];
 }
@@ -173,7 +178,10 @@ export function planMoved(tables: TableReader, moves: readonly Label[]): readonl
   return [placedEvent(pack), { kind: "extentsMoved", chunkId: Number(pack.chunkId), extents, compactionId }];
 }
 
-/** Places a chunk on no node. The nodes say which of them has a replica when they report. */
+/**
+ * Returns the event that records a chunk without assigning it to any node. The masters learn which nodes have a replica
+ * when the nodes report their inventories.
+ */
 function placedEvent({ chunkId, generation, lengthBytes, sha256 }: LabelledChunk): DomainEvent {
   const content = { generation, lengthBytes, sha256 };
   return { kind: "chunkPlaced", chunkId: Number(chunkId), ...content, nodeIds: [], confirmedNodeIds: [] };

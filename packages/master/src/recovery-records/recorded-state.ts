@@ -18,8 +18,8 @@ export function positionOf(tables: TableReader): LogPosition {
 }
 
 /**
- * The recorded rows (`domain/recorded-rows.ts`) as of the last listing up to which no row is missing. Pass all recovery
- * records to `add`, in order.
+ * Holds the recorded rows (`domain/recorded-rows.ts`) as they were at the most recent listing for which the recovery
+ * records contain every row. Pass all recovery records to `add`, in order.
  */
 export class RecordedState {
   /** A reader that sees only the recorded rows. */
@@ -63,7 +63,9 @@ export class RecordedState {
     };
   }
 
-  /** Whether the rows include every change that a backup has, so that they can replace the backup's. */
+  /**
+   * Whether the recorded rows include every change that is in the backup, so that they can replace the backup's rows.
+   */
   continues(backup: TableReader): boolean {
     if (this.position === undefined) return false;
     const { idFloor, changeNumber } = positionOf(backup);
@@ -72,7 +74,10 @@ export class RecordedState {
     return isEmpty || known.some((one) => one.idFloor === idFloor && one.changeNumber >= changeNumber);
   }
 
-  /** Why a restore of this backup may lack revocations; undefined if the records show no reason. */
+  /**
+   * Returns the reason why revocations may be missing after this backup is restored, or undefined if the recovery
+   * records show no such reason.
+   */
   flawFor(backup: TableReader): SuspensionReason | undefined {
     if (this.#isDamaged) return "recordsDamaged";
     if (!this.continues(backup)) return "recordsMissing";

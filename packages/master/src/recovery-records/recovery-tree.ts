@@ -48,7 +48,7 @@ export class RecoveryTree {
   readonly lastRecordPositions = new Map<bigint, number>();
   /** The recorded rows; undefined unless they are at least as new as the backup's. */
   rows: RecordedState | undefined;
-  /** Why revocations may be missing; undefined if the records show no reason. */
+  /** The reason why the restore may have lost revocations, or undefined if the recovery records show no such reason. */
   flaw: SuspensionReason | undefined;
   /** The entries in the backup that have a newer recovery record. */
   readonly changedIds = new Set<number>();
@@ -76,7 +76,10 @@ export class RecoveryTree {
     this.#backupEntryId = readCounter(backup, "id:entry");
   }
 
-  /** Reads all recovery records; undefined stands for a damaged one. Errors: those of `RecordedState.add`. */
+  /**
+   * Reads all recovery records. An undefined item stands for a damaged record. Errors from `RecordedState.add` are
+   * passed on.
+   */
   async read(records: AsyncIterable<Label | undefined>): Promise<void> {
     const rows = new RecordedState();
     for await (const record of records) {
@@ -130,7 +133,7 @@ export class RecoveryTree {
     } else {
       const isChanged = this.lastRecordPositions.has(record.entryId) || isNewer || this.#differsFromBackup(record);
       if (!record.isFolder && isChanged) this.lastRecordPositions.set(record.entryId, position);
-      // Recovery records of earlier releases know only the content and the path.
+      // Recovery records from earlier Holdfast releases have no revision, and contain only a file's content and path.
       if (record.revision > 0n) this.#addEntry(record, isNewer);
     }
   }
@@ -184,8 +187,8 @@ export class RecoveryTree {
   }
 
   /**
-   * Returns the version up to which nothing is missing. Another machine's records add information only if they go
-   * beyond this version.
+   * Returns the version id up to which no file version is missing. Another machine's recovery records add information
+   * only if they go beyond this id.
    */
   knownVersionId(): number {
     const isWhole = this.damagedCount === 0 && this.#completeThroughEntryId > 0;
@@ -204,7 +207,7 @@ export class RecoveryTree {
     for (let [id, current]: [number, Place | undefined] = [entryId, place]; !passedIds.has(id);) {
       if (this.deletedIds.has(id)) return { state: "deleted", folders: [], owner: place };
       if (current === undefined) return undefined;
-      // A hidden file shares the fate of its bucket.
+      // A file that is hidden by a delete marker counts as trashed or deleted only if its bucket does.
       if (current.isTrashed && !current.isHidden) {
         // Entries that were trashed and deleted within a single log entry are in `deletedIds`.
         const isEmptied = current.revision < (this.emptiedAt.get(current.ownerId) ?? 0);

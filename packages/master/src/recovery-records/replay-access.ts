@@ -51,7 +51,8 @@ export async function* replayAccounts(store: KeyValueStore, recorded: RecordedSt
 export async function* replaySharing(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
   const tables = readerOf(store);
   for await (const [[userId], user] of unrecorded(store, recorded, usersTable))
-    // Files are left only if their records are incomplete. An administrator decides who gets them.
+    // A removed account still has files at this point only if the recovery records are incomplete. The account is then
+    // disabled instead, so that an administrator can decide who gets the files.
     yield [hasFiles(tables, userId, user) ? { kind: "userDisabled", userId } : removalOf(tables, userId, user, 0)];
   yield* copyAddresses(store, recorded);
 
@@ -102,7 +103,8 @@ function removalOf(tables: TableReader, userId: number, user: UserRecord, heirId
 }
 
 /**
- * Restores the index of e-mail addresses, because removing an account frees its address even if a newer account has it.
+ * Restores the index of e-mail addresses. This is needed because replaying an account's removal deletes its address
+ * from the index, even if a newer account now uses that address.
  */
 async function* copyAddresses(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
   for (const [, , row] of recorded.rowsOf(userByEmailTable)) yield restoreRow(store, row);

@@ -93,8 +93,9 @@ export function findDeleted(
 }
 
 /**
- * Yields the events that permanently delete entries and older versions, after `replayMoves`. Returns the number of entries.
- * It comes after the new files, because a copy may share the chunks of a deleted original.
+ * Yields the events that permanently delete entries and older versions, and returns the number of entries. Call it
+ * after `replayMoves` and after the new files have been restored, because a new file may be a copy that shares the
+ * chunks of a deleted original.
  */
 export function* replayDeletions(
   tables: TableReader,
@@ -102,7 +103,8 @@ export function* replayDeletions(
   deletedIds: ReadonlySet<number>,
 ): Steps<number> {
   let deletedCount = 0;
-  // With damaged records the entries stay in the trash, because a lost record may have moved something out of them.
+  // If any recovery records are damaged, the entries stay in the trash, because a damaged record may have described
+  // moving an item out of one of them.
   for (const entryId of tree.damagedCount > 0 ? [] : deletedIds) {
     const [entry] = lineageOf(tables, entryId);
     if (entry === undefined || !isTrashedItself(entry)) continue;
@@ -123,7 +125,10 @@ export function* replayDeletions(
   return deletedCount;
 }
 
-/** Yields the events that create the folders which the backup lacks, with their own ids. It comes after `replayMoves`. */
+/**
+ * Yields the events that create the folders that are missing from the backup, with their original ids. Call it after
+ * `replayMoves`.
+ */
 export function* replayNewFolders(replay: Replay): Steps<void> {
   const { tables, tree } = replay;
   for (const folderId of tree.folderIds({ onlyNew: true })) {
@@ -207,7 +212,8 @@ function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
   if (parentId === undefined) {
     if (place.isTrashed) return;
     const { rootEntryId } = must(tables.get(usersTable, [ownerId]), "an entry has an owner");
-    // A folder gets no path, because its contents might then be nested too deeply.
+    // A folder is put directly into "Recovered" without its former path, because its contents might otherwise be nested
+    // too deeply.
     const folders = (entry.kind === entryKind.file ? tree.locate(entryId, place)?.folders : undefined) ?? [];
     parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders });
   }

@@ -19,8 +19,8 @@ export function* replayCluster(tables: TableReader, recorded: RecordedState): St
   if (trash !== undefined && trash.days !== tables.get(trashRetentionTable, [])?.days)
     yield [{ kind: "trashRetentionChanged", days: trash.days, sinceMs: trash.sinceMs }];
 
-  // A lower factor would delete replicas just when some may have been lost. A factor above the number of known nodes
-  // could block uploads.
+  // The replication factor is never lowered, because that would delete replicas just when some may have been lost. It
+  // is also capped at the number of known nodes, because a higher factor could block uploads.
   const replication = Math.min(recorded.tables.get(clusterTable, [])?.replication ?? 0, listNodes(tables).length);
   if (replication > (tables.get(clusterTable, [])?.replication ?? Infinity))
     yield [{ kind: "replicationChanged", replication }];
@@ -55,7 +55,8 @@ function nodeRemoval(tables: TableReader, node: NodeRow): readonly DomainEvent[]
     const isRemoved = tables.get(nodeTable, [nodeId])?.intent === nodeIntent.removed;
     return isRemoved ? [] : [{ kind: "nodeRemoved", nodeId, copiesLeft: 0 }];
   }
-  // The node joined after the backup. Without a row, its certificate would let it in again after the restore.
+  // The node joined after the backup was made, so the tables have no row for it. Add one that marks it as removed,
+  // because its certificate would otherwise let it rejoin after the restore.
   const [nodeId = 1] = nextIds(tables, "node");
   const { nodeUuid, address, ip, mac, capacityBytes, zone, rack } = node;
   const isNameTaken = listNodes(tables).some(({ name }) => name === node.name);

@@ -60,7 +60,10 @@ export function* replayFile(replay: Replay, { file, olderVersions }: RecordedFil
   return isReplaced;
 }
 
-/** Records from the earliest releases have no revision and no folder id. Their files get new ids. */
+/**
+ * Returns whether a recovery record comes from one of the earliest Holdfast releases, which recorded no revision or
+ * folder id. Files from such records get new ids.
+ */
 function isLegacy(file: Label): boolean {
   return file.revision === 0n;
 }

@@ -18,7 +18,10 @@ const recordingMsMax = 3000;
 /** How long a machine's request for the next revocation stays open. */
 const idleMsMax = minuteMs;
 
-/** The commands that can revoke access. Events are not enough to tell, because a retried command reports none. */
+/**
+ * The commands that can revoke access. The command is checked as well as its events, because a retried command returns
+ * no events.
+ */
 const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "changeGroupMembers",
   "changePassword",

@@ -47,8 +47,9 @@ export function judgeLossless(tables: TableReader): AccessVerdict {
 }
 
 /**
- * Returns the events that record a rollback, given the tables before its epoch begins. A certain rollback suspends access
- * immediately, and a possible one as soon as a machine shows newer recovery records.
+ * Returns the events that record a rollback, given the tables as they are before the new epoch begins. If the rollback
+ * is certain, access is suspended immediately. If it is only suspected, access is suspended as soon as a machine
+ * reports recovery records that are newer than the tables.
  */
 export function judgeRollback(
   tables: TableReader,

@@ -48,7 +48,7 @@ export interface RecoveredAccess {
    * of the backup.
    */
   readonly position: LogPosition & { readonly atMs?: number };
-  /** Why revocations may be missing; undefined if the records show no reason. */
+  /** The reason why the restore may have lost revocations, or undefined if the recovery records show no such reason. */
   readonly flaw: SuspensionReason | undefined;
   /** The machines at that position. */
   readonly machines: readonly MachineRow[];
@@ -98,7 +98,8 @@ export async function recoverFiles(
   for await (const [[entryId]] of tableRange(store, entryTable)) if (tree.isAbsent(entryId)) absentIds.push(entryId);
 
   const { open, applyAll } = stepRunner(state, nowMs);
-  // New ids are drawn before their events are applied, so they have to be above the floor by then.
+  // The replay allocates new ids before it applies their events, so the id counters must be raised above the id floor
+  // first.
   if (tree.hasChanges()) await open();
   if (rows !== undefined) {
     await applyAll(replayAccounts(store, rows));
@@ -128,7 +129,8 @@ export async function recoverFiles(
 /** Returns the functions that apply steps. `open` raises the feature level and makes ids skip ahead; it runs once. */
 function stepRunner(state: State, nowMs: number) {
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
-  // The backup may be from before an upgrade, and the recovery records from after it.
+  // The backup may have been made before an upgrade and the recovery records written after it, so the feature level is
+  // raised first.
   const opening: DomainEvent[] = [
     ...eventsToReach(readerOf(state.store), newestFeatureLevel),
     { kind: "clusterRecovered", idFloor, grantedChunkIds: [] },

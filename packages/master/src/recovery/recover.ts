@@ -36,7 +36,7 @@ import { recoveryEvents } from "./recovery-events.ts";
 /** The ports and the data folder of a master that is not running. */
 export type RecoveryOptions = ProjectionsPlace & Pick<RaftPorts, "clock" | "random" | "logger">;
 
-/** How much a master knows. */
+/** A summary of the data that a master has in its log and tables. */
 export interface MasterKnowledge {
   readonly id: number;
   readonly otherIds: readonly number[];
@@ -61,7 +61,7 @@ interface RestoreSources {
   readonly masterCount: number;
   /** The file of recovery records. */
   readonly records: () => AsyncIterable<Uint8Array>;
-  /** The file of recovery records is shorter than its recorded size. */
+  /** True if the file of recovery records is shorter than its recorded size, which means that it was truncated. */
   readonly areRecordsCut?: boolean;
 }
 
@@ -80,13 +80,13 @@ interface State {
 }
 
 /**
- * How far the clock may be behind the last change. An hour is much more than the clock difference that masters
- * tolerate.
+ * How far this machine's clock may be behind the time of the last change in the log. An hour is much more than the
+ * clock difference that masters tolerate.
  */
 const clockBehindMsMax = hourMs;
 
 interface RecoveryRequest {
-  /** Only reports what the master knows. */
+  /** If true, the recovery only reports what data the master has, and changes nothing. */
   readonly isDryRun: boolean;
   /** The log entries from this index on are not applied. */
   readonly discardFrom?: number;
@@ -309,7 +309,8 @@ async function leadAlone(
   const data = encodeBatch({
     requestId: "",
     actor: taskActors.recovery,
-    // The log's time is left to the masters, which compare their clocks first.
+    // The recovery does not advance the time in the log. The masters do that later, once they have compared their
+    // clocks.
     atMs,
     datedAtMs: nowMs,
     events: [...(await recoveryEvents(state.store, index, start.knownVersionId)), ...events, ...verdict.events],

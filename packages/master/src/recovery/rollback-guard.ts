@@ -23,17 +23,29 @@ import { recoveryEvents } from "./recovery-events.ts";
 
 const retryMs = 100;
 const reportTimeoutMs = 10_000;
-/** A larger gap comes from a recovery that these masters have missed; see `RaftNode.skipToTerm`. */
+/**
+ * The largest gap between a node's term and this master's term that is treated as a rollback. A larger gap is caused by
+ * a recovery that these masters have missed; see `RaftNode.skipToTerm`.
+ */
 const termGapMax = 5000;
-/** Other nodes may remember slightly later terms than the first one that reports. */
+/**
+ * The number of additional terms to skip after a rollback, because other nodes may have seen slightly later terms than
+ * the first node that reports.
+ */
 const termMargin = 100;
-/** For this long after a certain rollback, a master that is ahead is not taken as evidence of another one. */
+/**
+ * For this long after a confirmed rollback, another master whose log is ahead is not treated as evidence of a new
+ * rollback.
+ */
 const sameIncidentMs = 30 * dayMs;
 
 /** What a master found out about its own folder before it started. */
 export interface FolderRollback {
   readonly evidence: RollbackEvidence;
-  /** Removes the evidence, so that the next start does not find it again. Never rejects. */
+  /**
+   * Removes the evidence of the rollback, so that the master does not find it again when it next starts. The promise
+   * never rejects.
+   */
   readonly clear: () => Promise<void>;
 }
 
@@ -60,7 +72,10 @@ export class RollbackGuard {
   readonly #work: OnDemandWork;
   readonly #stopping = new AbortController();
   readonly #lock = new Semaphore(1);
-  /** The end of the log at the start. Epochs up to here belong to the state that was rolled back. */
+  /**
+   * The index of the last log entry when this master started. Epochs that began up to this index belong to the state
+   * that was rolled back.
+   */
   readonly #startIndex: number;
   /** The evidence about this master's own folder. It is kept until it has been fully handled. */
   #own: FolderRollback | undefined;
@@ -68,7 +83,8 @@ export class RollbackGuard {
   #isBeginningEpoch = false;
   #epochIndex = 0;
   /**
-   * Evidence from another process. It is valid only if this master can still commit in the term in which it arrived.
+   * Evidence of a rollback that came from another process. It is valid only if this master can still commit entries in
+   * the term in which the evidence arrived.
    */
   #observed: { readonly evidence: RollbackEvidence; readonly term: number; readonly nodeTerm?: number } | undefined;
   #hasSkippedTerms = false;
@@ -103,12 +119,16 @@ export class RollbackGuard {
     return this.#work.stop();
   }
 
-  /** Call it when another master has applied this index. */
+  /**
+   * Checks whether another master is further ahead than it should be, which is evidence of a rollback. Call this with
+   * the log index that the other master has applied.
+   */
   noteMasterIndex(index: number): void {
     const { raft, clock } = this.#options;
     const { isReadyLeader, lastIndex, term } = raft.status();
     if (!isReadyLeader || index <= lastIndex) return;
-    // That master stays ahead until an administrator has decided what happens to its data.
+    // After a rollback, the other master's log stays ahead until an administrator has decided what to do with its data,
+    // so it must not be counted as a new rollback each time.
     const last = this.#tables.get(rollbackTable, []);
     if (last !== undefined && isCertain(last.evidence) && clock.wallMs() - last.atMs < sameIncidentMs) return;
     this.#observed ??= { evidence: RollbackEvidence.MASTER_AHEAD, term };
@@ -190,8 +210,9 @@ export class RollbackGuard {
   }
 
   /**
-   * Begins an epoch and records the rollback, unless that has happened after `sinceIndex`. Returns false if the feature level
-   * does not allow the record yet. Errors: those of `Submitter.submit`, and unavailable if the term is not `term` any more.
+   * Begins a new epoch and records the rollback, unless that has already been done after `sinceIndex`. Returns false if
+   * the cluster's feature level does not allow the rollback to be recorded yet. Throws `unavailable` if the term is no
+   * longer `term`, and passes on errors from `Submitter.submit`.
    */
   #handle(evidence: RollbackEvidence, sinceIndex: number, term?: number): Promise<boolean> {
     const { store, clock, logger } = this.#options;

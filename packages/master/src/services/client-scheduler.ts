@@ -43,7 +43,10 @@ const activeMs = 200;
 const debtPerMs = 3;
 /** A client may start work while its debt does not exceed this limit, so short bursts are never delayed. */
 const debtMsAllowed = 60;
-/** The maximum debt. It is capped because a slow step may be the fault of the machine and not of the client. */
+/**
+ * The maximum debt that a client can build up. It is capped because a slow step may be caused by the machine rather
+ * than by the client.
+ */
 const debtMsMax = 1000;
 /** After this much work, the scheduler yields to the event loop so that I/O and timers can run. */
 const turnMs = 5;
@@ -222,7 +225,8 @@ export class ClientScheduler {
     this.#wakeUp?.timer.cancel();
     const timer = this.#timers.after(waitMs, () => {
       this.#wakeUp = undefined;
-      // The only active client has not delayed anybody, so enough of its debt is forgiven to give it another turn.
+      // If only one client is active, it has not delayed anybody else, so enough of its debt is forgiven to give it
+      // another turn.
       const nowMs = this.#clock.monotonicMs();
       const forgivenMs = nowMs + debtMsAllowed - (debtPerMs - 1) * turnMs;
       for (const budget of this.#budgets.values())

@@ -150,7 +150,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const hasEntry = principal.kind !== "cluster" && command.kind !== "commitFile" && entryId !== 0;
     return create(ExecuteResponseSchema, {
       entry: hasEntry ? changedEntry(readerOf(store), principal, entryId) : undefined,
-      // Gateways of version 0.1.0 only send command groups after they have seen this flag.
+      // This flag is still set because gateways of version 0.1.0 send command groups only after they have seen it.
       takesGroups: true,
       takesStaged: mayStage,
       tag: storedEtag(readerOf(store), result.outcome),
@@ -162,7 +162,8 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     async execute(request, context: Pick<CallContext, "caller" | "signal">) {
       const { caller } = context;
       if (caller?.role === "node") requireOwnReport(request, readerOf(store), caller.id);
-      // A small change is submitted as a group of one, because its events are then folded once instead of twice.
+      // A small change is submitted as a group of one command, because the leader then applies its events to the tables
+      // once instead of twice.
       return scheduler.run("command", { client: clientOfCommand(request), context }, () =>
         isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request),
       );

@@ -39,7 +39,10 @@ export function createFleetControlService(options: FleetControlOptions): ServedS
   });
 }
 
-/** Checks the target master first, because a transfer blocks writes even if it cannot succeed. */
+/**
+ * Transfers leadership to another master. The target master is checked first, because an attempted transfer blocks
+ * writes even if it cannot succeed.
+ */
 async function transferLeadership({ raft, masters }: FleetControlOptions, masterId: number): Promise<void> {
   const target = (await masters()).find((master) => master.masterId === masterId);
   if (target === undefined) throw new HoldfastError("notFound", `There is no master ${masterId}.`);

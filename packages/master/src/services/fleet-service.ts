@@ -123,7 +123,10 @@ function pollDrills({ leadership, store }: SessionOptions, { nodeUuid }: PollDri
   return create(PollDrillsResponseSchema, { drillIds });
 }
 
-/** Unless an administrator has chosen a preset, the preset depends on the number of machines. */
+/**
+ * Returns whether an event may change the preset in force. Unless an administrator has chosen a preset, the preset
+ * depends on the number of machines.
+ */
 function mayChangePreset({ kind }: DomainEvent): boolean {
   return kind === "machineChanged" || kind === "nodeJoined" || kind === "nodeRemoved";
 }

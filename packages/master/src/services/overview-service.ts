@@ -19,7 +19,8 @@ import { findProblems } from "./overview/problems.ts";
 import { describeTolerance, findMustStay } from "./overview/tolerance.ts";
 
 /**
- * The totals of all accounts are cached for this long, because they only break down the used space and the file count.
+ * How long the storage totals of all accounts are cached. Slightly outdated totals are acceptable, because they are
+ * used only for the breakdown of used space and for the file count.
  */
 const storedCacheMs = 5000;
 
@@ -33,7 +34,7 @@ interface OverviewOptions {
   readonly clusterClock: Clock;
 }
 
-/** Reads the state from which the overview and the history are computed. Errors: those of `ClusterStatus`. */
+/** Reads the state from which the overview and the history are computed. Errors from `ClusterStatus` are passed on. */
 export async function readOverviewInput(
   options: OverviewOptions,
   signal: AbortSignal,
@@ -51,7 +52,7 @@ export async function readOverviewInput(
   };
 }
 
-/** Serves the overview. Errors: those of `ClusterStatus`. */
+/** Creates the service that returns the cluster overview. Errors from `ClusterStatus` are passed on. */
 export function createOverviewService(options: OverviewOptions & { readonly commitTimes: CommitTimes }): ServedService {
   const { raft, store } = options;
   const stored = cached(options.clock, async () => readStoredBytes(readerOf(store)), storedCacheMs);

@@ -48,7 +48,7 @@ export interface QueryServiceOptions {
   readonly clock: Clock;
   readonly scheduler: ClientScheduler;
   readonly snapshots: ListingSnapshots;
-  /** This machine's clock, uncorrected, for comparison by other masters. */
+  /** This machine's uncorrected clock. Other masters read it in order to compare it with their own clocks. */
   readonly machine: Pick<Clock, "wallMs">;
   readonly hashes: Pick<StateHashes, "list" | "listDigests">;
   readonly names: NameIndex;

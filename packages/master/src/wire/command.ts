@@ -17,7 +17,7 @@ export function commandFromWire(wire: Command | undefined): DomainCommand {
   return command.case === "fleet" ? fleetFromWire(command.value) : caseToPlain(CommandSchema, command);
 }
 
-/** The plain form of a fleet command. Errors: see `commandFromWire`. */
+/** Converts a fleet command from its protobuf form to plain data. It throws the same errors as `commandFromWire`. */
 export function fleetFromWire(wire: WireFleetCommand): FleetCommand {
   const { command: request } = plainOf(FleetCommandSchema, wire);
   if (request.case === undefined) throw unknownCommand();

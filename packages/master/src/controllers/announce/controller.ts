@@ -66,7 +66,7 @@ export function createAnnounceController(options: AnnounceControllerOptions): Co
         const { under, missing } = await countChunks(copySets, applied);
         if (under === 0n) await announce((tables, atMs) => decideRepairEnded(tables, Number(missing), atMs));
       }
-      // A repair that began too soon after the last one is recorded later.
+      // If a repair began too soon after the previous repair, its event is written in a later step.
       return shortCount > 0 && (isCopying || lastShortCount === 0) ? 0 : untilWoken;
     },
   };

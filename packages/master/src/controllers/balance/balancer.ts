@@ -131,7 +131,8 @@ export class Balancer {
   }
 
   /**
-   * A move lasts until its source has given up its replica. A new leader assumes that the fullest holder is the source.
+   * Returns the moves in progress. A move lasts until its source has given up its replica. A new leader does not know
+   * the sources of earlier moves, so it assumes that the source is the fullest node that holds the chunk.
    */
   #activeMoves({ nodes, moves, memory }: ClusterView, nowMs: number): readonly ActiveMove[] {
     const leaves = new Map(memory.active(nowMs).map((replica) => [replica.chunkId, replica.leavingId]));
@@ -163,7 +164,8 @@ export class Balancer {
       );
       for (const { chunkId, row } of free.slice(0, count)) {
         busy.add(chunkId);
-        // The node that gives up its replica is the preferred source, which spares the other holders.
+        // Prefer to copy from the node that is giving up its replica, so that the other nodes with a replica get no
+        // extra load.
         const sourceIds = row.confirmedNodeIds
           .filter((nodeId) => live.has(nodeId))
           .toSorted((left, right) => Number(right === sourceId) - Number(left === sourceId));

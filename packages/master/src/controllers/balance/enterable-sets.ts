@@ -11,7 +11,7 @@ export interface EnterableView {
   readonly order?: PartnerOrder | undefined;
 }
 
-/** A copy set and its position in `EnterableView.sets`, which decides between equally good ones. */
+/** A copy set and its position in `EnterableView.sets`. The position breaks ties between equally good sets. */
 export interface EnterableSet {
   readonly set: CountedSet;
   readonly position: number;
@@ -54,7 +54,10 @@ export class EnterableSets {
     }
   }
 
-  /** Copy sets in which the node may replace some other node; `mayEnter` says which. A set can occur twice. */
+  /**
+   * Yields the copy sets in which the node may replace another node. Use `mayEnter` to find out which node it may
+   * replace. The same set can be yielded twice.
+   */
   *of(nodeId: number): Generator<EnterableSet> {
     yield* this.#singleNodeSets;
     for (const firstId of this.#firstsOf.get(nodeId) ?? []) yield* this.#setsOf.get(firstId) ?? [];

@@ -38,7 +38,7 @@ export class Drainer {
 
   /** Publishes the progress of each drain for the status. */
   showProgress({ nodes, sets, cluster, memory, nowMs }: ClusterView, repairs: RepairPlan): void {
-    // A mass loss stops draining too, but pausing repair does not.
+    // Draining stops when many nodes go down together (a mass loss), but not when an administrator pauses repair.
     const stoppedReason = repairs.isMassLoss ? repairs.stoppedReason : "";
     const nodeIds = nodes.filter((node) => node.isLeaving).map((node) => node.nodeId);
     const { replication, chunkSizeBytes } = cluster;

@@ -15,7 +15,10 @@ export interface FeatureLevelControllerOptions {
   readonly masters: () => Promise<LevelReports["masters"]>;
 }
 
-/** Raises the feature level when the last master or gateway has been upgraded. Until then it keeps asking them. */
+/**
+ * Raises the feature level once every master and gateway has been upgraded. Until then, the controller keeps checking
+ * which levels they support.
+ */
 export function createFeatureLevelController(options: FeatureLevelControllerOptions): Controller {
   const { raft, submitter, machines } = options;
   const applied = readerOf(options.store);

@@ -20,7 +20,10 @@ export interface MastersControllerOptions {
   readonly logger: Logger;
 }
 
-/** Raft resets its record of who answered at each quorum check, so a member counts as answering for this long. */
+/**
+ * A member counts as responsive for this long after its last answer. Raft's own record of who has answered is not
+ * enough, because Raft resets it at each quorum check.
+ */
 const answerLastsMs = 1000;
 
 /** Changes Raft's membership, one step at a time, until it matches the masters that the machines should run. */
@@ -43,7 +46,8 @@ export function createMastersController(options: MastersControllerOptions): Cont
       const readyIds = answering.filter(({ matchIndex }) => matchIndex >= (last?.commitIndex ?? 0)).map(({ id }) => id);
       const memberIds = [...voters, ...learners];
       const level = readLevel(readerOf(store));
-      // A master below the cluster's feature level stops at the next new event, so no majority may depend on it.
+      // A master that does not support the cluster's feature level stops as soon as it receives an event of that level,
+      // so no majority may depend on that master.
       const outdatedIds = rows
         .filter(({ machineId }) => (machines.conditionOf(machineId)?.featureLevel ?? level) < level)
         .flatMap(({ masters }) => masters.map(({ id }) => id));

@@ -25,9 +25,9 @@ export type MastersStep =
   | { readonly kind: "transfer"; readonly id: number };
 
 /**
- * Returns the next step towards one master on each machine that has the role, or undefined if there is none for now. It
- * depends on no earlier step, so a new leader continues where the previous one stopped. After every step, a majority of
- * the voters is ready.
+ * Returns the next membership change towards the goal of one master on each machine that has the master role, or
+ * undefined if nothing can be changed at the moment. The result does not depend on earlier steps, so a new leader
+ * continues where the previous leader stopped. After every step, a majority of the voters is ready.
  */
 export function planMasters(view: MastersView): MastersStep | undefined {
   const leavingIds = view.machines.flatMap(({ masters }) =>
@@ -112,7 +112,7 @@ function retireSurplus({ members, machines, leaderId }: MastersView): MastersSte
   const crowded = machines.find(({ masters }) => masters.length > 1);
   // Three machines need one master each. Two machines keep three voters, which tolerate the failure of one master.
   const hasSpareVoter = machineCount >= 3 || (machineCount === 2 && readyIds.length > 3);
-  // Two members tolerate no failure, so the second one is useless on the same machine.
+  // A group of two members cannot tolerate any failure, so a second member on the same machine is useless.
   const isPair = members.length === 2;
   if (crowded !== undefined && (hasSpareVoter || isPair)) {
     const ids = crowded.masters.map(({ id }) => id);

@@ -13,7 +13,10 @@ export interface ShortChunk {
   /** The nodes that should have a replica, according to the log. */
   readonly placedNodeIds: readonly number[];
   readonly confirmedNodeIds: readonly number[];
-  /** The placed nodes whose replica is neither confirmed nor being trimmed. They can be targets without a new event. */
+  /**
+   * The nodes on which a replica is placed, but is neither confirmed nor being trimmed. Repair can copy the chunk to
+   * these nodes without committing a new event.
+   */
   readonly openNodeIds: readonly number[];
   readonly shortForMs: number;
 }
@@ -42,7 +45,7 @@ interface ReplicaRequest {
   readonly purpose: CopyPurpose;
   /** The targets of the chunk's copies in progress. */
   readonly takenIds: readonly number[];
-  /** At most one replica is left. */
+  /** True if the chunk has at most one replica left. */
   readonly isUrgent: boolean;
 }
 
@@ -140,8 +143,9 @@ class Planning {
   }
 
   /**
-   * Prefers the successor of a replaced holder, so that the shares of the other nodes stay the same. Repair waits for a
-   * successor that is busy or briefly silent, unless only one replica is left.
+   * Chooses the node that receives the new replica. If a node that held the chunk was replaced, its successor is
+   * preferred, so that the other nodes do not take on more data. If the successor is busy or briefly silent, repair
+   * waits for it, unless only one replica is left.
    */
   #chooseTarget(chunk: ShortChunk, request: ReplicaRequest): number | undefined {
     const successors = this.#successorsOf(chunk, request.takenIds);

@@ -27,7 +27,7 @@ const noRepair: RepairNumbers = {
 
 const noCopying: CopyRate = { bytesPerSecond: 0, expectedBytesPerSecond: 0 };
 
-/** The latest progress of repair, for the status. Only the leader's is up to date. */
+/** Holds the latest progress of repair for the cluster status. The figures are up to date only on the leader. */
 export class RepairProgress {
   readonly #listeners: (() => void)[] = [];
   #repair = noRepair;
@@ -58,7 +58,7 @@ export class RepairProgress {
     this.#copyRate = rate;
   }
 
-  /** Call it when leadership begins. */
+  /** Clears the progress. Call this when this master becomes the leader. */
   reset(): void {
     this.#repair = noRepair;
     this.#copyRate = noCopying;

@@ -72,7 +72,7 @@ export class Repairer {
     const { progress, limits } = this.#options;
     const active = memory.active(nowMs).filter(({ purpose }) => repairPurposes.includes(purpose));
     const shortCount = sumOf(classes.short, (set) => set.heldCount);
-    // Copies continue when a dead node comes back, but they no longer count as repair.
+    // If a dead node comes back, the copies that are in progress continue, but they are no longer reported as repair.
     const activeChunks = Math.min(shortCount, new Set(active.map(({ chunkId }) => chunkId)).size);
     const rate = memory.rate(nowMs, repairPurposes);
     const counter = new ReplicaCounter(nodes, cluster.replication);
@@ -115,7 +115,8 @@ export class Repairer {
   ): ShortChunk {
     const { placedNodeIds, confirmedNodeIds, lengthBytes } = chunk.row;
     const wallMs = this.#options.clock.wallMs();
-    // The delay runs from NodeDown if there is one, so that a new leader does not restart it.
+    // The repair delay is measured from the NodeDown event, if there is one, so that the delay does not start again
+    // under a new leader.
     const downForMs = confirmedNodeIds.map((nodeId) => wallMs - (down.get(nodeId)?.downAtMs ?? wallMs));
     const openNodeIds = openPlaces(this.#options.tables, chunk);
     const shortForMs = Math.max(ageMs, ...downForMs);

@@ -81,7 +81,8 @@ export class ReplicaSearch implements Controller {
       this.#searched = situation;
     }
     if (!isSearchPending(tables)) return untilWoken;
-    // Restored masters cannot know what is missing until nodes have joined and have been compared.
+    // After a restore, the masters cannot know which chunks are missing until the nodes have joined and their
+    // inventories have been compared with the log.
     if (situation.nodes.length === 0 || situation.uncheckedNodes.length > 0 || listNodes(tables).some(isAway))
       return untilWoken;
     await this.#submit((now) => [{ kind: "replicaSearchEnded", idFloor: readCounter(now, idFloorCounter) }]);
@@ -129,8 +130,8 @@ export class ReplicaSearch implements Controller {
   async #search({ nodes, uncheckedNodes }: Situation, isLeading: () => boolean): Promise<boolean> {
     const observed = this.#options.observer.observedNodes();
     const liveNodes = nodes.filter(({ nodeId }) => observed.get(nodeId)?.liveness === "live");
-    // A pack is adopted for all its files together, because compaction would drop the rest. Packs are therefore
-    // searched only once every missing chunk is known.
+    // A pack must be adopted for all its files at the same time, because compaction would drop the files that were left
+    // out. Packs are therefore searched only once every missing chunk is known.
     const searchesPacks = readCounter(this.#tables, idFloorCounter) > 0 && uncheckedNodes.length === 0;
     const adoptedIds = new Set<number>();
     let isComplete = liveNodes.length === nodes.length;
@@ -177,7 +178,8 @@ export class ReplicaSearch implements Controller {
       for await (const replica of this.listReplicas(node, bucket)) {
         const { chunkId, generation } = replica;
         if (!isLeading()) return;
-        // The node's inventory was compared before the pack was known, and would not be looked at again.
+        // The node's inventory was compared before the pack was adopted and would not be compared again, so confirm the
+        // replica now.
         if (adoptedIds.has(chunkId)) await this.#confirm(node, [replica]);
         if (!isOrphan(this.#tables, nodeId, chunkId)) continue;
         const key = { clusterId: this.#clusterId(), chunkId: BigInt(chunkId), generation };

@@ -25,7 +25,10 @@ export interface ClusterView {
   readonly order: PartnerOrder;
   readonly sets: readonly CountedSet[];
   readonly classes: ClassifiedSets;
-  /** Chunks that need a new replica: those with too few, followed by those on draining nodes. */
+  /**
+   * The chunks that need a new replica. Chunks with too few replicas come first, followed by chunks that have a replica
+   * on a draining node.
+   */
   readonly wanting: readonly SeenChunk[];
   /** Chunks that are being moved or have more replicas than wanted. */
   readonly over: readonly SeenChunk[];

@@ -7,7 +7,7 @@ export interface PlannedCopy {
   readonly targetId: number;
   /** The nodes to fetch from, with the preferred one first. */
   readonly sourceIds: readonly number[];
-  /** The replica is not placed on the target in the log yet. */
+  /** True if the log has not yet assigned this replica to the target node. */
   readonly isNewPlace: boolean;
   readonly purpose: CopyPurpose;
   /** For a balancing move, the node that will give up its replica, if this leader knows it. */

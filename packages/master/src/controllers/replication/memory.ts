@@ -5,9 +5,15 @@ import type { ActiveCopy, CopyPurpose, PlannedCopy } from "./copy-command.ts";
 const rateWindowMs = 10_000;
 /** Estimates are averaged over this much copying time, so that a single chunk does not make them jump. */
 const estimateWindowMs = 30_000;
-/** Older measurements are dropped, because they say nothing about the next copies. */
+/**
+ * How long rate measurements are kept. Older measurements are dropped, because they do not predict the speed of future
+ * copies.
+ */
 const periodsKeptMs = 60_000;
-/** After a node has failed to fetch a chunk, it is avoided for that chunk for this multiple of the timeout. */
+/**
+ * After a node has failed to fetch a chunk, it is not asked to fetch that chunk again until this many timeout periods
+ * have passed.
+ */
 const avoidFactor = 4;
 
 /** The purposes of copies that create a missing replica. */
@@ -71,7 +77,10 @@ export class CopyMemory {
     return [...this.#active.values()].map((sent) => ({ ...sent, sentAgoMs: nowMs - sent.lastSentMs }));
   }
 
-  /** Whether nothing is stored that changes with time: no command, no avoided node and no measurement. */
+  /**
+   * True if there is no command in progress, no avoided node and no rate measurement, so that nothing here changes as
+   * time passes.
+   */
   get isEmpty(): boolean {
     return this.#active.size === 0 && this.#avoidedUntilMs.size === 0 && this.#periods.length === 0;
   }
@@ -131,7 +140,10 @@ export class CopyMemory {
     return this.#avoidedUntilMs.size > 0 && this.#avoidedUntilMs.has(keyOf(chunkId, nodeId));
   }
 
-  /** Returns the time since which each of these chunks has appeared in every call. All other chunks are forgotten. */
+  /**
+   * Tracks how long chunks have been waiting. For each given chunk, it returns the time since which the chunk has been
+   * passed to every call of this method. Chunks that are not passed are forgotten.
+   */
   trackSeen(chunkIds: Iterable<number>, nowMs: number): ReadonlyMap<number, number> {
     const next = new Map<number, number>();
     for (const chunkId of chunkIds) next.set(chunkId, this.#sinceMs.get(chunkId) ?? nowMs);
@@ -164,7 +176,8 @@ export class CopyMemory {
    */
   #advance(sent: Sent, end: CopyEnd | undefined): number {
     const fetchedBytes = end === "confirmed" ? sent.lengthBytes : this.#fetchedBytesOf(sent);
-    // Reported progress can fall: a node restarts with another source, and reports nothing after its last byte.
+    // The progress that a node reports can go down, because the node starts again when it switches to another source,
+    // and stops reporting once it has fetched the last byte.
     const newBytes = Math.max(0, Math.min(sent.lengthBytes, fetchedBytes) - sent.fetchedBytes);
     sent.fetchedBytes += newBytes;
     const lostBytes = end === "obsolete" || end === "failed" ? sent.fetchedBytes : 0;

@@ -52,7 +52,7 @@ export function readReplicaNodes(
     const row = tables.get(nodeTable, [node.nodeId]);
     if (row === undefined) return [];
     const { intent } = row;
-    // A replaced node is never active again.
+    // A node that has been replaced never becomes active again, so an active node cannot have a successor.
     const successorId = intent === nodeIntent.active ? undefined : successorOf(tables, node.nodeId)?.nodeId;
     const isIntended = intent === nodeIntent.maintenance || intent === nodeIntent.failed || successorId !== undefined;
     const isLeaving = intent === nodeIntent.draining || intent === nodeIntent.drained;

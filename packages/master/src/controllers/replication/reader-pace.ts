@@ -13,7 +13,7 @@ export interface ReaderSample {
 export interface ReaderState {
   /** The fraction of the allowed rate that copying may use on this node. */
   readonly share: number;
-  /** The read latency while nothing was copied, or 0 until there has been such a read. */
+  /** The node's read latency while it was not copying, or 0 if no read has been measured in that state yet. */
   readonly restP95TenthMs: number;
 }
 
@@ -21,9 +21,15 @@ export interface ReaderState {
 export interface YieldLimits {
   /** Copying is throttled when the read latency exceeds this multiple of the latency at rest. */
   readonly slowdownMax: number;
-  /** Latencies below this value, in 0.1 ms, never cause throttling, because very short ones double by chance. */
+  /**
+   * Read latencies below this value, in units of 0.1 ms, never cause throttling, because a very short latency can
+   * double by chance.
+   */
   readonly bearableTenthMs: number;
-  /** The minimum share for copying, because a chunk is at risk for as long as it has too few replicas. */
+  /**
+   * The fraction of the allowed rate that copying always gets, however slow reads are. Copying must not stop, because a
+   * chunk is at risk for as long as it has too few replicas.
+   */
   readonly shareMin: number;
   /** How much the share grows with each update in which reads are fast enough. */
   readonly shareStep: number;
@@ -56,7 +62,10 @@ export function nextReaderState(state: ReaderState, sample: ReaderSample, limits
   return { share, restP95TenthMs };
 }
 
-/** Throttles copying on each node by the latency of its reads. Every term of leadership starts with a new instance. */
+/**
+ * Throttles copying on each node according to the node's read latency. The leader creates a new instance at the start
+ * of every term.
+ */
 export class ReaderPace {
   readonly #limits: YieldLimits;
   #states: ReadonlyMap<number, ReaderState> = new Map();

@@ -2,13 +2,16 @@ import type { PlacementNode } from "../../domain/cluster/nodes/placement-nodes.t
 
 /** A node as the replica planners see it: its location, its condition, and how its replicas are counted. */
 export interface ReplicaNode extends PlacementNode {
-  /** The leader time at which it went down. Undefined if it is up, or offline by an administrator's command. */
+  /**
+   * The leader time at which the node went down. It is undefined if the node is up, or if an administrator's command
+   * took it offline.
+   */
   readonly downAtMs: number | undefined;
   /** Whether the node's replicas count. They do unless the node is down, declared failed or removed. */
   readonly counts: boolean;
   /**
-   * Whether the node's replicas count towards the wanted number. They do if they count and the node is not being
-   * drained.
+   * Whether the node's replicas count towards the wanted number of replicas. This is the case if `counts` is true and
+   * the node is not being drained.
    */
   readonly stays: boolean;
   /** The node is draining or drained. */
@@ -28,7 +31,10 @@ export function liveNodeIds(nodes: readonly ReplicaNode[]): ReadonlySet<number> 
   return new Set(nodes.filter((node) => node.liveness === "live").map((node) => node.nodeId));
 }
 
-/** Whether the node is active and live, so that its replicas justify the removal of another one. */
+/**
+ * Whether the node is active and live. Only replicas on such nodes are safe enough to justify removing another replica
+ * of the same chunk.
+ */
 export function isReliable(node: ReplicaNode): boolean {
   return node.isActive && node.liveness === "live";
 }
@@ -65,7 +71,10 @@ export interface ReplicaCounts {
   readonly leaving: number;
 }
 
-/** A replica on an excused node is not replaced as long as at least this many other replicas count. */
+/**
+ * A replica on a node that is offline for maintenance is not replaced as long as the chunk has at least this many other
+ * available replicas.
+ */
 const othersMin = 2;
 
 const countsFlag = 1;
@@ -74,8 +83,9 @@ const excusedFlag = 4;
 const leavingFlag = 8;
 
 /**
- * Counts the replicas of tens of thousands of copy sets against one snapshot of the nodes. A replica on an excused node
- * is retained as long as two others count, or one other if only one replica is wanted.
+ * Counts the replicas of tens of thousands of copy sets, using one snapshot of the nodes' states. A replica on a node
+ * that is offline for maintenance still counts as retained if two other replicas are available. If only one replica is
+ * wanted, one other replica is enough.
  */
 export class ReplicaCounter {
   /** The flags of each node, indexed by its id. */

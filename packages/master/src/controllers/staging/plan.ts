@@ -4,7 +4,10 @@ import type { DecideContext } from "../../domain/kernel/decision.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** Staging stops above this log size. Staged bytes stay in the log until compaction, which only counts entries. */
+/**
+ * No more files are staged once the Raft log is larger than this. The limit is needed because staged bytes stay in the
+ * log until it is compacted, and compaction is triggered by the number of entries rather than their size.
+ */
 const logBytesMax = 256 * 2 ** 20;
 
 export interface StagingView extends Pick<DecideContext, "nodes" | "writeCopiesMin"> {

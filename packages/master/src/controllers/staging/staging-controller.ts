@@ -22,7 +22,7 @@ import { allowsStaging, type StagingView } from "./plan.ts";
 const actor = controllerActor("staging");
 /** How long the result of `allowsStaging` is cached. */
 const admissionMs = 1000;
-/** A move that takes longer counts as stuck. */
+/** If moving staged files to the nodes takes longer than this, the move is considered stuck. */
 const moveMsMax = 1000;
 /** The timeout grows with each consecutive failure, so that a write over a slow network eventually succeeds. */
 const writeTimeouts = { minMs: 3000, maxMs: 48_000 };
@@ -170,13 +170,15 @@ export class StagingController implements Controller {
     const chunk = { ...content, clusterId, chunkId: BigInt(chunkId), pieces: [bytes] };
     const isFannedOut = isWorthFanningOut(chunk.pieces, chunkSizeBytes);
     const destination = { places, writeCopiesMin: grant.copiesMin, isFannedOut };
-    // No upload waits for this write, so it waits for every replica instead of leaving the slow ones to repair.
+    // No upload is waiting for this write, so the write can wait for every replica instead of leaving slow replicas to
+    // be repaired later.
     const timeoutMs = backOffMs(writeTimeouts, this.#failureCount);
     const sender = { network, timers, limits: { stallMs: timeoutMs, graceMs: timeoutMs, lingerMs: timeoutMs } };
     const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
     const { confirmedNodeIds, failures, crc32 } = await sendChunk(sender, chunk, destination, scope);
     const nodeIds = places.map(({ nodeId }) => nodeId);
-    // In a chain, the nodes behind a failed one are reported as failed too, so only the first is avoided.
+    // The pack is forwarded from node to node, so all nodes after a failed node are reported as failed too. Only the
+    // first failed node is therefore avoided.
     const failedId = nodeIds.find((nodeId) => failures.has(nodeId));
     if (failedId !== undefined) this.#avoidUntilMs.set(failedId, clock.monotonicMs() + avoidMs);
     return { ...content, chunkId, lengthBytes: bytes.length, nodeIds, confirmedNodeIds, crc32 };

@@ -42,7 +42,7 @@ export class Trimmer {
   }
 
   #plan({ nodes, over, moves, cluster, ageMs }: ClusterView, repairs: RepairPlan): readonly PlannedTrim[] {
-    // After a mass loss, replicas that seem to be extra may be all that is left.
+    // Nothing is trimmed after a mass loss, because replicas that appear to be surplus may be the only ones left.
     if (repairs.isMassLoss) return [];
     const targets = new Map(moves.map(({ chunkId, move }) => [chunkId, move.targetNodeId]));
     const seen = new Map(over.map((chunk) => [chunk.chunkId, chunk]));

@@ -63,8 +63,8 @@ function weakestZone(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): W
 }
 
 /**
- * A disk with only one node is skipped, because losing it is the same as losing that node. The exception is a disk that
- * holds all masters.
+ * Returns the disk whose loss would be worst. A disk with only one node is skipped, because losing it is the same as
+ * losing that node, unless the disk also holds all masters.
  */
 function weakestDisk(
   nodes: readonly ReplicaNode[],
@@ -94,7 +94,8 @@ function spotsOf<D extends string | number>(
     if (others.length === 0) {
       singles += heldCount;
       add(lost, only, heldCount);
-      // `singles` is added to every domain below, but this domain would lose the chunks instead.
+      // Chunks with a single replica (`singles`) are added below to every domain's count of chunks with one replica
+      // left. Subtract them here, because losing this domain would lose these chunks altogether.
       add(atOne, only, -heldCount);
       continue;
     }
@@ -158,8 +159,9 @@ interface PairCounts {
  * Counts the chunks that have one replica (singles), two (doubles) and three (triples), by node and by pair of nodes.
  * Chunks with more replicas keep at least two after the loss of any pair.
  *
- * If a pair is lost, so are the chunks that only its two nodes store. One replica remains of all other singles, of the
- * doubles that include exactly one of the two nodes, and of the triples that include both.
+ * If a pair of nodes is lost, the chunks that are stored only on those two nodes are lost too. Exactly one replica
+ * remains for all other singles, for the doubles that include exactly one of the two nodes, and for the triples that
+ * include both.
  */
 function countByPairs(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): PairCounts {
   // A pair's key is a small integer in all but the largest clusters, which keeps the maps fast.

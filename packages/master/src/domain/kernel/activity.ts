@@ -55,9 +55,12 @@ export interface ActivityKind {
   readonly grouping: "separate" | "byEntry" | "summary" | "repeats" | "additions";
   /** By default, everyone who can read the entry sees the line. */
   readonly visibleTo?: "managers" | "owner";
-  /** The action creates a share, so the grantee sees it although they see nothing that happened earlier. */
+  /**
+   * Set if the action creates a share. The grantee then sees this action, although they cannot see any earlier
+   * activity.
+   */
   readonly grantsAccess?: true;
-  /** The action has a source and a target folder, and a reader may know only one of them. */
+  /** Set if the action has both a source and a target folder. A reader may be allowed to see only one of the two. */
   readonly isMove?: true;
   /**
    * The sentence without its subject and full stop, such as "added 3 files to “Trips”". It is shown after the name of

@@ -43,7 +43,10 @@ export const dedupTable = defineTable({
 interface RingRecord {
   readonly requestId: string;
   readonly atMs: number;
-  /** The ids of the batch's other requests, separated by spaces. They use up the sequence numbers after this row's. */
+  /**
+   * The ids of the other requests in the same batch, separated by spaces. Each of them takes one of the sequence
+   * numbers that follow this row's number.
+   */
   readonly furtherIds?: string | undefined;
 }
 

@@ -128,7 +128,10 @@ export interface TimelineInfo {
    */
   readonly nodeId?: number;
   readonly machineId?: number;
-  /** Whether the event can occur in bursts. Repetitions for the same node are then only counted for a while. */
+  /**
+   * Whether the event can occur in bursts. If so, repetitions for the same node within a short time are counted instead
+   * of being listed separately.
+   */
   readonly isRepetitive?: boolean;
 }
 
@@ -166,7 +169,10 @@ export interface EventRules<E> {
    * after the event.
    */
   readonly changesAccess?: true | ((event: E, tables: TableReader) => boolean);
-  /** Required for events that move or delete entries, which a restore would otherwise undo. */
+  /**
+   * The change to add to the change journal. It is required for events that move or delete entries, because a restore
+   * would otherwise undo them.
+   */
   readonly journal: "none" | ((event: E, tables: TableReader) => JournalChange);
   /** The line in an account's recent activity. If you set this, also add a sentence for the event to the web app. */
   readonly incident: "none" | ((event: E) => Incident);

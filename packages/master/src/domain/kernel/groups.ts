@@ -34,7 +34,8 @@ export interface Membership {
 }
 
 /**
- * Each user's groups, by user id. They are stored in one row, because every access to another user's entry reads them.
+ * The groups that each user belongs to, by user id. All of a user's groups are stored in one row, because they are read
+ * whenever the user accesses another user's entry.
  */
 export const membershipsTable = defineTable({
   name: "memberships",

@@ -19,7 +19,7 @@ export interface Suspension {
   readonly sinceMs: number;
   /** The number of the notification that tells every account about the suspension. */
   readonly notificationNumber: number;
-  /** Accounts with a higher id were created after the suspension. */
+  /** The highest user id at the time of the suspension. Accounts with a higher id were created afterwards. */
   readonly throughUserId: number;
 }
 

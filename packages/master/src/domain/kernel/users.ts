@@ -25,13 +25,17 @@ export interface UserRecord extends Credential {
   readonly quotaBytes: number;
   /** The time of the last sign-in, or 0 if the user has never signed in. */
   readonly lastSignInAtMs: number;
-  /** For both limits, 0 means the default (see `limitsOf`). */
+  /**
+   * The account's limits on files and folders, and on unfinished uploads. For both limits, 0 means that the default
+   * applies (see `limitsOf`).
+   */
   readonly entriesMax: number;
   readonly uploadsMax: number;
   /** Whether the row is a team folder. It then has no e-mail address, cannot sign in, and is not in `usersSet`. */
   readonly isTeam?: boolean | undefined;
   /**
-   * If an administrator has appointed a manager for a team folder: the manager, the administrator and the leader time.
+   * These fields are set if an administrator has appointed a manager for a team folder. They record the manager, the
+   * administrator and the leader time of the appointment.
    */
   readonly appointedId?: number | undefined;
   readonly appointedById?: number | undefined;

@@ -98,7 +98,10 @@ function neverWritten(): void {
   assert(false, "a reader writes nothing");
 }
 
-/** A map compares byte arrays by identity, so they are converted to strings. */
+/**
+ * Converts a key part to a value that can be used as a map key. Byte arrays become strings, because a map would compare
+ * them by identity.
+ */
 function comparable(part: unknown): unknown {
   return part instanceof Uint8Array ? part.join() : part;
 }

@@ -218,7 +218,7 @@ export function orderedPage(tables: TableReader, set: OrderedSet, { offset, limi
   return items;
 }
 
-/** Copies the key, because a view would keep the whole node in memory. */
+/** Returns a copy of a key in a leaf. A view of the leaf's bytes would keep the whole node in memory. */
 function copyOfKey(leaf: NodeBytes, position: number): Uint8Array {
   return leafKey(leaf, position).slice();
 }

@@ -86,8 +86,8 @@ export const optionalFlag: Field<boolean | undefined> = {
 
 /**
  * Marks a field that was added in a later release. Trailing fields whose value is `absent` are not written, so old and
- * new releases write the same bytes for the same events, which masters compare. The comparison with `absent` is by
- * identity, so lists and bytes must use their optional form, such as `optionalIds`.
+ * new releases write the same bytes for the same events. This matters because masters compare those bytes. Values are
+ * compared with `absent` by identity, so lists and bytes must use their optional form, such as `optionalIds`.
  */
 export function later<T>(field: Field<T>): Field<T> {
   assert(typeof field.absent !== "object", "the absent value of a later field is not an object");
@@ -133,7 +133,7 @@ const recordWriter = new ByteWriter(4096);
  */
 export function record<V extends object>(fields: FieldsOf<V>): ValueCodec<V> {
   let compiled: CompiledRecord<V> | undefined;
-  // Compiling on first use keeps the start fast for processes that use few tables.
+  // The codec is compiled on first use, so that processes that use only a few tables start quickly.
   const codec = () => (compiled ??= compileRecord(fields));
   return {
     encode: (value) => {

@@ -4,7 +4,7 @@ export type ObservedLiveness = "unknown" | "live" | "suspect" | "dead";
 export interface LivenessInfo {
   readonly nodeId: number;
   readonly name: string;
-  /** The last committed event was NodeDown, not NodeUp. */
+  /** True if the last liveness event committed for the node was NodeDown rather than NodeUp. */
   readonly isDown: boolean;
   /** The monotonic time of the last report that this leader accepted, if any. */
   readonly lastHeartbeatMs: number | undefined;
@@ -49,7 +49,8 @@ export function livenessOf(node: LivenessInfo, view: Omit<LivenessView, "nodes">
 }
 
 /**
- * Nodes whose committed state differs from the observed one. Suspect nodes change nothing; their replicas still count.
+ * Returns the nodes whose liveness in the log differs from their observed liveness. A suspect node causes no event, so
+ * its replicas still count.
  */
 export function planLiveness(view: LivenessView): LivenessPlan {
   const down: { nodeId: number; reason: string }[] = [];

@@ -9,9 +9,9 @@ export interface LatencySample {
 
 /** When a node counts as slow ("gray"). */
 export interface SlownessLimits {
-  /** A node is slow above this multiple of the other nodes' median. */
+  /** A node counts as slow if its latency exceeds this multiple of the median latency of the other nodes. */
   readonly slowFactor: number;
-  /** A gray node recovers below this multiple. */
+  /** A gray node recovers once its latency is below this multiple of the median latency of the other nodes. */
   readonly fineFactor: number;
   /** Write latencies below this value never count as slow. */
   readonly writeFloorTenthMs: number;

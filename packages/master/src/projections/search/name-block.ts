@@ -23,7 +23,8 @@ export function filterBitsOf(text: string): number[] {
  */
 export class NameBlock {
   /**
-   * The owners of the entries. Like the filter, the list never shrinks, which costs time but causes no wrong results.
+   * The owners of the block's entries. Owners are never removed from this list, just as names are never removed from
+   * the Bloom filter. An outdated owner makes a search slower, but does not cause wrong results.
    */
   readonly ownerIds: number[] = [];
   /** The parent folder of each slot. */

@@ -40,7 +40,7 @@ export class NameIndex {
     return this.#isComplete;
   }
 
-  /** Rebuilds the index in the background. Call it at the start, and when a snapshot has replaced the tables. */
+  /** Rebuilds the index in the background. Call this at startup, and whenever a snapshot has replaced the tables. */
   refill(): void {
     const writtenIds = new Set<number>();
     this.#writtenIds = writtenIds;
@@ -117,7 +117,10 @@ export class NameIndex {
   }
 }
 
-/** An account's root folder has no name, so the only root folders that can be found are team folders. */
+/**
+ * Returns whether an entry can be found by a search. An account's root folder has no name, so the only root folders
+ * that can be found are team folders.
+ */
 function isSearchable({ name, trashedAtMs, isPurged, hiddenKey }: EntryRecord): boolean {
   return name !== "" && trashedAtMs === 0 && !isPurged && hiddenKey === undefined;
 }

@@ -108,7 +108,7 @@ function* newestMatches(
     dated.push({ placed, latestMs: placed[1].latestDateBefore(beforeMs) });
     if (dated.length % sliceReadsMax === 0) yield;
   }
-  // The difference of two infinite dates is NaN.
+  // Subtracting two infinite dates gives NaN, which `|| 0` turns into a tie.
   const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ placed }) => placed);
   const newestOf = (rows: SortedRow[]): SortedRow[] => rows.sort(newestFirst).slice(0, limit);
   let best: SortedRow[] = [];

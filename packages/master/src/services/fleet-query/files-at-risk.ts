@@ -11,7 +11,7 @@ import type { TableReader } from "../../domain/store/tables.ts";
 
 /** Counting stops at this number of files. */
 const filesMax = 10_000;
-/** Counting also stops after this many chunks, because a few large files may have many. */
+/** Counting stops after this many chunks have been read, because even a few large files can have very many chunks. */
 const chunksMax = 50_000;
 /** The maximum number of example files in a prediction. */
 export const examplesMax = 20;

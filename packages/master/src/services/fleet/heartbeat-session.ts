@@ -287,7 +287,8 @@ export class HeartbeatSession {
 
   #noteHeld(joined: Joined, kind: "added" | "listed", replica: HeldReplica): void {
     const row = readerOf(this.#options.store).get(chunkTable, [replica.chunkId]);
-    // If the leader already knows of the damage, the node has rewritten or verified the replica since then.
+    // If the leader already knows that this replica was damaged, a report that it was added means that the node has
+    // rewritten or verified it since then.
     const isKnownDamaged = row?.corruptNodeIds.includes(joined.nodeId) === true;
     joined.replicas.note(kind === "added" && !isKnownDamaged ? "held" : kind, replica);
     if (row !== undefined) return;

@@ -14,7 +14,10 @@ const flushDelayMs = 200;
 const retryDelayMs = 1000;
 /** Maximum number of replicas per commit. Each changes three rows. */
 export const flushReplicasMax = 256;
-/** Reports beyond this limit are dropped. The next comparison of digests detects the same differences again. */
+/**
+ * The maximum number of reports that wait to be committed. Additional reports can safely be dropped, because the next
+ * comparison of inventory digests detects the same differences again.
+ */
 const waitingReplicasMax = 100_000;
 
 export interface ReplicaReportBufferOptions {

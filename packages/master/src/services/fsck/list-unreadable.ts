@@ -14,7 +14,10 @@ import { requestInteger } from "../../domain/kernel/request.ts";
 import { readerOf } from "../../domain/store/tables.ts";
 import { describeUpload, describeVersion } from "./describe-unreadable.ts";
 
-/** A page ends as soon as an item brings it to either limit: the number of rows read, or the number of items. */
+/**
+ * The limits on the number of rows read and the number of items in a page. A page ends as soon as it reaches either
+ * limit.
+ */
 const pageRowsMax = 5000;
 const pageItemsMax = 500;
 /** After reading this many rows, the listing pauses so that the leader's other work can run. */

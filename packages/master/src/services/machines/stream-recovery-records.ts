@@ -46,7 +46,8 @@ export async function* streamRecoveryRecords(
       afterChangeNumber === undefined ? undefined : requestInteger(afterChangeNumber, "after_change_number"),
   };
   await gate.pass({ atLeastIndex: 0, signal });
-  // Waiting keeps the records small, because the record of a staged file contains the file's content.
+  // Wait until staged files have been moved to the nodes. This keeps the recovery records small, because the record of
+  // a staged file contains the file's content.
   await staging.untilMoved();
   const hasRows = hasLevel(readerOf(store), featureLevels.isolation);
   await using cleanup = new AsyncDisposableStack();

@@ -7,7 +7,10 @@ import type { OverviewInput } from "./machines.ts";
 
 const diskShareMax = 0.85;
 const certificateWarningMs = 14 * dayMs;
-/** The other masters' reports are up to a second old, so a busy leader always appears to be somewhat ahead of them. */
+/**
+ * A master counts as behind if it lags by more than this many log entries. The margin is large because the other
+ * masters' reports are up to a second old, so a busy leader always appears to be somewhat ahead of them.
+ */
 const behindEntriesMax = 10_000n;
 const nodesHelpPage = "administration/manage-nodes-and-disks";
 const backupHelpPage = "administration/back-up-and-restore";

@@ -28,13 +28,19 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     .map((finding) => create(ProblemSchema, finding));
 }
 
-/** Offline nodes and machines rank between critical problems and warnings, because they cause many of the warnings. */
+/**
+ * Returns a problem's position in the sort order. Offline nodes and machines are listed after critical problems but
+ * before warnings, because they cause many of the warnings.
+ */
 function rankOf({ kind, severity }: Finding): number {
   const isOutage = kind === "node_away" || (kind === "machine_away" && severity === "warning");
   return isOutage ? 0.5 : severities.indexOf(severity);
 }
 
-/** Warns that the list may be incomplete after an election. Machines without a supervisor never report. */
+/**
+ * Warns that the list of problems may be incomplete because some machines have not yet reported to a newly elected
+ * leader. Machines without a supervisor are ignored, because they never report.
+ */
 function* checkPendingReports({ machines, status }: OverviewInput): Generator<Finding> {
   const pendingMachines = machines.filter((machine) => isSupervised(machine) && machine.liveness === "unknown");
   const pendingNodes = status.nodes.filter(

@@ -18,10 +18,13 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { checkPersonName } from "../users/checks.ts";
 
-/** The number of groups is limited because looking up a name reads all of them. */
+/** The maximum number of groups. It is limited because looking up a group by name reads all groups. */
 const groupsMax = 2000;
 const membersMax = 5000;
-/** The maximum number of groups per user. Every access to another user's entry reads one row per group. */
+/**
+ * The maximum number of groups that a user can belong to. It is limited because every access to another user's entry
+ * reads one row for each of the caller's groups.
+ */
 export const membershipsMax = 100;
 /** The maximum number of people who join or leave a group in one batch. */
 export const changedAtOnceMax = 250;

@@ -61,7 +61,8 @@ export const mailServerFeature = [
   defineCommand("setMailServer", {
     since: "isolation",
     onFullDisk: "allow",
-    // The encrypted password is left out, because it differs in a retry.
+    // The encrypted password is not part of the request's identity, because its bytes differ when the request is
+    // retried.
     identify: ({ server }) => [server?.host, server?.port, server?.user, server?.sender],
     access: permittedByGateway,
     decide: decideSetMailServer,

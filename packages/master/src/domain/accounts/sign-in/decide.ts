@@ -132,7 +132,7 @@ function refusalOf(verdict: Verdict): Refused {
   switch (verdict.kind) {
     case "tooEarly": {
       const seconds = Math.ceil(verdict.waitMs / secondMs);
-      // The kind is not `tooBusy`, because callers would retry that automatically.
+      // The refusal does not use the kind `tooBusy`, because callers would then retry the request automatically.
       return refuseVerbatim(
         "precondition",
         phrase(

@@ -106,8 +106,8 @@ export function decideRemovePasskey(tables: TableReader, command: CommandOf<"rem
 }
 
 /**
- * Returns the event for a sign-in with a passkey, or undefined if the passkey is not the account's, was cloned, or
- * signed an old challenge. The gateway has verified the signature.
+ * Returns the event for a sign-in with a passkey. Returns undefined if the passkey does not belong to the account,
+ * appears to have been cloned, or signed an old challenge. The gateway has already verified the signature.
  */
 export function usePasskey(
   tables: TableReader,

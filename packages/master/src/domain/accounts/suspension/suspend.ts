@@ -92,7 +92,8 @@ export function compareRecords(
   if (known === undefined || witnesses.length === 0) return [];
   if (isLater(recorded, known))
     return [{ kind: "recordsCompared", secretSha256, areNewer: true }, ...suspendAccess(tables, "recordsNewer")];
-  // A machine that has lost its current records reports older records from an earlier recovery. These prove nothing.
+  // A machine that has lost its current recovery records reports older records from an earlier recovery. Such a report
+  // says nothing about whether changes were lost, so it is ignored.
   if (recorded.idFloor < known.idFloor) return [];
   const isUnverified = tables.get(suspensionTable, [])?.reason === "unverified";
   if (!isUnverified || !includes(witnesses, secretSha256) || includes(agreeing, secretSha256)) return [];

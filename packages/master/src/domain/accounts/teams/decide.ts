@@ -21,7 +21,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { checkGroupName } from "../groups/decide.ts";
 import { hasFiles } from "../users/decide-people.ts";
 
-/** The number of team folders is limited because they are listed without paging. */
+/** The maximum number of team folders. It is limited because they are all listed in a single response. */
 const teamsMax = 1000;
 
 interface ByAdministrator extends MayDraft {

@@ -43,7 +43,7 @@ export function evolveTeamFolderChanged(
   reindexName(tables, rootEntryId, { before, after }, context);
 }
 
-/** Records the appointment in the team folder's row, where no manager can remove it. */
+/** Records in the team folder's own row that a manager was appointed, so that no manager can erase the record. */
 export function evolveManagerAppointed(
   tables: Tables,
   { teamId, managerId, userId }: EventOf<"managerAppointed">,

@@ -103,7 +103,10 @@ function* endingsOf(tables: TableReader, userId: number): Generator<readonly Dom
   }
 }
 
-/** Includes entries in the trash, because their shares work again when they are restored. */
+/**
+ * Yields the account's entries that are shared. Entries in the trash are included, because their shares work again when
+ * they are restored.
+ */
 function* sharedEntriesOf(tables: TableReader, userId: number): Generator<LocatedEntry> {
   for (const ownerId of ownersOf(tables, userId))
     for (let key: Uint8Array | undefined = new Uint8Array(0); key !== undefined;) {

@@ -79,7 +79,7 @@ const limits: Readonly<Record<string, Limit | undefined>> = {
   link: { ...accountLimit, code: 6 },
 };
 
-/** The count restarts after this long without an attempt. */
+/** A key's count of failed attempts is reset after this long without an attempt. */
 const forgottenAfterMs = dayMs;
 const keysMax = 4;
 /**
@@ -100,7 +100,7 @@ export function attemptWaitMs(limit: Limit, before: AttemptsRecord | undefined, 
   return Math.max(0, before.untilMs + intervalMs(limit) - atMs - limit.perMs);
 }
 
-/** Returns undefined if the key is malformed. */
+/** Returns the limit that applies to a key, or undefined if the key is malformed. */
 function limitOf({ kind, valueSha256 }: AttemptKey): Limit | undefined {
   return isSha256(valueSha256) && Object.hasOwn(limits, kind) ? limits[kind] : undefined;
 }

@@ -6,9 +6,10 @@ export function normaliseEmail(email: string): string {
   return email.trim().toLowerCase();
 }
 
-/** Matches control characters, and the bidirectional overrides that would reverse the rest of a line in a list. */
+/** The maximum length of an e-mail address, in bytes. */
 const emailBytesMax = 254;
 const passwordHashLengthMax = 512;
+/** Matches control characters, and the bidirectional overrides that would reverse the rest of a line in a list. */
 const unshowable = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u;
 
 /** Returns an error message if a normalised e-mail address is invalid. */

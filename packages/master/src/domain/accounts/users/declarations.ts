@@ -7,7 +7,7 @@ import { permittedByGateway } from "../../kernel/resources.ts";
  */
 export const accountCommand = {
   onFullDisk: "allow",
-  // Hashes and tokens are left out, because they may differ in a retry.
+  // Hashes and tokens are not part of the request's identity, because they may differ when the request is retried.
   identify: (command: {
     readonly kind: string;
     readonly userId?: number;

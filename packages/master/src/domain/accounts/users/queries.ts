@@ -80,7 +80,7 @@ function wantedUserId(tables: TableReader, request: GetUserRequest, read: QueryC
   if (tokenSha256.length > 0) return userOfLink(tables, { tokenSha256, atMs: read.nowMs });
   if (request.identity !== undefined) return userOfIdentity(tables, request.identity);
   if (email === "") return requestInteger(request.userId, "user_id");
-  // A key cannot contain NUL.
+  // A table key cannot contain a NUL character, so an address with one cannot be looked up.
   return email.includes("\0") ? undefined : accountByEmail(tables, normaliseEmail(email))?.userId;
 }
 
@@ -149,7 +149,9 @@ export function listSessions(
   return create(ListSessionsResponseSchema, { sessions, index: read.index });
 }
 
-/** Expired and suspended sessions can still have rows, so this filters them out. */
+/**
+ * Returns an account's valid sessions. Expired and suspended sessions may still have rows, so they are filtered out.
+ */
 function validSessionsOf(tables: TableReader, userId: number, nowMs: number): ReturnType<typeof sessionsOf> {
   return sessionsOf(tables, userId).filter(
     ({ session }) => session.expiresAtMs > nowMs && !isSuspended(tables, session),

@@ -23,7 +23,10 @@ export interface ReplicaReport {
   readonly corrupt: readonly HeldReplica[];
   /** Trim commands that the node has carried out, including those for replicas that it did not have. */
   readonly trimmed: readonly HeldReplica[];
-  /** Replicas in a full listing. This proves that they exist, but not that they were verified again. */
+  /**
+   * The replicas that appear in the node's full listing. Being listed proves that a replica exists, but not that the
+   * node has verified it again.
+   */
   readonly listed: readonly HeldReplica[];
   /** Chunks that the log expects on the node, but that are missing from the node's full listing. */
   readonly missingChunkIds: readonly number[];
@@ -172,7 +175,7 @@ export function decideTrimExtra(
  */
 export function reliableReplicas(tables: TableReader, row: ChunkRow, context: DecideContext): readonly number[] {
   const { isSolid } = standingsIn(tables);
-  // The lost masters may have removed replicas that these tables still count.
+  // After a recovery, these tables may still count replicas that the lost masters had already removed.
   const isRecovered = readCounter(tables, idFloorCounter) > 0;
   return row.confirmedNodeIds.filter((nodeId) => {
     const node = context.nodes.get(nodeId);

@@ -98,8 +98,8 @@ export function decideGrantChunks(
 }
 
 /**
- * A compacted pack is written to the same nodes as the pack that it replaces, so that each of these nodes gains free
- * space.
+ * Returns the nodes for a pack that is compacted in place. The new pack is written to the same nodes as the pack that
+ * it replaces, so that each of these nodes gains free space.
  */
 function placesOfPack(
   tables: TableReader,

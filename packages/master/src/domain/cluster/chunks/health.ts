@@ -23,7 +23,7 @@ export interface HealthView {
   readonly isUp: (nodeId: number) => boolean;
 }
 
-/** Counts without allocating an array, because it runs for every copy set. */
+/** Counts the nodes that are up. It avoids allocating an array, because it runs for every copy set. */
 function countUp(nodeIds: readonly number[], isUp: (nodeId: number) => boolean): number {
   let count = 0;
   for (const nodeId of nodeIds) if (isUp(nodeId)) count += 1;

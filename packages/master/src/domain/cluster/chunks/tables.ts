@@ -185,8 +185,8 @@ export interface MoveRow {
 }
 
 /**
- * Balancing moves in progress, by chunk. A move begins with a new place and ends when a replica of the chunk is trimmed or
- * lost. Because the moves are in the log, a new leader continues them.
+ * The balancing moves in progress, by chunk. A move begins when the chunk is assigned to an additional node, and ends
+ * when one of its replicas is trimmed or lost. Because the moves are recorded in the log, a new leader continues them.
  */
 export const moveTable = defineTable({
   name: "move",

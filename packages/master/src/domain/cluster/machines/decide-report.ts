@@ -75,7 +75,8 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const { proof, secretSha256, isAway } = context;
   if (!proof.isAdmitted && proof.credentialSha256 === undefined)
     return refuse("denied", "The cluster does not know this machine. Run `holdfast join` with a new token.");
-  // A known node identifies a machine whose node folders were moved to a new data folder for a restore.
+  // If a machine's node folders were moved to a new data folder for a restore, the machine can still be recognised by
+  // one of its known nodes.
   const former = listMachines(tables).find(({ nodeIds }) =>
     nodeIdsOf(tables, report).some((nodeId) => nodeIds.includes(nodeId)),
   );
@@ -83,7 +84,8 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const admission = proof.isAdmitted ? ok(0) : admitByToken(tables, { clusterId: "" }, context);
   if (!admission.ok) return admission;
   const joinTokenId = admission.value;
-  // The token is only marked as used a moment later, when the machine's node joins with it.
+  // A join token is not marked as used until the machine's node joins with it a moment later, so check whether another
+  // machine has already used it.
   const usedBy = listAllMachines(tables).find((row) => joinTokenId !== 0 && row.joinTokenId === joinTokenId);
   if (usedBy !== undefined)
     return refuse("denied", `This join token was already used by ${usedBy.name}. Each machine needs its own token.`);

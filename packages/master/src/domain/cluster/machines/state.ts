@@ -7,7 +7,10 @@ import { blob, flag, listOf, nested, record, remembered, text, uint } from "../.
 export type MachineRow = Omit<EventOf<"machineChanged">, "kind" | "change">;
 export type MachineMaster = MachineRow["masters"][number];
 
-/** `npm start` numbers its masters from 1, also after a restore. Masters that the leader adds get higher ids than this. */
+/**
+ * The highest id that a founding master can have. `npm start` numbers its masters from 1, even after a restore, so the
+ * masters that the leader adds later get ids above this value.
+ */
 export const foundingMasterIdMax = 5;
 
 /** One row with all machines, ordered by id. Removed machines are kept, so that they can be told of their removal. */

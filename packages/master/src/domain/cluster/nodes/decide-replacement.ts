@@ -32,7 +32,7 @@ export function checkReplaceable(tables: TableReader, nodeId: number): Result<No
   );
 }
 
-/** Revokes unused tokens for replacing the same node, because only one node can replace it. */
+/** Revokes any other unused join tokens that would replace this node, because a node can be replaced only once. */
 export function revokeTokensFor(tables: TableReader, nodeId: number): readonly DomainEvent[] {
   return outJoinTokenIds(tables)
     .filter((joinTokenId) => tables.get(tokenReplacesTable, [joinTokenId])?.nodeId === nodeId)

@@ -47,7 +47,8 @@ function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, acto
   tables.delete(nodeByNameTable, [name]);
   tables.set(nodeByNameTable, [retiredName], { nodeId });
   changeNode(tables, nodeId, { name: retiredName });
-  // A failed node is not drained, because its replicas would count again.
+  // A node that was declared failed is not drained, because changing its intent to draining would make its replicas
+  // count again.
   if (intent === nodeIntent.failed) return;
   const details = { reason: `replaced by ${name}`, sinceMs: atMs, endsAtMs: 0, copiesTotal, actor };
   changeIntent(tables, nodeId, { intent: nodeIntent.draining, details });

@@ -51,7 +51,7 @@ export function explainFlapping(
   { atMs, limits }: { readonly atMs: number; readonly limits: FlapLimits },
 ): string {
   const { flapsMin, flapHoldMsMin, flapHoldMsMax } = limits;
-  // Shortcut: most nodes did not change recently.
+  // Most nodes have not gone down or come up recently, so they can be skipped without reading their failure count.
   if (row.isDown || atMs - row.changedAtMs >= flapHoldMsMax) return "";
   const flap = tables.get(flapTable, [row.nodeId]);
   if (flap === undefined || flap.downCount < flapsMin) return "";

@@ -2,7 +2,10 @@ import { sumOf } from "@holdfast/base";
 
 /** A disk as a node reports it. */
 export interface ReportedDisk {
-  /** Empty if it is unknown. The disk then counts as not shared. */
+  /**
+   * The id of the disk's file system, or an empty string if it is unknown. A disk without an id is assumed not to be
+   * shared.
+   */
   readonly fileSystemId: string;
   readonly freeBytes: number;
 }
@@ -20,7 +23,7 @@ export interface ReportedStorage {
 
 /** A node's storage, with shared disks divided among their nodes. */
 export interface RoomShare {
-  /** The lowest id of the nodes on the same disk; its own if it shares no disk. */
+  /** The lowest id among the nodes on the same disk, or the node's own id if it does not share a disk. */
   readonly diskGroup: number;
   readonly freeBytes: number;
   readonly capacityBytes: number;
@@ -46,7 +49,7 @@ export function shareDisks(nodes: readonly ReportedStorage[]): ReadonlyMap<numbe
       disk.lowestId = Math.min(disk.lowestId, nodeId);
       if (!isAlive) continue;
       disk.aliveCount += 1;
-      // The nodes measured at different times; the smallest value is the safest.
+      // The nodes measured the disk's free space at different times, so use the smallest value to be safe.
       disk.freeBytes = Math.min(disk.freeBytes, freeBytes);
     }
   }

@@ -6,12 +6,18 @@ export function replicasCount(row: NodeRow): boolean {
   return !row.isDown && row.intent !== nodeIntent.failed && row.intent !== nodeIntent.removed;
 }
 
-/** Whether replicas on the node count towards the wanted number: they count, and the node is not being drained. */
+/**
+ * Whether replicas on the node count towards the wanted number of replicas. This is the case if `replicasCount` is true
+ * and the node is not being drained.
+ */
 export function replicasStay(row: NodeRow): boolean {
   return replicasCount(row) && row.intent !== nodeIntent.draining && row.intent !== nodeIntent.drained;
 }
 
-/** Whether replicas on the node are reliable enough to remove another replica: it is up and active. */
+/**
+ * Whether the node is up and active, so that its replicas can be relied on when another replica of the same chunk is
+ * removed.
+ */
 export function replicasAreReliable(row: NodeRow): boolean {
   return !row.isDown && row.intent === nodeIntent.active;
 }

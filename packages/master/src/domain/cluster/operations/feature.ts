@@ -11,7 +11,7 @@ import { listNodes } from "../nodes/tables.ts";
 
 const counters = {
   term: "election:term",
-  /** This is a leader time, or 0 while no repair is in progress. */
+  /** The leader time at which the current repair began, or 0 while no repair is in progress. */
   repairBeganAtMs: "repair:beganAtMs",
   repairEndedAtMs: "repair:endedAtMs",
   lastCrashId: (machineId: number) => `crash:${machineId}`,
@@ -22,7 +22,7 @@ const counters = {
  * every upload.
  */
 const repairPauseMs = 10 * minuteMs;
-/** If a crash is reported later than this, the timeline says when it happened. */
+/** If a crash is reported more than this long after it happened, the timeline also states the time of the crash. */
 const crashDelayMs = 15_000;
 const crashesPerReportMax = 32;
 
@@ -89,7 +89,8 @@ export function decideLeaderElected(
   tables: TableReader,
   election: Omit<EventOf<"leaderElected">, "kind">,
 ): DecideResult {
-  // The first election precedes the cluster's first event, and is recorded after it.
+  // The first election takes place before the cluster has been initialised, so it is not recorded until the cluster's
+  // first event exists.
   if (tables.get(clusterTable, []) === undefined) return unchanged;
   if (readCounter(tables, counters.term) === election.term) return unchanged;
   return decided({ ...election, kind: "leaderElected" });

@@ -47,7 +47,10 @@ export function mayNodesReturn(tables: TableReader, atMs: number): boolean {
   return idFloor > 0 && atMs < timeOriginMs + idFloor / entriesPerMs + returnWindowMs;
 }
 
-/** Skips the ids that may still mean something else on the nodes' disks and in browser caches. */
+/**
+ * Applies a recovery by skipping the ids that the lost masters may have issued, because those ids may still be in use
+ * on the nodes' disks and in browser caches.
+ */
 export function evolveClusterRecovered(
   tables: Tables,
   { idFloor, grantedChunkIds, knownVersionId }: EventOf<"clusterRecovered">,

@@ -14,7 +14,7 @@ export const retentionLimitTable = defineTable({
   value: record<{ readonly days: number }>({ days: uint }),
 });
 
-/** The default allows one full year, including a leap year. */
+/** The default limit on Object Lock retention, in days. It allows one full year, even in a leap year. */
 const daysDefault = 366;
 
 /** The longest retention that Object Lock accepts, in days. */

@@ -47,8 +47,8 @@ export function readTrashRetention(tables: TableReader, nowMs: number): TrashRet
 }
 
 /**
- * Sets the retention. A shorter period counts from now, so that a typing error deletes nothing immediately. Errors:
- * `invalidArgument`.
+ * Sets how long items stay in the trash. If the period is shortened, it is counted from now, so that a typing error
+ * does not delete anything immediately. Refuses with `invalidArgument` if the number of days is invalid.
  */
 export function decideTrashRetention(
   tables: TableReader,

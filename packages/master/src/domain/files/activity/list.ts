@@ -38,7 +38,8 @@ export function* listActivity(
       for (const item of row.items) {
         const isBetweenOwners = kind.isMove === true && hasOtherParty(item);
         if (isBetweenOwners && pathIds.has(item.entryId) && ownerIds.size < ownersMax) ownerIds.add(item.granteeId);
-        // Both owners have an item for such a move, and the current owner's item has already been listed.
+        // A move between owners is recorded in the activity of both owners. Skip the former owner's item, because the
+        // current owner's item has already been listed.
         if (isBetweenOwners && ownerId !== found.ownerId && item.granteeId === found.ownerId) continue;
         const visible = filter.visiblePartOf(kind, actorId, item);
         if (visible !== undefined) seen.push(visible);

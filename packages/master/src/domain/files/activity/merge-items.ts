@@ -26,9 +26,9 @@ export function withItem(
 }
 
 /**
- * Counts an action in a full row, under the nearest ancestor folder that the row already mentions. This reveals
- * nothing, because anybody who could read that folder could also read its subfolders. Returns undefined if the row
- * mentions none.
+ * Counts an action in a row that is full, under the nearest ancestor folder that the row already mentions. This
+ * discloses nothing, because anybody who could read that folder could also read its subfolders. Returns undefined if
+ * the row mentions no ancestor folder.
  */
 function withCounted(
   items: readonly ActivityItem[],

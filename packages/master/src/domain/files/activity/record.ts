@@ -42,7 +42,7 @@ type AttributedAction = Action & { readonly kind: ActivityKind; readonly actorId
 
 /** Records the activity that an event declares. Call it before the event is applied. */
 export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext, declared: Declared): void {
-  // A draft only tries events out, so it records no activity.
+  // A draft applies events only as a trial during a decision, so no activity is recorded for it.
   if (context.actor === draftActor) return;
   for (const rule of declared.rulesOfEvent(event).activity) {
     const action = rule.action(event, tables);

@@ -36,7 +36,7 @@ interface Reader {
   readonly entryId: number;
 }
 
-/** A longer list of people ends with "and 2 others". */
+/** The maximum number of people who are named in one line. A longer list ends with text such as "and 2 others". */
 const namedGranteesMax = 3;
 
 /** Returns the line that a reader sees for a group of items. */

@@ -37,7 +37,10 @@ export class ActivityFilter {
   /** Maps a trashed folder to the folder that it came from, and any other folder to itself. */
   readonly #outsideTrash: (folderId: number) => number;
   readonly #sharedSinceMs: (entryId: number) => number | undefined;
-  /** Several ranges of added files can include the subject, but it was added only once. */
+  /**
+   * Whether the subject's addition has already been listed. The id ranges of several items can include the subject, but
+   * it was added only once.
+   */
   #isAdditionListed = false;
 
   constructor(tables: TableReader, { account, view, found }: Asking, ownerId: number) {
@@ -66,7 +69,8 @@ export class ActivityFilter {
     if (kind.visibleTo === "managers" && !isManaged) return undefined;
     if (kind.visibleTo === "owner" && roleOf(this.#readerId, subject) !== roles.owner) return undefined;
     this.#isAdditionListed ||= isAddition;
-    // A range of ids does not prove that a file was added to this folder.
+    // An id range can span unrelated files, so the range alone does not prove that the subject was added to this
+    // folder.
     const isFolderCertain = !isAddition || stored.entryId === item.entryId || subject.entry.parentId === item.folderId;
     return {
       ...item,

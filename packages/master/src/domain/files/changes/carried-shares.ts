@@ -49,7 +49,8 @@ const uncheckedCounter = "carried:unchecked";
 export function isSponsor(tables: TableReader, userId: number, found: LocatedEntry): boolean {
   if (tables.get(carriedAccessTable, [found.entryId])?.sponsorId !== userId) return false;
   const { grantees } = holderOf(tables, userId);
-  // Carried shares do not count. Otherwise two people could sponsor each other's access indefinitely.
+  // Access through a carried share does not qualify a person as a sponsor. Otherwise two people could sponsor each
+  // other's access indefinitely.
   const isCarried = (entryId: number, granteeId: number) =>
     tables.get(carriedAccessTable, [entryId])?.granteeIds.includes(granteeId) === true;
   const letsEdit = (entryId: number, granteeId: number) =>
@@ -107,7 +108,8 @@ export function decideReviewCarried(tables: TableReader): Decision {
   }
   const uncheckedCount = checkedCount === 0 ? 0 : readCounter(tables, uncheckedCounter) - checkedCount;
   const reviewedId = entryIds[checkedCount - 1] ?? 0;
-  // The progress event comes first, because each removal restarts the review and must not be overwritten.
+  // The progress event must come first, because each removal restarts the review, and a later progress event would
+  // overwrite that restart.
   return { events: [{ kind: "carriedReviewAdvanced", reviewedId, uncheckedCount }, ...events], outcome: {} };
 }
 

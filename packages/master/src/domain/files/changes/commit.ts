@@ -70,7 +70,8 @@ export function decideCommitFile(
   const { events, outcome } = committed.value;
   if (outcome.comparison !== undefined) return committed;
   if (outcome.isUnchanged !== true) return ok({ events: [...written.value, ...events], outcome });
-  // The file already has this content. A pack is left for the gateway to release, because other files may need it.
+  // The file already has this content, so the new chunks are not needed. If the content is in a pack, the gateway is
+  // left to release the pack, because other files may need it.
   const unused = extent === undefined ? chunks : [];
   const released = unused.flatMap(({ chunkId }) => trimGranted(tables, { chunkId, reason: "grant-released" }, context));
   return ok({ events: [...events, ...released], outcome });

@@ -150,8 +150,8 @@ function versioningFields(
 }
 
 /**
- * Updates a file that was saved again with the same content. The owner may also take over the version from an app
- * password.
+ * Updates a file that was saved again with identical content. If an app password wrote the current version and the
+ * owner saves it again, the version may become the owner's.
  */
 export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResaved">, context: EvolveContext): void {
   const entry = entryOf(tables, event.entryId);
@@ -171,7 +171,8 @@ export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResa
     clientChecksums: event.clientChecksums ?? version.clientChecksums,
   };
   const { objectEtag, objectMetadata } = event;
-  // Once content has also been saved outside S3, in either order, an S3 delete may no longer remove it permanently.
+  // If the same content has been saved both through S3 and by other means, in either order, an S3 delete request may no
+  // longer remove it permanently.
   const asObject =
     event.isFromS3 === true ? { objectEtag, objectMetadata, storedAtMs: dateOf(context) } : { isFromS3: undefined };
   const formerBytes = versionMetadataBytes(version);

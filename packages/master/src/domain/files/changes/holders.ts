@@ -16,8 +16,8 @@ export interface Holding extends Pick<VersionContent, "chunkIds" | "offsetBytes"
 }
 
 /**
- * A chunk's row lists this many additional holders, which covers the files of a pack. The rest go into
- * `furtherHoldersSet`.
+ * The maximum number of additional holders that are listed in a chunk's own row, which is enough for all files of a
+ * pack. Any holders beyond this number are stored in `furtherHoldersSet`.
  */
 const moreHoldersMax = 127;
 
@@ -43,7 +43,8 @@ export function holdersFrom(
 }
 
 /**
- * Adds a version to the holders of its chunks. If it is their first version, it replaces the upload as their holder.
+ * Adds a version to the holders of its chunks. If no version held these chunks before, the version replaces the upload
+ * as their holder.
  */
 export function holdForVersion(tables: Tables, holding: Holding & { readonly entryId: number }): void {
   for (const chunkId of holding.chunkIds) {

@@ -31,8 +31,8 @@ import { checkDepth } from "./depth.ts";
 import { transience } from "./transient-entries.ts";
 
 /**
- * Up to this many new folders in one path are recorded individually. A longer path updates totals and activity only
- * once.
+ * If a path needs up to this many new folders, each folder is recorded individually. For a longer path, the folder
+ * totals and the activity are updated only once.
  */
 const singleFoldersMax = 8;
 

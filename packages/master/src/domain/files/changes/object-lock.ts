@@ -100,8 +100,8 @@ export function decideEnableObjectLock(
 }
 
 /**
- * Sets the default retention. Any key may repeat the current settings, because some tools reapply a whole
- * configuration.
+ * Sets a bucket's default retention. Any S3 key may send the current settings again without changing them, because some
+ * tools reapply a bucket's whole configuration.
  */
 function decideLockSettings(tables: TableReader, wanted: Versioning, { bucket, writer }: BucketRequest): DecideResult {
   const { entryId } = bucket;

@@ -52,7 +52,10 @@ export interface Shortage {
   readonly writer?: Writer | undefined;
 }
 
-/** Returns the refusal for a full quota. It never states the same size twice, because that would read like a mistake. */
+/**
+ * Returns the refusal for a full quota. Its message avoids showing two sizes that look identical, because that would
+ * read like a mistake.
+ */
 export function quotaRefusal(tables: TableReader, { ownerId, moreBytes, writer }: Shortage): Refused {
   const quotaBytes = tables.get(usersTable, [ownerId])?.quotaBytes ?? 0;
   const freeBytes = Math.max(0, -bytesOverQuota(tables, ownerId));
@@ -69,7 +72,10 @@ export function quotaRefusal(tables: TableReader, { ownerId, moreBytes, writer }
   return refuseOverLimit(ownerId, joinSentences(joinSentences(problem, phrase("It was not stored.")), advice));
 }
 
-/** An app password that is limited to a folder is told only about the older versions in that folder. */
+/**
+ * Returns the size of the older versions that the writer may know about. An app password that is limited to a folder is
+ * told only about the older versions in that folder.
+ */
 function olderBytesInReach(tables: TableReader, ownerId: number, writer: Writer | undefined): number {
   if (writer === undefined || writer.folderId === 0) return olderVersionBytes(tables, ownerId);
   return tables.get(folderSumsTable, [writer.folderId])?.oldBytes ?? 0;

@@ -30,7 +30,8 @@ export function decideResave(
   if (verdict !== "same") return { events: [], outcome: { comparison: verdict } };
   const { entryId, versionId } = current;
   const { modifiedAtMs, clientChecksums } = incoming;
-  // The event is written even if nothing differs. Otherwise no outcome is stored, and a late retry could undo a newer save.
+  // The event is written even if nothing about the file changes. Without an event, the request's outcome would not be
+  // stored, and a late retry could undo a newer save.
   const resaved = { kind: "versionResaved", entryId, modifiedAtMs, clientChecksums } as const;
   // A restricted app password may delete the versions that it wrote. If the owner saves the same content, the version
   // therefore becomes the owner's.
@@ -48,7 +49,10 @@ export function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: 
   return !isVersioningEnabled(tables, entry.parentId) && readVersion(tables, entry.versionId)?.listedAs === undefined;
 }
 
-/** A version that the owner takes over counts towards the owner's limit of recent versions, which may delete an older one. */
+/**
+ * Returns the deletions that follow when the owner takes over a version from an app password. That version now counts
+ * towards the owner's limit of recent versions, so an older version may have to be deleted.
+ */
 function purgesAfterTakeover(tables: TableReader, entry: EntryRecord): readonly DomainEvent[] {
   const versions = [...versionsOf(tables, entry)];
   const current = must(versions.pop(), "a file has a version");

@@ -32,14 +32,15 @@ export function compareContent(
   if (incoming.sizeBytes !== current.sizeBytes) return "different";
   if (incoming.crc32 !== undefined && current.crc32 !== undefined && incoming.crc32 !== current.crc32)
     return "different";
-  // A stored SHA-256 may be wrong, so a mismatch proves nothing. Storing a new version replaces it with the correct
-  // hash.
+  // A stored SHA-256 may be wrong, so a mismatch does not prove that the bytes differ. The content is treated as
+  // different anyway, because storing a new version replaces the stored hash with the correct one.
   if (incoming.sha256.length > 0 && current.sha256.length > 0 && !equalBytes(incoming.sha256, current.sha256))
     return "different";
   if (incoming.chunkIds.length === 0 && current.chunkIds.length === 0)
     return equalBytes(incoming.inlineContent, current.inlineContent) ? "same" : "different";
   if (isSamePlace(incoming, current)) return "same";
-  // Uploading a file again is how users repair it, so a version with too few replicas never counts as equal.
+  // Users repair a file by uploading it again, so new content is never treated as equal to a version that has too few
+  // replicas.
   if (!isDurable(tables, current, writeCopiesMin)) return "different";
   const pieces = piecesOf(tables, incoming);
   const currentPieces = piecesOf(tables, current);

@@ -46,8 +46,9 @@ export function decideSpaceForFile(
 }
 
 /**
- * Returns the events that delete older versions for a new version: first those beyond the file's limit of recent versions,
- * then as many others as the quota requires. Errors: `quotaExceeded`.
+ * Returns the events that delete older versions to make way for a new version. Versions beyond the file's limit of
+ * recent versions are deleted first, followed by as many others as the quota requires. Refuses with `quotaExceeded` if
+ * the new version still does not fit.
  */
 export function decideSpaceForVersion(
   tables: TableReader,

@@ -126,7 +126,8 @@ function outOfTrash({ entryId }: LocatedEntry, { parent, name }: Place): readonl
 }
 
 /**
- * Renames a backup to the document's name and leaves a copy in its place, because the app may keep or reuse its backup.
+ * Renames a backup file back to the document's name, and leaves a copy under the backup's name, because the app may
+ * want to keep or reuse its backup.
  */
 function outOfBackup(
   tables: TableReader,

@@ -55,7 +55,10 @@ export function decideSetAttributes(
   return ok({ events: isUnchanged ? [] : [event], outcome: { entryId } });
 }
 
-/** Returns the minimal changes between two lists of properties. Their size is at most twice the limits of one entry. */
+/**
+ * Returns the smallest list of changes that turns one list of properties into another. The result is at most twice as
+ * large as the properties that one entry may have.
+ */
 function differences(before: readonly DeadProperty[], after: readonly DeadProperty[]) {
   const find = (all: readonly DeadProperty[], { namespace, name }: DeadProperty) =>
     all.find((one) => one.name === name && one.namespace === namespace);
@@ -65,7 +68,10 @@ function differences(before: readonly DeadProperty[], after: readonly DeadProper
   ];
 }
 
-/** Stores the time 0 as 1, because 0 in a row means that no modification time was supplied. */
+/**
+ * Converts a client's time to its stored form. The time 0 is stored as 1, because a stored 0 means that no modification
+ * time was supplied.
+ */
 function storedTime(atMs: number | undefined): number | undefined {
   return atMs === 0 ? 1 : atMs;
 }

@@ -28,15 +28,18 @@ import { confirmingShares } from "./carried-shares.ts";
 import { checkManagerLeft } from "./managers.ts";
 
 const granteesAtOnceMax = 100;
-/** No e-mail address or group name is longer, so longer input is truncated. */
+/**
+ * The maximum length of a grantee's name in a request. No e-mail address or group name is longer than this, so longer
+ * input is truncated.
+ */
 export const granteeNameLengthMax = 300;
 /** The most shares that one entry can have. Larger audiences should use a group. */
 export const sharesOfEntryMax = 2000;
 /** The most shares that a person or a group can receive, because listing "Shared with me" reads them all. */
 export const sharesOfGranteeMax = 5000;
 /**
- * Owners with fewer shared entries than this may exceed `sharesOfGranteeMax` up to twice its value, so that one account
- * cannot use up a grantee's limit and block everybody else.
+ * An owner with fewer shared entries than this may still share with a grantee who has reached `sharesOfGranteeMax`, up
+ * to twice that limit. This stops one account from using up a grantee's limit and blocking everybody else.
  */
 const fewSharedEntries = 1000;
 /**
@@ -109,7 +112,8 @@ function checkShareRequest(
   if (role < roles.viewer || role > roles.manager) return invalid("The role must be viewer, editor or manager");
   const unshareable = checkShareable(tables, found);
   if (unshareable !== undefined) return unshareable;
-  // The managers of a team folder can empty its trash, so appointing one would get around the restriction.
+  // A restricted app password may not appoint a manager for a team folder, because managers can empty the folder's
+  // trash, which would get around the ban on deleting permanently.
   if (role === roles.manager && found.entry.parentId === 0 && account.appPasswordId !== undefined)
     return refuse(
       "denied",

@@ -15,7 +15,8 @@ import type { VersionContent } from "./version-content.ts";
 /** Uploads are staged only while fewer than this many versions are waiting to be packed. */
 export const stagedUploadsMax = 256;
 /**
- * The hard limit of staged versions. It is higher because copies of staged versions cannot be stored in any other way.
+ * The absolute limit on the number of staged versions. It is higher than `stagedUploadsMax` because a copy of a staged
+ * version has to be staged too, whereas an upload can write a chunk instead.
  */
 const stagedVersionsMax = 1024;
 const packFilesMax = 128;

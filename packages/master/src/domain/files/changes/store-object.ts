@@ -93,7 +93,8 @@ function formerNullRemoval(
   if (version === undefined || !isDeletableByS3(version) || !isOwnerOf(bucket.value, writer)) return [];
   const entry = must(after.get(entryTable, [entryId]), "a save deletes no file");
   if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version);
-  // The save may have kept the version because the content is equal, or may have deleted the version already.
+  // There is nothing to delete if the save kept the version because the content is identical, or if the save has
+  // already deleted the version.
   return entry.versionId === former.id || readVersion(after, former.id) === undefined ? [] : [versionPurged(version)];
 }
 

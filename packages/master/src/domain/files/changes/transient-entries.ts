@@ -12,7 +12,10 @@ import { isDispensable } from "../tree/version-retention.ts";
 /** How long a save may take. A client can hold a new file open for a long time before it sends the content. */
 const saveDurationMsMax = hourMs;
 
-/** Only decisions use these patterns, and events record the result, so the patterns can change between releases. */
+/**
+ * The name patterns of transient files. They can safely change between releases, because only decisions use them and
+ * the result is recorded in the event.
+ */
 const fileNames = anyOf([
   // Finder and Explorer
   /^\._|^\.DS_Store$|^Thumbs\.db$|^desktop\.ini$/,

@@ -15,7 +15,10 @@ interface VacatedName {
   readonly clientId: number;
   readonly entryId: number;
   readonly parentId: number;
-  /** A checksum is stored instead of the name, because the row can outlive a permanently deleted file. */
+  /**
+   * The CRC-32 of the vacated name. The name itself is not stored, because this row can outlive a file that is deleted
+   * permanently.
+   */
   readonly nameCrc32: number;
   readonly atMs: number;
   /** The file's revision after it left the name. */
@@ -55,7 +58,10 @@ export function evolveNameVacated(tables: Tables, event: EventOf<"nameVacated">,
   tables.set(vacatedNamesTable, [userId], { names });
 }
 
-/** Deletes an account's row. It skips an absent row, because deleting one would change the state hash of old logs. */
+/**
+ * Deletes an account's vacated names. If the account has no row, nothing is written, because deleting a missing row
+ * would change the state hash when an old log is replayed.
+ */
 export function forgetVacatedNames(tables: Tables, userId: number): void {
   if (tables.get(vacatedNamesTable, [userId]) !== undefined) tables.delete(vacatedNamesTable, [userId]);
 }

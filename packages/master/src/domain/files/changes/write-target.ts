@@ -27,7 +27,8 @@ export function checkExpectedVersion(
   if (ifVersionId === undefined) return undefined;
   const file = childNamed(tables, parentId, name)?.entry;
   if (file?.kind !== entryKind.file) return changedMeanwhile();
-  // Clients take the version from the ETag, which can name another version than the current one.
+  // Clients take the version id from the ETag, which can refer to a version other than the current one, so both ids are
+  // accepted.
   const isMet = ifVersionId === anyVersionId || ifVersionId === file.versionId || ifVersionId === file.etagVersionId;
   return isMet ? undefined : changedMeanwhile();
 }

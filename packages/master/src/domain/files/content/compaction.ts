@@ -133,7 +133,7 @@ export function evolveExtentsMoved(
     releaseForVersions(tables, [{ ...before, versionId }], context);
     holdForVersion(tables, { ...after, versionId });
   }
-  // Packing staged files is not a compaction.
+  // Moving staged files into a pack uses the same event, but is not a compaction, so there is nothing more to record.
   if (compactionId === 0) return;
   noteId(tables, "version", compactionId);
   tables.set(compactedTable, [compactionId], { chunkId });

@@ -77,7 +77,8 @@ export function getFileLayout(
       "unavailable",
       "This gateway is too old to read the file. The file is safe; upgrade the gateway.",
     );
-  // Every download runs this, and an object literal is several times faster than `create`.
+  // This code runs for every download, so it builds the message as an object literal, which is several times faster
+  // than calling `create`.
   return {
     $typeName: "holdfast.master.v1.GetFileLayoutResponse",
     entry: shownEntry(tables, options.view, options.found),

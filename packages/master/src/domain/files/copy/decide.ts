@@ -140,7 +140,8 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
   const [copy] = runningCopies(tables);
   if (copy === undefined) return { events: [], outcome: {} };
   const stopped = (failure: CopyFailure): Decision => ({ events: [copyEnded(copy, failure)], outcome: {} });
-  // The copy does not wait for free space, because a running copy keeps its owner from deleting the source.
+  // If the disk is nearly full, the copy stops instead of waiting for free space, because the owner cannot delete the
+  // source folder while the copy is running.
   if (context.isDiskLow) return stopped("diskFull");
   if (!isEnabledPerson(tables, copy.userId)) return stopped("accountDisabled");
   if (findFor(tables, asAccount(copy.userId), "read", sourceIdOf(copy)) === undefined) return stopped("sourceUnshared");
@@ -152,7 +153,10 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
   return { events: draft.events, outcome: {} };
 }
 
-/** A refusal's own message cannot be used, because it says that nothing was changed. */
+/**
+ * Converts a refusal to the reason why a copy stopped. The refusal's own message cannot be shown, because it says that
+ * nothing was changed, although part of the folder has been copied.
+ */
 function failureOf({ kind }: Refusal): CopyFailure {
   if (kind === "quotaExceeded") return "quota";
   if (kind === "tooBusy") return "tooBusy";

@@ -67,8 +67,8 @@ export function firstCursor(sourceId: number, targetId: number): CopyCursor {
 }
 
 /**
- * Returns whether an entry is older than a copy. Newer entries are skipped, so every copy finishes, even one that is
- * moved into its own source.
+ * Returns whether an entry already existed when a folder copy started. Newer entries are not copied, which ensures that
+ * the copy finishes even if its target is moved into its own source.
  */
 export function predates(entryId: number, copy: RunningCopy): boolean {
   return entryId < copy.entryId;
@@ -127,7 +127,8 @@ function ending(tables: TableReader, copy: RunningCopy): readonly DomainEvent[] 
   if (trashesSource !== true) return [copyEnded(copy)];
   const source = findFor(tables, asAccount(userId), "change", sourceIdOf(copy));
   if (source?.isInTrash !== false) return [copyEnded(copy, "sourceNotDeletable")];
-  // A move that finishes in its first step has seen no changes, and its own command removes the existing locks.
+  // If a move finishes in its first step, the source cannot have changed in the meantime and the command itself removes
+  // any locks, so these checks are needed only in later steps.
   if (startIndex !== undefined) {
     if ((source.entry.treeRevision ?? 0) > startIndex) return [copyEnded(copy, "sourceEdited")];
     if (hasLocksWithin(tables, source.entryId)) return [copyEnded(copy, "sourceLocked")];

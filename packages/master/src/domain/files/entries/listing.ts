@@ -78,7 +78,8 @@ export function* listingPage(
   if ("kind" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("folder");
-  // A large folder yields early, because all work before the first yield is repeated on a snapshot.
+  // For a large folder, yield before doing any work, because everything before the first yield is repeated when the
+  // query restarts on a snapshot.
   if (entry.childCount > sliceEntries) yield;
   const place: Place =
     request.omitsAncestors === true && entry.parentId !== 0

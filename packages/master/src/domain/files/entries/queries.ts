@@ -22,7 +22,10 @@ import { entryWithAncestors, receivedEntry, rootOf, showChildren } from "../tree
 
 const cursorBytesMax = 2048;
 
-/** A page must fit into one message, even if every entry has the longest possible name. */
+/**
+ * The default and maximum number of entries in a page. The maximum ensures that a page fits into one message, even if
+ * every entry has the longest possible name.
+ */
 const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
 /** A query yields to other work after this many entries. */
 export const sliceEntries = 1000;
@@ -85,8 +88,8 @@ function* listReceived(tables: TableReader, userId: number, request: ListFolderR
   const holder = holderOf(tables, userId);
   const all = yield* allReceived(tables, holder);
   const listed = inFolderOrder(all).filter(({ isHidden }) => !isHidden);
-  // A share inside another share is not listed here, but it does not count as absent, because clients can still reach
-  // it.
+  // A shared entry inside another shared folder is not listed here. It is not reported as absent either, because
+  // clients can still reach it through the outer folder.
   const reachableIds = all
     .filter(({ found, isHidden }) => !found.isInTrash && !isHidden)
     .map(({ found }) => found.entryId);

@@ -100,7 +100,7 @@ interface Row {
 /** Yields the entries that were trashed up to a time, each preceded by everything inside it. */
 function* bottomUp(tables: TableReader, ownerId: number, throughMs: number): Generator<Row> {
   for (const top of rowsAfter(tables, trashSet(ownerId), newestFirstKey(throughMs, 0))) {
-    // All older entries belong to an emptied trash.
+    // If this entry was removed by emptying the trash, so were all older entries, and the walk can stop.
     if (isGone(tables, top.entry)) return;
     const folderIds = top.entry.kind === entryKind.folder ? [top.entryId] : [];
     for (let folderId = folderIds.pop(); folderId !== undefined; folderId = folderIds.pop())

@@ -28,7 +28,10 @@ export const revokeActivity: ActivityRule<EventOf<"linkRemoved">> = {
   action: ({ entryId, userId }, tables) => (userId === 0 ? undefined : actionOn(tables, entryId)),
 };
 
-/** A link was stopped. Any user's command can cause that, so it is always attributed to the cluster. */
+/**
+ * The activity for a link that was stopped. A link can stop as a side effect of any user's command, so the activity is
+ * always attributed to the cluster rather than to that user.
+ */
 export const stopActivity: ActivityRule<EventOf<"linkStopped">> = {
   ...linkActivity("linkStopped", ({ items }) =>
     phrase("stopped a link to {items}, because its creator lost access or an app password was revoked", { items }),
@@ -60,7 +63,10 @@ export const uploadActivity: ActivityRule<EventOf<"linkUploaded">> = {
     unlessTransient(tables, actionOn(tables, entryId, { sender: senderName })),
 };
 
-/** A visitor sent a file. The e-mail waits five minutes, because more files usually follow. */
+/**
+ * The notification that a visitor has uploaded a file. The e-mail is delayed by five minutes, because more files
+ * usually follow.
+ */
 export const uploadNotification: NotificationRule<EventOf<"linkUploaded">> = {
   kind: {
     name: "filesReceived",

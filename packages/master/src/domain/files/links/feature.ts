@@ -51,7 +51,10 @@ import { reviewAccess } from "./review-access.ts";
 import { decideReviewLinks, evolveLinkReviewAdvanced } from "./review.ts";
 import { decideRecordLinkVisit } from "./visits.ts";
 
-/** Removing a link changes more rows than most events do. */
+/**
+ * The limit for one step of removing links. It is half the usual batch limit, because removing a link changes more rows
+ * than most events do.
+ */
 const removedAtOnceMax = batchCostMax / 2;
 
 const aboutLink = { ...aboutEntry, since: "first", passesLocks: true } as const;

@@ -22,7 +22,9 @@ const nextLinkCounter = "links:review";
 const repeatCounter = "links:reviewAgain";
 /** The most links that one step checks. */
 const stepLinksMax = 200;
-/** A step has few events, because stopping a link also writes activity and notifications. */
+/**
+ * The maximum number of events in one step. It is low because stopping a link also writes activity and notifications.
+ */
 const stepEventsMax = batchCostMax / 8;
 
 /** Starts a review because of an event that changes access. Call it before the event is applied. */

@@ -96,8 +96,8 @@ function makeRoom(others: readonly HeldUpload[], growing: HeldUpload, pool: Pool
         ofLargestHolder(holding, growing, { by: pool.by, measure });
       if (cancelled === undefined) return undefined;
       left.splice(left.indexOf(cancelled), 1);
-      // An earlier release or a lowered limit may have left more uploads than one batch can cancel. The pool still
-      // shrinks.
+      // An earlier Holdfast release, or a limit that has since been lowered, may have left more uploads than one batch
+      // can cancel. Cancelling a full batch is then enough, because it still makes the pool smaller.
       if (cancelledIds.push(cancelled.uploadId) === uploadsOfLinkMax && measure === "count") break;
     }
   return cancelledIds;

@@ -48,7 +48,10 @@ const linkIsFull = refuseVerbatim(
   phrase("The file was not stored because this link has reached its size limit. Ask the person who sent you the link."),
 );
 
-/** The maximum number of files and folders that a link accepts. A link is also limited to half of its owner's limit. */
+/**
+ * The maximum number of files and folders that visitors can upload through one link. A link also cannot use more than
+ * half of its owner's limit on files and folders.
+ */
 const entriesMax = 100_000;
 
 /** Returns a refusal if a visitor may not run this query now. */
@@ -97,7 +100,8 @@ function folderNameFor(tables: TableReader, { parentId, name }: CommandOf<"creat
     const child = childNamed(tables, parentId, one);
     return child !== undefined && (child.entry.visitorId !== visitorId || child.entry.sentName !== name);
   };
-  // A malformed name is passed on for the decision to refuse. If no name is free, the empty name has the same effect.
+  // A malformed name is returned unchanged, so that the decision refuses it. If no free name exists, an empty name is
+  // returned, which the decision also refuses.
   if (checkName(name) !== undefined || !isTaken(name)) return name;
   return keepBothName(name, { isFolder: true, isTaken }) ?? "";
 }

@@ -8,7 +8,8 @@ import { needsPlace, type Visitor } from "../changes/link-access.ts";
 import { visitMs, visitsMax, visitsOf } from "../tree/links.ts";
 
 /**
- * How long a visitor keeps their slot in a visitor limit. Uploads get longer, because they can be resumed for a week.
+ * How long a visitor keeps their slot in a link's visitor limit. Visitors who upload keep it for longer, because an
+ * upload can be resumed for a week.
  */
 const placeMs = { download: 12 * hourMs, upload: 7 * dayMs } as const;
 /** At most `visitsMax` new visitors are recorded in this time, so that a popular link does not flood the log. */

@@ -34,7 +34,10 @@ export const locksOfAccountMax = 10_000;
 export const locksOfEntryMax = 20;
 /** The longest timeout that a client may request. */
 const askedSecondsMax = 3600;
-/** A lock lasts longer than requested, because some clients refresh it at the last moment. */
+/**
+ * A lock lasts this many times as long as the client requested, because some clients refresh their locks only at the
+ * last moment.
+ */
 const timeoutGraceFactor = 1.5;
 
 const sha256OfNothing = must(fromHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"), "it is hex");
@@ -102,8 +105,8 @@ export function decideLockEntry(
 }
 
 /**
- * Creates the empty file for a lock. It requires one free byte, because some clients report a full quota only at this
- * point.
+ * Creates the empty file for a lock on a name that does not exist yet. The quota must have at least one free byte,
+ * because some clients tell the user about a full quota only if the lock request fails.
  */
 function decideEmptyFile(
   tables: TableReader,

@@ -83,8 +83,8 @@ function touchOfFile(tables: TableReader, file: WriteTarget): Touch {
 function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly FeedChange[]): readonly Touch[] {
   // Changes to dead properties are not in the change feed, so they are checked separately.
   if (event.kind === "attributesSet") return isProtected(event) ? [{ entryId: event.entryId }] : [];
-  // Starting an upload or a long move changes nothing yet. They are checked now, so that they do not fail only at the
-  // end.
+  // Starting an upload or a long-running move does not change the entry yet. Locks are checked now anyway, so that the
+  // operation does not fail only after all its work has been done.
   if (event.kind === "uploadStarted") return event.name === "" ? [] : [touchOfFile(tables, event)];
   if (event.kind === "copyAdvanced" && event.trashesSource === true) return leaving(tables, sourceIdOf(event));
   return changes.flatMap((change): readonly Touch[] => {

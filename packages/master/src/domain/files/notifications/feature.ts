@@ -28,7 +28,8 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
     identify: ({ throughNumber }) => [throughNumber],
     access: () => ({ account: wholeAccount }),
     decide(tables, command, { account: { userId } }) {
-      // The number is capped so that future notifications arrive unread.
+      // The number is capped at that of the newest notification, because a higher number would mark future
+      // notifications as read.
       const throughNumber = Math.min(command.throughNumber, newestNumberOf(tables, kinds, userId));
       if (throughNumber <= recipientOf(tables, userId).readThroughNumber) return unchanged;
       return decided({ kind: "notificationsRead", userId, throughNumber });

@@ -20,7 +20,8 @@ const reopeningMs = minuteMs;
 function decideOpening(tables: TableReader, userId: number, found: LocatedEntry, atMs: number): DecideResult {
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.file) return invalid("Only files can be added to Recent, not folders");
-  // Switching back and forth between files writes only one event for each file.
+  // Check all files that were opened recently, not just the last one, so that switching back and forth between files
+  // writes only one event for each file.
   for (const file of recentFiles(tables, userId)) {
     if (file.reason !== reasons.opened || atMs - file.atMs >= reopeningMs) break;
     if (file.entryId === entryId) return unchanged;

@@ -11,13 +11,13 @@ import { locate } from "../tree/locate.ts";
 /** The length of an account's list of recent files. Deleted files stay in the list until their slot is needed. */
 export const recentFilesMax = 100;
 /**
- * Uploads within this period count as one bulk upload. In a full list, a bulk upload can take up the first half. After
- * that, its newer files replace its older files.
+ * Uploads within this period count as one bulk upload. If the list of recent files is full, a bulk upload can take up
+ * at most the first half of it. After that, the upload's newer files replace its own older files.
  */
 const bulkUploadMs = hourMs;
 /**
- * A full list is checked for deleted files only after a pause of this length, so that a bulk upload checks it only
- * once.
+ * A full list is checked for deleted files only if nothing has been added to it for this long, so that a bulk upload
+ * triggers the check only once.
  */
 const pauseMs = minuteMs;
 
@@ -128,8 +128,8 @@ export function skippingRecent(events: readonly DomainEvent[]): readonly DomainE
 }
 
 /**
- * Deletes an account's recent files. It skips an absent row, because deleting one would change the state hash of old
- * logs.
+ * Deletes an account's recent files. If the account has no row, nothing is written, because deleting a missing row
+ * would change the state hash when an old log is replayed.
  */
 export function forgetRecent(tables: Tables, userId: number): void {
   if (tables.get(recentTable, [userId]) !== undefined) tables.delete(recentTable, [userId]);

@@ -1,4 +1,7 @@
-/** The activity and notifications of delete markers and Object Lock. Object Lock reports them from feature level 10. */
+/**
+ * The activity and notifications for delete markers and Object Lock. Object Lock changes are reported from feature
+ * level 10 onwards.
+ */
 import { dayMs, phrase, roles, type Phrase } from "@holdfast/base";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -116,7 +119,10 @@ export const lockSettingsNotification: NotificationRule<EventOf<"versioningSet">
       : undefined,
 };
 
-/** Owners are notified that files in a bucket were locked. Backup tools do that every night, so once a week is enough. */
+/**
+ * Notifies a bucket's owners that files in it were locked. Backup tools lock files every night, so the notification is
+ * sent at most once a week.
+ */
 export const lockNotification: NotificationRule<LockEvent> = {
   kind: {
     ...forOwners,

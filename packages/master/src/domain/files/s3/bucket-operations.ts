@@ -35,7 +35,8 @@ export function decideCreateBucket(
   { bucket, hasObjectLock }: CommandOf<"createBucket">,
   { top, target, writer }: { readonly top: TopFolder; readonly target: Destination; readonly writer: AccountPrincipal },
 ): DecideResult {
-  // This is checked before the name, because rclone tries to create its bucket before every upload.
+  // Check whether the bucket already exists before validating its name, because rclone tries to create its bucket
+  // before every upload, and an existing folder may have a name that S3 does not allow.
   const present = childNamed(tables, top.entryId, bucket)?.entry;
   if (bucket === top.ownName || present?.kind === entryKind.folder)
     return refuse("nameTaken", "You already have a bucket with this name.", "BucketAlreadyOwnedByYou");

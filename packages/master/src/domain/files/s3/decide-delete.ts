@@ -39,9 +39,15 @@ import { removalEvents, removeWithImplied, type Removal } from "./removal.ts";
 /** A command stops taking keys once it has handled `keysMax` keys or changed `rowsMax` rows. */
 const keysMax = 250;
 const rowsMax = 700;
-/** It also stops once it has read this many rows, which can happen for files with many versions. */
+/**
+ * A delete command stops taking more keys once it has read this many rows, which can happen for files with many
+ * versions.
+ */
 const readRowsMax = 5000;
-/** A command also stops once its error messages are this long, because the masters keep the outcome for retries. */
+/**
+ * A delete command stops taking more keys once its error messages reach this total length, because the masters have to
+ * store the outcome in case the request is retried.
+ */
 const errorsLengthMax = 2000;
 const noBytes = new Uint8Array(0);
 

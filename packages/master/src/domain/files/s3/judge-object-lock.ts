@@ -40,7 +40,8 @@ export function checkObjectLock(
 }
 
 /**
- * Filters a controller's step so that protected entries are skipped. A controller has nobody to report a refusal to.
+ * Removes the events that would affect protected entries from a controller's step. The events are skipped rather than
+ * refused, because a controller has no caller to report a refusal to.
  */
 export function sparingProtected(tables: TableReader, step: Decision, atMs: number): Decision {
   if (!isVersioningUsed(tables)) return step;

@@ -18,7 +18,10 @@ import { entryOf } from "../tree/evolve-entries.ts";
 /** A folder with more children than this can be listed only through its index. */
 export const sortedChildrenMax = 256;
 const indexedAtOnceMax = 1000;
-/** Children are read in growing pages, because a listing may need only the first. */
+/**
+ * The smallest and largest number of children that are read at a time. The pages start small and grow, because a
+ * listing may need only a folder's first child.
+ */
 const pageSizes = { min: 8, max: 512 } as const;
 /** The amount of work after which a listing yields to other requests. A typical page of keys needs less. */
 const sliceCostMax = 2000;

@@ -66,8 +66,8 @@ interface Listed {
 }
 
 /**
- * Returns a page of the caller's uploads in a bucket. They are sorted on each request, because an account has only a
- * limited number.
+ * Returns a page of the caller's multipart uploads in a bucket. The uploads are sorted for each request, which is cheap
+ * because an account can have only a limited number of them.
  */
 export function* listMultipartUploads(
   tables: TableReader,

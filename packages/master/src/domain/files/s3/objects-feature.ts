@@ -45,7 +45,7 @@ function getObject(
   const version = item.entry && item.version;
   const modifiedAtMs = found && foreignModifiedAtMs(found.entry);
   const isRead = withLayout && found !== undefined && version !== undefined;
-  // An object literal is several times faster than `create`.
+  // The message is built as an object literal, which is several times faster than calling `create`.
   return {
     $typeName: "holdfast.master.v1.GetObjectResponse",
     etag,
@@ -172,7 +172,8 @@ export const objectsFeature = [
     }),
     decide: decideSetObjectLock,
   }),
-  // This is allowed on a full disk, because a large bucket could otherwise not be listed and emptied.
+  // This command is allowed on a full disk, because a large bucket cannot be listed without its index, and so could not
+  // be emptied.
   defineCommand("indexKeys", {
     since: "first",
     onFullDisk: "allow",

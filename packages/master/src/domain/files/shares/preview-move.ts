@@ -66,8 +66,8 @@ export function previewMove(
 }
 
 /**
- * Among the entries without shares or links, keeps only one per folder, because moving any of them has the same effect
- * on access.
+ * Reduces the entries that have no shares or links to one per parent folder, because moving any of the entries in the
+ * same folder has the same effect on access.
  */
 function withoutEquivalents(sources: readonly LocatedEntry[]): readonly LocatedEntry[] {
   const keyOf = ({ entryId, entry }: LocatedEntry) => (hasSharesOrLinks(entry) ? entryId : entry.parentId);

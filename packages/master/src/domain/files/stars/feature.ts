@@ -52,7 +52,10 @@ function evolveStarChanged(tables: Tables, { userId, entryId, isStarred }: Event
   else tables.set(starsTable, [userId], { entryIds });
 }
 
-/** Deletes an account's stars. It skips an absent row, because deleting one would change the state hash of old logs. */
+/**
+ * Deletes an account's stars. If the account has no row, nothing is written, because deleting a missing row would
+ * change the state hash when an old log is replayed.
+ */
 export function forgetStars(tables: Tables, userId: number): void {
   if (tables.get(starsTable, [userId]) !== undefined) tables.delete(starsTable, [userId]);
 }

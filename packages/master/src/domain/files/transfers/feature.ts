@@ -76,8 +76,8 @@ export const transfersFeature = [
     evolve: evolveEntryTransferred,
     describe: ({ targetName, formerOwnerId, ownerId }, tables) =>
       `"${targetName}" transferred from ${userName(tables, formerOwnerId)} to ${userName(tables, ownerId)}`,
-    // A move does not reset all watches (grantee 0), because moves are too frequent. Grantees of the moved entry learn
-    // of it from the entry's own change.
+    // Unlike a transfer, a move does not reset every client's watch (grantee 0), because moves are too frequent for
+    // that. The grantees of the moved entry learn of the move from the entry's own feed change.
     changes: ({ entryId, sourceParentId, formerOwnerId, ownerId, isMove }) => [
       { kind: "entry", entryId, sourceParentId },
       ...[formerOwnerId, ownerId, ...(isMove ? [] : [0])].map((granteeId) => ({ kind: "access", granteeId }) as const),

@@ -73,8 +73,9 @@ export function decideTransfer(
 }
 
 /**
- * Checks the receiver's limits. The refusal may state the receiver's figures, because the receiver is the person who
- * accepts the transfer. No older versions are deleted to make room for a transfer.
+ * Returns a refusal if the entry does not fit within the receiver's limits. The refusal may disclose the receiver's
+ * usage and limits, because it is the receiver who accepts the transfer and sees the message. No older versions are
+ * deleted to make room for a transfer.
  */
 function checkRoom(tables: TableReader, { entryId, entry }: LocatedEntry, receiverId: number): Refused | undefined {
   const { bytes, oldBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
@@ -118,8 +119,8 @@ export function evolveEntryTransferred(
 }
 
 /**
- * Decides the controller's next step in updating the entries inside transferred folders. It has no events if none is
- * left.
+ * Decides the controller's next step in updating the owner of the entries inside transferred folders. The decision has
+ * no events if no entries are left to update.
  */
 export function decideFollowTransfers(tables: TableReader): Decision {
   const events: DomainEvent[] = [];

@@ -60,7 +60,10 @@ function writeNumber(run: string): void {
   writer.utf8(digits);
 }
 
-/** Only Latin, Greek and Cyrillic are folded, because Unicode's tables no longer change below this code point. */
+/**
+ * Case and accents are removed only below this code point, which covers Latin, Greek and Cyrillic. Unicode's tables no
+ * longer change in this range, so the sort order stays stable.
+ */
 const foldedBelow = 0x0530;
 
 /** Converts a name to lower case and removes its accents. */

@@ -26,7 +26,8 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
   const arrivedAtMs = arrivalOf(tables, entry);
   const isFolder = entry.kind === entryKind.folder;
   const below = isFolder ? (tables.get(folderSumsTable, [entryId]) ?? noSums) : noSums;
-  // Every master runs this for every change, and an object literal is several times faster than `create`.
+  // Every master runs this code for every change, so it builds the message as an object literal, which is several times
+  // faster than calling `create`.
   return {
     $typeName: "holdfast.model.v1.Entry",
     entryId: wireInteger(entryId),

@@ -34,7 +34,10 @@ export function folderEtagSuffix(tables: TableReader): string {
   return clusterEtagSuffix(tables) + (idFloor === 0 ? "" : `-e${idFloor.toString(36)}`);
 }
 
-/** A restore mark does not affect versions that were stored after it, so the ETag of a new upload never depends on its path. */
+/**
+ * Returns the part of an ETag that comes from restore marks. A restore mark does not affect versions that were stored
+ * after it, so the ETag of a new upload never depends on the file's path.
+ */
 function markSuffix(entry: EntryRecord, markAbove: number): string {
   const mark = Math.max(entry.restoreMark ?? 0, markAbove);
   return mark > etagVersionOf(entry) ? `-t${mark}` : "";

@@ -143,7 +143,8 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   detach(tables, event.entryId, entry);
   touchFolders(tables, event.sourceParentId, context);
   countTrashedChild(tables, event.sourceParentId, 1);
-  // The entry must count as trashed after the trash was last emptied, even within the same millisecond.
+  // The entry's trash time must be later than the time at which the trash was last emptied, even if both happen in the
+  // same millisecond. Otherwise the entry would count as emptied.
   const emptiedThroughMs = tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0;
   const trashed = {
     ...entry,

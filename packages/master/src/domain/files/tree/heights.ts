@@ -94,8 +94,8 @@ interface HeightChange {
 }
 
 /**
- * Updates a folder and its ancestors, stopping at the first whose height does not change. Uncounted ancestors get
- * counted.
+ * Updates the heights of a folder and its ancestors, stopping at the first folder whose height does not change. Any
+ * ancestor that was not yet included in its parent's height is included on the way.
  */
 function replaceSubfolder(tables: Tables, folderId: number, firstChange: HeightChange): void {
   for (let id = folderId, change = firstChange; id !== 0 && change.before !== change.after;) {

@@ -8,9 +8,9 @@ import { isGone } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 
 /**
- * Earlier releases let moves create trees of any depth. However, they could not locate an entry with more ancestors
- * than this, so they recorded no activity for such an entry. The limit still applies until all masters are upgraded, so
- * that `evolve` gives the same result on every master.
+ * The most ancestors that an entry could have for earlier Holdfast releases to locate it. Those releases let moves
+ * create deeper trees, but recorded no activity for entries beyond this depth. The limit still applies until all
+ * masters have been upgraded, so that `evolve` gives the same result on every master.
  */
 const formerAncestorsMax = 4096;
 

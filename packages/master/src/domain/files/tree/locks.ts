@@ -34,7 +34,8 @@ export interface LockRecord {
   readonly createdAtMs: number;
   readonly expiresAtMs: number;
   /**
-   * Set by a controller shortly after `expiresAtMs`. Decisions compare the time, so they do not depend on that delay.
+   * True if the lock has expired. A controller sets this flag shortly after `expiresAtMs`. Decisions check the expiry
+   * time instead of the flag, so they are not affected by that delay.
    */
   readonly isLapsed: boolean;
 }

@@ -96,7 +96,8 @@ export function originalLocation(
       return { folderId: 0, trashed: trashed.reverse() };
     if (!isTrashedItself(top)) return { folderId, trashed: trashed.reverse() };
     for (const folder of lineage) trashed.push(folder);
-    // Stored activity depends on this result, so the limit applies only after all masters are upgraded.
+    // The activity that masters store depends on this result and must be the same on all of them, so the limit applies
+    // only after every master has been upgraded.
     if (trashed.length > trashedAncestorsMax && hasLevel(tables, featureLevels.isolation))
       return { folderId: 0, trashed: [] };
     folderId = top.originParentId;

@@ -29,7 +29,10 @@ export function mayBeLostName(tables: TableReader, claimedAtMs: number): boolean
   return periodsIn(tables).some(({ sinceMs, untilMs }) => sinceMs <= claimedAtMs && claimedAtMs <= untilMs);
 }
 
-/** Starts a period after a restore. It lasts as long as the name of a removed share stays reserved. */
+/**
+ * Starts the period after a restore in which new names could match those of lost shares. The period lasts as long as
+ * the name of a removed share stays reserved.
+ */
 export function beginLostSharesPeriod(tables: Tables, context: EvolveContext): void {
   // During a restore, the leader time is still that of the backup. The period starts later, so that recovered shares
   // keep their names.
@@ -39,8 +42,8 @@ export function beginLostSharesPeriod(tables: Tables, context: EvolveContext): v
 }
 
 /**
- * Ends the last period early because the restore turned out to be complete. Names that were given during the period
- * stay.
+ * Ends the most recent period early, because the restore turned out to have lost nothing. Names that were assigned
+ * during the period do not change.
  */
 export function endLostSharesPeriod(tables: Tables, { atMs }: EvolveContext): void {
   const periods = periodsIn(tables);

@@ -26,7 +26,8 @@ interface NewOwnerRecord {
 }
 
 /**
- * Former owners; key: their id. Other owners have no row, so one read shows whether a stored `ownerId` is up to date.
+ * The accounts whose entries have a new owner; key: the former owner's id. Other accounts have no row, so a single read
+ * shows whether a stored `ownerId` is up to date.
  */
 export const newOwnerTable = defineTable({
   name: "heir",

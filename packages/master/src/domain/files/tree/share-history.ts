@@ -43,8 +43,8 @@ const formerMembershipsMax = 100;
 /** The estimated size of a former name or a removed share with its index key, not counting the strings. */
 const periodBytes = 50;
 /**
- * The maximum number of histories that one event displaces. Displacing this many always frees more bytes than an event
- * can add, even if the histories are as small as possible.
+ * The maximum number of older histories that one event may expire early to keep an owner within their limits. Expiring
+ * this many always frees more bytes than one event can add, even if the histories are as small as possible.
  */
 const displacedAtOnceMax = 8;
 
@@ -224,8 +224,9 @@ function store(tables: Tables, entryId: number, history: ShareHistory, atMs: num
 }
 
 /**
- * Histories may be as large as the owner's metadata limit. They are not counted together with other metadata, because the
- * owner cannot delete them to make room.
+ * Returns whether an owner's share histories exceed their limits. Together, the histories may be as large as the
+ * owner's metadata limit. They are counted separately from other metadata, because the owner cannot delete them to free
+ * up space.
  */
 function isOverLimit(tables: TableReader, ownerId: number): boolean {
   if (orderedCount(tables, historiesSet(ownerId)) > shareHistoriesOfOwnerMax) return true;

@@ -110,7 +110,8 @@ export function hasEverReceived(tables: TableReader, holder: Holder): boolean {
 }
 
 /**
- * Assigns the names of a family in the order in which they were claimed, so a new claim never changes an earlier name.
+ * Assigns the "Shared with me" names for one name family. The names are assigned in the order in which the entries
+ * claimed them, so a new claim never changes an earlier entry's name.
  */
 function namedClaims(tables: TableReader, holder: Holder, name: string): readonly NamedClaim[] {
   const claims = claimsIn(tables, granteePeriodsOf(tables, holder), name);

@@ -55,7 +55,10 @@ export function pushedOut<V extends DatedVersion>(versions: readonly V[]): V[] {
   return counted.slice(0, -1).filter(isDispensable).slice(0, excessCount);
 }
 
-/** Each period is a multiple of the next, so a tier never deletes a version that a later tier would have kept. */
+/**
+ * The tiers for thinning out older versions. Each tier's period is a multiple of the next tier's period, so one tier
+ * never deletes a version that a later tier would have kept.
+ */
 const tiers = [
   { ageMs: 365 * dayMs, periodMs: 28 * dayMs },
   { ageMs: 90 * dayMs, periodMs: 7 * dayMs },
@@ -76,7 +79,10 @@ export function thinnedOut<V extends DatedVersion>(versions: readonly V[], nowMs
   });
 }
 
-/** Periods are counted from 1970 in UTC. */
+/**
+ * Returns whether a version is the last one in its period, such as an hour or a day. Periods are counted from 1970 in
+ * UTC.
+ */
 function isLastOf(periodMs: number, version: DatedVersion, next: DatedVersion): boolean {
   return Math.floor(version.createdAtMs / periodMs) !== Math.floor(next.createdAtMs / periodMs);
 }

@@ -131,8 +131,8 @@ export function versionWithId(tables: TableReader, versionId: number): Version {
 }
 
 /**
- * Returns the previous version, or undefined for the oldest. In versioned buckets, where chains get long, this takes
- * one read.
+ * Returns the previous version of a file, or undefined for its oldest version. In versioned buckets, where a file can
+ * have very many versions, this takes only one read.
  */
 export function versionBefore(tables: TableReader, entry: EntryRecord, version: Version): Version | undefined {
   if (version.versionId === entry.oldestVersionId) return undefined;

@@ -125,7 +125,8 @@ export function checkSegmentChunks(
 type IncomingSegment = Omit<CommandOf<"storeUploadPiece">, "kind" | "userId">;
 
 /**
- * Adds a segment, and includes `fields` in its event. A complete piece is kept until its replacement is complete too.
+ * Adds a segment to a piece of an upload, and includes `fields` in the event. If the client sends a piece again, the
+ * complete earlier piece is kept until the new one is complete too.
  */
 export function decideSegment(
   tables: TableReader,

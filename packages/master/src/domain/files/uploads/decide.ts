@@ -284,7 +284,8 @@ function checkParts(parts: readonly UploadPartRecord[], stated: readonly Uint8Ar
 }
 
 /**
- * Returns all parts in order. Parts may have any length, so a short part is reported only if the upload lacks bytes.
+ * Returns all parts of an upload in order. Parts may have any length, so a part is reported as too short only if the
+ * upload as a whole has fewer bytes than expected.
  */
 function collectParts(
   tables: TableReader,

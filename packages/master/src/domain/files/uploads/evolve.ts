@@ -122,8 +122,8 @@ export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPa
 }
 
 /**
- * Removes an upload, and returns the chunks that it still holds. After a commit, these are only the chunks that it
- * shared.
+ * Removes an upload, and returns the chunks that it still holds. If the upload was committed, these are only the chunks
+ * that it shared with existing versions.
  */
 export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">): readonly number[] {
   const { uploadId, isCommitted } = event;

@@ -62,7 +62,8 @@ function getUsage(tables: TableReader, request: GetUsageRequest, context: UsageC
 function requireQuota(tables: TableReader, request: GetUsageRequest, { account, target, nowMs }: UsageContext): void {
   const { plannedFile, plannedRequestId } = request;
   if (plannedFile === undefined || target === undefined || findOutcome(tables, plannedRequestId) !== undefined) return;
-  // No file can be replaced in a folder that does not exist yet, so the id 0 is used to match nothing.
+  // If the destination folder does not exist yet, it cannot contain a file to replace, so the folder id 0 is used,
+  // which matches nothing.
   const parentId = target.missingNames.length === 0 ? target.folder.entryId : 0;
   const file = { ...plainOf(CommitFileSchema, plannedFile), parentId, name: target.fileName ?? plannedFile.name };
   const problem =

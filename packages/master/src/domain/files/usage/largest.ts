@@ -24,7 +24,10 @@ import { sumsOf } from "../tree/sums.ts";
 import { largeFilesSet } from "../tree/usage.ts";
 
 const largestLimits = { whenZero: 50, max: 200 } as const;
-/** The most files or folders that one query reads. Files in the trash count too, although they are skipped. */
+/**
+ * The maximum number of files or folders that one query reads. Files in the trash count towards this limit, even though
+ * they are not listed.
+ */
 const visitsMax = 5000;
 
 /** Lists the largest files or folders of an account, except those in the trash. */

@@ -1,4 +1,7 @@
-/** Finds the files and folders that use an account's metadata, so that the owner can free it. */
+/**
+ * Finds the files and folders that count most towards an account's metadata limit, so that the owner knows what to
+ * delete.
+ */
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import {

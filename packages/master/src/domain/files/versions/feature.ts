@@ -75,8 +75,8 @@ function fileVersion(
 }
 
 /**
- * Stores an older version's content as a new version. Its modification time is now, so that apps do not consider it
- * outdated.
+ * Restores an older version by storing its content as a new version. The new version's modification time is the current
+ * time, so that apps do not consider it outdated.
  */
 function decideRestoreVersion(
   tables: TableReader,
@@ -150,7 +150,8 @@ function listVersions(tables: TableReader, { found, view, nowMs }: QueryContext 
     ...version,
     modifiedAtMs: modificationTimeOf(version),
     arrivedAtMs: version.createdAtMs,
-    // In earlier releases only the owner could store a version.
+    // A version without an author was stored by an earlier Holdfast release, in which only the owner could store
+    // versions.
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
     isFromLink: (version.appPasswordId ?? 0) > firstVisitorWriterId ? true : undefined,
     retainUntilMs: (version.retainUntilMs ?? 0) > nowMs ? version.retainUntilMs : undefined,

@@ -64,8 +64,8 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
         entryId,
         versionId: newVersionIds[given.revertedFileCount++] ?? 0,
         ...contentOf(fallback),
-        // The version keeps its old time, so that a client that still has the newer content sees that this content is
-        // older.
+        // The fallback version keeps its original modification time, so that a client that still has the newer content
+        // can tell that the server's content is older.
         modifiedAtMs: modificationTimeOf(fallback),
         authorId: fallback.authorId,
         restoredVersionId: fallback.versionId,

@@ -13,7 +13,8 @@ import { versionsOf } from "../tree/versions.ts";
 export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined || locate(tables, entryId)?.isInTrash !== false) return { events: [], outcome: {} };
-  // Versions without an author predate the version history. They are kept, because nobody has had a chance to pin them.
+  // Versions without an author were stored before Holdfast had a version history. They are kept, because nobody has had
+  // a chance to pin them.
   const dispensable = thinnedOut([...versionsOf(tables, entry)], nowMs).filter(
     ({ authorId }) => authorId !== undefined,
   );

@@ -30,7 +30,10 @@ import { getTree } from "./tree.ts";
 
 /** How long a zip download can be resumed. */
 export const archiveLifetimeMs = dayMs;
-/** The most archives per account or link. Creating another deletes the oldest. */
+/**
+ * The maximum number of zip downloads that are stored for one account or link. When another is created, the oldest is
+ * deleted.
+ */
 export const archivesMax = 20;
 /**
  * The maximum number of archives across all of an owner's links. Creating another archive deletes the oldest archive of
@@ -101,8 +104,8 @@ function ownArchive(archiveId: string): Resource<ArchiveRecord> {
  * files out.
  */
 export const zipFeature = [
-  // These two commands need no access check on entries, because they store only what the same principal has already
-  // read.
+  // These two commands need no access check on entries, because they store only information about files that the same
+  // principal has already been allowed to read.
   defineCommand("keepArchive", {
     since: "first",
     onFullDisk: "allow",

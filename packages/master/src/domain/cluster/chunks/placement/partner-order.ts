@@ -4,7 +4,10 @@ import { mix } from "./draw.ts";
 /** The properties on which the order of partners depends. */
 export type OrderedNode = Pick<PlacementNode, "nodeId" | "zone" | "diskGroup">;
 
-/** Number of partners found in one pass. If more are needed, all nodes are sorted. */
+/**
+ * The number of partners that are found for a node in a single pass over the nodes. If more partners are needed, all
+ * nodes are sorted.
+ */
 const shortListMax = 32;
 /** The weight of nearness in a sort key. It exceeds every rank, so nearness is compared first. */
 const nearnessWeight = 2 ** 32;

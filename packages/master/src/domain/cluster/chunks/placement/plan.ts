@@ -156,7 +156,10 @@ export function drawOne(nodes: readonly PlacementNode[], chunkId: number): Place
   return best;
 }
 
-/** Prefers nodes with more free space. Eight writes in progress halve a node's weight. */
+/**
+ * Returns a node's weight in the random choice of nodes. Nodes with more free space weigh more, and eight writes in
+ * progress halve the weight.
+ */
 function weightOf(node: PlacementNode): number {
   return Math.max(1, node.freeBytes) / (1 + node.activeWriteCount / 8);
 }
