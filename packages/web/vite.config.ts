@@ -15,7 +15,8 @@ import { withoutJson } from "./build/without-json.ts";
 
 async function compress(path: string): Promise<void> {
   const bytes = await readFile(path);
-  // The document libraries are several megabytes. A high compression level would add seconds to the first start.
+  // Large files, such as the document libraries, get a lower compression level, because the highest level would add
+  // seconds to the first start.
   const level = bytes.length > 1_000_000 ? 5 : 9;
   await writeFile(`${path}.gz`, await promisify(gzip)(bytes, { level }));
   const params = { [constants.BROTLI_PARAM_QUALITY]: level };
@@ -141,7 +142,8 @@ export default defineConfig(({ command }) => {
       rolldownOptions: {
         output: {
           codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk, smallModulesChunk] },
-          // The first view lists all lazy files, and readable names would add a kilobyte to it.
+          // Chunks are named by their hash only, because the first view lists all lazily loaded files and readable
+          // names would add a kilobyte to it.
           chunkFileNames: "assets/[hash].js",
           assetFileNames: "assets/[hash][extname]",
         },

@@ -64,7 +64,10 @@ const suspensionCauses = {
   rolledBack: "The data directory was rolled back to an earlier state",
 } as const;
 
-/** Why revocations may have been lost. With "unverified", other machines can still prove that none were lost. */
+/**
+ * The reason why revocations of credentials may have been lost. If the reason is "unverified", other machines can still
+ * prove that no revocation was lost.
+ */
 export type SuspensionReason = keyof typeof suspensionCauses;
 
 /** Warns that credentials were suspended after a restore, a recovery or a rollback. */

@@ -25,8 +25,9 @@ export function linkClient(sharerId: number | bigint, linkId: number | bigint, i
 }
 
 /**
- * Returns the client for somebody who is not signed in. All such clients have a single share. It is divided between
- * sites (IPv4 /24, IPv6 /48) and then between addresses (IPv6 /64). `ip` is undefined if a proxy hides the address.
+ * Returns the client for a visitor who is not signed in. All such clients together get a single share of a resource.
+ * That share is divided between sites (IPv4 /24, IPv6 /48) and then between addresses (IPv6 /64). `ip` is undefined if
+ * a proxy hides the address.
  */
 export function anonymousClient(ip: string | undefined): ClientId {
   const network = ip === undefined ? "unknown" : networkOf(ip);

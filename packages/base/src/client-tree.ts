@@ -70,8 +70,8 @@ export class ClientTree<T> {
   }
 
   /**
-   * Returns the items of the client that holds the most, oldest first. With `sharingWith`, only the clients that have
-   * the same top level as that client are considered.
+   * Returns the items of the client whose items have the greatest total weight, oldest first. If `sharingWith` is
+   * given, only the clients that have the same top level as that client are considered.
    */
   itemsOfLargest(sharingWith?: ClientId): ReadonlySet<T> {
     let level = sharingWith === undefined ? this.#root : this.#levels.get(topLevelOf(sharingWith));

@@ -40,7 +40,7 @@ export function measureDisks(
 function combineReports(reports: readonly ReportedDisk[]): DiskUse {
   const usedBytes = sumOf(reports, (disk) => Number(disk.usedBytes));
   const waitingBytes = sumOf(reports, (disk) => Number(disk.waitingBytes));
-  // The nodes measured at different times, and the smallest value is the safest.
+  // The nodes measured the free space at different times, so use the smallest value, which is the safest.
   const freeBytes = Math.min(...reports.map((disk) => Number(disk.freeBytes)));
   const ownBytes = usedBytes + waitingBytes + freeBytes;
   const sizesBytes = reports.map((disk) => Number(disk.sizeBytes));

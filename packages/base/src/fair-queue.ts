@@ -8,9 +8,9 @@ export interface FairQueueLimits {
 }
 
 /**
- * A bounded queue that serves clients in round-robin order, and the items of each client in the order of their arrival.
- * When it is full, the client with the most items loses one, so a flood never keeps other clients out. Items must be
- * distinct.
+ * A bounded queue that serves clients in round-robin order, and each client's items in the order in which they arrived.
+ * When the queue is full, an item is dropped from the client that has the most items, so a flood of requests from one
+ * client never keeps other clients out. Items must be distinct.
  */
 export class FairQueue<T> {
   readonly #limits: FairQueueLimits;

@@ -5,7 +5,10 @@ export const presetNames = ["demo", "production", "test"] as const;
 
 export type PresetName = (typeof presetNames)[number];
 
-/** The values of `--preset`. With "auto" the leader chooses: demo while the cluster is one machine, then production. */
+/**
+ * The values of `--preset`. With "auto", the leader chooses the preset: it uses "demo" while the cluster consists of
+ * one machine, and "production" after that.
+ */
 export const presetChoices = ["auto", ...presetNames] as const;
 
 export type PresetChoice = (typeof presetChoices)[number];

@@ -1,6 +1,6 @@
 import type { ErrorKind } from "./errors.ts";
 
-/** gRPC and Connect use the same numbers. */
+/** The error kind for each status code. gRPC and Connect use the same status codes. */
 const kindByStatusCode: Readonly<Record<number, ErrorKind>> = {
   1: "cancelled",
   3: "invalidArgument",

@@ -137,7 +137,8 @@ function openStore(
   const { leaderTrashRetentionMs, ...rest } = deps;
   const retention = config.followsLeaderPreset === true ? { leaderTrashRetentionMs } : {};
   const options = { ...ports, ...rest, ...retention, limits };
-  // With a single disk there is nowhere to copy its chunks to if it fails.
+  // A node with a single disk uses the plain store, because there is no other disk to copy its chunks to if that disk
+  // fails.
   if (dataDirectories.length === 1) return openFileChunkStore({ ...options, dataDirectory: config.dataDirectory });
   return openMultiDiskStore({ ...options, dataDirectories });
 }

@@ -82,7 +82,7 @@ interface TypedOption {
   readonly typed: string;
   readonly known: { readonly key: string; readonly option: Option } | undefined;
   readonly text: string | undefined;
-  /** The text came after "=". */
+  /** True if the option's value was written after "=" instead of as a separate word. */
   readonly isInline: boolean;
 }
 

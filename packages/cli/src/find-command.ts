@@ -13,7 +13,7 @@ const byName = new Map(
 interface Lookup {
   /** The words that name a command or a family of commands, such as "admin node". It is empty if nothing matches. */
   readonly name: string;
-  /** Undefined for a family. */
+  /** The matching command, or undefined if the words do not name a single command. */
   readonly command: Command | undefined;
   readonly rest: readonly string[];
 }

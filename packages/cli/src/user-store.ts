@@ -26,7 +26,7 @@ const argon2MemoryKiB = 19_456;
 const argon2Passes = 2;
 
 /**
- * A file with accounts that a cluster imports at its start (`DFS_USER_STORE`). It contains password hashes, never
+ * A file of accounts that a cluster imports at startup (`DFS_USER_STORE`). It contains password hashes, never
  * passwords.
  */
 export class UserStore {

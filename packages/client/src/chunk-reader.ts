@@ -26,8 +26,9 @@ export const smallExtentBytesMax = 128 * 1024;
 
 export interface ReadLimits {
   /**
-   * How long to wait before also asking a second replica (a hedged read). Until the first byte arrives, this is four
-   * times the node's average time to first byte, within these limits. After the first byte it is `max`.
+   * The limits on how long to wait before also asking a second replica (a hedged read). Until the first byte arrives,
+   * the wait is four times the node's average time to first byte, kept within these limits. After the first byte, the
+   * wait is `max`.
    */
   readonly hedgeAfterMs: { readonly min: number; readonly max: number };
   /** The timeout for reading from one replica. */
@@ -283,7 +284,8 @@ function matchesChecksum(layout: ChunkLayout, { frames, crc32: known }: Unverifi
 const forwardedErrorKinds: readonly ErrorKind[] = ["dataLoss", "unavailable"];
 
 function noReadableReplica({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {
-  // Offline nodes are tried too, but telling the user that they are offline is more useful than their errors.
+  // If the chunk's nodes are offline, the read still tries them, but their errors are not passed on, because it is more
+  // useful to tell the user that the nodes are offline.
   if (lastError !== undefined && unreadableReason(unreadable) !== "away") {
     if (lastError.kind === "tooBusy") return nodesBusyError(lastError);
     if (forwardedErrorKinds.includes(lastError.kind)) return lastError;

@@ -67,7 +67,8 @@ export async function compactPacks(options: CompactionOptions, signal: AbortSign
       await writePack(options, { copies, replacedPackId: isInPlace ? lastPackId : undefined }, scope);
       hasFreedSpace = true;
     } catch (error) {
-      // The reserve is in use until the nodes have deleted the packs that were just replaced.
+      // The disk's reserve stays occupied until the nodes have deleted the packs that were just replaced, so the caller
+      // should try again soon.
       if (hasFreedSpace && isHoldfastError(error, "noSpace")) return true;
       throw error;
     }

@@ -10,7 +10,10 @@ import { cancelledError } from "./request-scope.ts";
 export interface GrantedChunk {
   readonly chunkId: bigint;
   readonly places: readonly ChunkPlace[];
-  /** The number of replicas that must be durable. Masters of earlier versions send 0. */
+  /**
+   * The number of replicas that must be durable for the write to succeed. Masters that run an earlier version of
+   * Holdfast send 0.
+   */
   readonly copiesMin: number;
   /**
    * The last time, on the monotonic clock, at which a write can start and still be committed before the grant expires.

@@ -24,7 +24,7 @@ const packedFileBytesMax = 128 * 1024;
 
 /** A file counts as part of a series if it arrives within this time after the previous one was answered. */
 const seriesGapMsMax = 100;
-/** The maximum number of actors whose last answer is remembered. */
+/** The maximum number of actors for which the time of the last response is remembered. */
 const seriesCountMax = 1024;
 
 /** A command that may share a log entry with others. A file in such a command has no chunks of its own yet. */
@@ -111,7 +111,10 @@ export class GroupWriter {
     }
   }
 
-  /** Only a file in a series is worth staging. A single staged file would still need a pack of its own later. */
+  /**
+   * Whether a file should be staged in the log. This pays off only for a file in a series, because a single staged file
+   * would still need a pack of its own later.
+   */
   #isWorthStaging({ options, sizeBytes }: Member): boolean {
     const { masters, clock } = this.#options;
     if (sizeBytes <= inlineContentBytesMax || sizeBytes > stagedContentBytesMax || !masters.takesStaged()) return false;

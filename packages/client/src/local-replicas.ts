@@ -6,7 +6,10 @@ import { Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@h
 import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import { cancelledError } from "./request-scope.ts";
 
-/** Node.js has four threads for file I/O. This limit keeps a hung disk from blocking all of them. */
+/**
+ * The maximum number of concurrent local reads. Node.js has four threads for file I/O, and this limit keeps a hung disk
+ * from blocking all of them.
+ */
 const readsMax = 3;
 /**
  * If a local read makes no progress for this long, including its time in the queue, the data is read through the node

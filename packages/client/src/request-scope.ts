@@ -16,7 +16,10 @@ export interface RequestScope {
   readonly retryForMs?: number | undefined;
 }
 
-/** This stays below the timeouts of reverse proxies: 50 s for HAProxy in Debian, and 60 s for nginx. */
+/**
+ * How long `withLongRetries` keeps retrying. This is shorter than the timeouts of reverse proxies: 50 s for HAProxy in
+ * Debian, and 60 s for nginx.
+ */
 const longRetryForMs = 45_000;
 
 /**

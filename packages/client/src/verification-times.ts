@@ -7,7 +7,10 @@ import type { Network } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";
 import type { RequestScope } from "./request-scope.ts";
 
-/** The timeout is short because a user is waiting, and the time can be shown as unknown. */
+/**
+ * How long to wait for a node's response. The timeout is short because a user is waiting, and because the verification
+ * time can be shown as unknown.
+ */
 const askTimeoutMs = 2000;
 
 /**

@@ -13,7 +13,10 @@ import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/fram
 const channel = new Socket({ fd: 3 });
 const headBytes = 64 * 1024;
 const frameBytesMax = 64 * 1024 * 1024;
-/** Half of the kernel's limit (`ulimit -t`). */
+/**
+ * The CPU time after which the worker asks to be replaced. It is half of the limit that the kernel enforces (`ulimit
+ * -t`).
+ */
 const cpuSecondsMax = 300;
 const reusedBytesMax = 320 * 1024 * 1024;
 
@@ -60,8 +63,8 @@ async function open(name: string, sizeBytes: number): Promise<SourceFile> {
 }
 
 /**
- * WebAssembly memory never shrinks, and the CPU time of a process is limited, so the worker is replaced from time to
- * time.
+ * Whether this worker should be replaced. Workers are replaced from time to time, because WebAssembly memory never
+ * shrinks and the CPU time of a process is limited.
  */
 function isSpent(): boolean {
   return process.memoryUsage.rss() > reusedBytesMax || process.cpuUsage().user / 1e6 > cpuSecondsMax;

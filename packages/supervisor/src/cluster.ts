@@ -38,7 +38,8 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   await using cleanup = new AsyncDisposableStack();
   const data = await openData(asked, options);
   cleanup.defer(() => data.release());
-  // Request restarts only now, because a restart would skip an unfinished `--restore`.
+  // Ask the launcher for automatic restarts only now, because a restart after an earlier crash would skip an unfinished
+  // `--restore`.
   if (!data.settings.noRestart && !data.settings.processes) requestRestarts(options.environment);
   cleanup.defer(keepLogsShort(data.runPath));
   const openReason = await closeToOthers(data.path);

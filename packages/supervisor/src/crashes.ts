@@ -38,7 +38,10 @@ export class Crashes {
   #waiting: readonly (Crash & { readonly id: number; readonly count: number; readonly atMs: number })[] = [];
   #nextId: number;
 
-  /** `firstId` must be higher than the ids of earlier starts. The current time is suitable. */
+  /**
+   * `firstId` must be higher than all crash ids from earlier runs of the supervisor. The current time is a suitable
+   * value.
+   */
   constructor(firstId: number) {
     this.#nextId = firstId;
   }

@@ -4,7 +4,10 @@ const restartDelayMs = 1_000;
 const restartDelayMaxMs = 10_000;
 /** If a process ran for longer than this, its restart delay is not increased. */
 const healthyAfterMs = 10_000;
-/** After this many quick deaths in a row, each additional death adds `restartDelayMs` to the delay. */
+/**
+ * Once a process has died this many times in a row shortly after starting, each further death adds `restartDelayMs` to
+ * its restart delay.
+ */
 const quickDeathsAtFullSpeed = 4;
 const failing = { deathsMin: 5, withinMs: 10 * minuteMs };
 

@@ -12,9 +12,9 @@ import { toDiskError } from "@holdfast/runtime/node";
 const startBytes = 256 * 1024;
 
 /**
- * Frees space if the disk is too full for a start. It deletes the ballast files, thumbnails, the search index and
- * rotated logs first, and the current logs only if that is not enough. Call it only while nothing runs on the
- * directory.
+ * Frees space if the disk is too full for Holdfast to start. It first deletes the ballast files, thumbnails, the search
+ * index and rotated logs, and deletes the current logs only if that is not enough. Call it only while no process is
+ * using the data directory.
  */
 export async function makeRoomToStart(dataPath: string, report: (line: string) => void): Promise<void> {
   if (await hasRoomToStart(dataPath)) return;
@@ -42,7 +42,7 @@ async function hasRoomToStart(dataPath: string): Promise<boolean> {
     await writeFile(probe, randomBytes(startBytes));
     return true;
   } catch (error) {
-    // Other errors are reported by the first write that matters.
+    // Errors other than a full disk are ignored here, because the first real write will report them.
     return toDiskError("write", error).kind !== "noSpace";
   } finally {
     await removeAll([probe]);

@@ -19,7 +19,8 @@ export async function findOpenKeyFiles(dataPath: string): Promise<string[]> {
   const open: string[] = [];
   for await (const name of glob(keyFilePatterns, { cwd: dataPath })) {
     const file = path.join(dataPath, name);
-    // A file on a failed disk must not hide the others from the report.
+    // A file that cannot be examined, for example on a failed disk, is skipped so that the other files are still
+    // reported.
     const { mode = 0 } = (await stat(file).catch(ignoreSystemError)) ?? {};
     if ((mode & (constants.S_IRGRP | constants.S_IROTH)) !== 0) open.push(file);
   }

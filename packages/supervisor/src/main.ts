@@ -20,7 +20,7 @@ import { clusterSettings, startHelp, missingTransports, type ClusterSettings } f
 import { removedMessage } from "./wait-until-ready.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
-/** npm and the launcher may each forward the same Ctrl+C, so a second signal only counts after this time. */
+/** A second signal within this time is ignored, because npm and the launcher may each forward the same Ctrl+C. */
 const repeatedSignalMs = 2_000;
 
 // Output errors are ignored, because a full disk must not stop the cluster.

@@ -1,6 +1,6 @@
 import type { GatewayAnswer } from "./probe-gateway.ts";
 
-/** The supervisor's knowledge about a start that is not ready yet. */
+/** The facts that the supervisor knows about a machine that has started but is not ready yet. */
 export interface StartState {
   readonly runPath: string;
   /** Processes of this machine that ended during the start, with the reason. */
@@ -12,7 +12,8 @@ export interface StartState {
 }
 
 /**
- * Explains to the operator why a start is not ready and what to do. Root causes are listed before their consequences.
+ * Explains to the operator why the machine is not ready after startup, and what to do about it. Root causes are listed
+ * before their consequences.
  */
 export function explainNotReady({ runPath, ended, leaderTrouble, gateway }: StartState): string {
   const causes = ended.map(({ name, reason }) => `${name} has exited (${reason}). See ${runPath}/${name}.log.`);

@@ -144,7 +144,10 @@ function locateBackup(dataPath: string, { backupPath, keyFile }: RestoreOptions)
   return { file, keyFile: keyFile || defaultKeyFile, isNodeFolder };
 }
 
-/** Other machines look for the masters at their old addresses, so the ports that this machine used come first. */
+/**
+ * Returns the ports that the restored masters should prefer. The ports that this machine used before come first,
+ * because other machines look for the masters at their old addresses.
+ */
 function preferredPorts(own: ClusterAddresses["masters"], backedUp: readonly string[], host: string): number[] {
   const onThisHost = backedUp.filter((address) => splitAddress(address).host === host);
   const addresses = [...own.map(({ address }) => address), ...onThisHost, ...backedUp];
@@ -231,7 +234,7 @@ async function mastersIn(dataPath: string): Promise<readonly string[]> {
   return names.filter((_name, position) => areInUse[position]);
 }
 
-/** An unreadable folder is assumed to hold data. */
+/** Whether a master's folder may hold data. A folder that cannot be read is assumed to hold data. */
 async function mayHoldData(folder: string): Promise<boolean> {
   try {
     const names = (await readdir(folder).catch(ignoreMissingFile)) ?? [];

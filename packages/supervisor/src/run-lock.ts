@@ -29,7 +29,7 @@ export async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
 /** Throws `precondition` if another supervisor is running on this data directory. */
 export async function refuseRunning(dataPath: string): Promise<void> {
   if (!existsSync(path.join(dataPath, "run", "lock"))) {
-    // Earlier versions have only their pid file.
+    // Check the pid file as well, because earlier versions of Holdfast wrote only that file and took no lock.
     const owner = await readOwnerPid(dataPath);
     if (owner !== undefined && (await isOurProcess(owner, "supervisor/src/main.ts")))
       throw alreadyRunning(dataPath, owner);

@@ -9,12 +9,15 @@ export const removedMessage =
   "An administrator removed this machine from the cluster. To add it again, delete its data folder and join with a new token.";
 
 const readyTimeoutMs = 80_000;
-/** How long a start waits before it explains why it is not ready, and the minimum time between two explanations. */
+/**
+ * How long the supervisor waits at startup before it explains why the machine is not ready. This is also the minimum
+ * time between two explanations.
+ */
 const notReadyPauseMs = 15_000;
 
 /**
- * Waits until the cluster serves requests, and periodically reports what is missing. A machine that depends on others
- * has no timeout, because they may start much later after a power cut.
+ * Waits until the cluster serves requests, and periodically reports what is still missing. There is no timeout if this
+ * machine depends on other machines, because they may start much later after a power cut.
  */
 export async function waitUntilReady(
   { roles, reporter, processes }: RunningMachine,

@@ -1,7 +1,9 @@
 import { watch, type FSWatcher } from "node:fs";
 import { errorCodeOf } from "@holdfast/base";
 
-/** Results expire after this time, because some file systems accept watchers but never notify them. */
+/**
+ * Cached results expire after this time, because some file systems accept watchers but never notify them of changes.
+ */
 const ageMsMax = 10_000;
 
 /**

@@ -67,7 +67,7 @@ export function leanDescriptors(options: {
   };
 }
 
-/** Returns the copy that an import needs, or undefined for the first view's copy. */
+/** Returns which copy of the generated code an import needs, or undefined if it needs the copy for the first view. */
 function copyFor(source: string, importer: string): string | undefined {
   if (importer.includes(adminFolder)) return "admin";
   const isLate = /\/web\/src\/.*-client\.ts$/.test(importer) || source.startsWith("@holdfast/proto/sharing/");
@@ -121,7 +121,7 @@ function reachableMessages(
 
 interface Location {
   readonly parent: string;
-  /** The index among the messages of its parent. */
+  /** The message's index in its parent's list of messages. */
   readonly place: number;
   readonly reachable: ReadonlySet<string>;
 }

@@ -6,7 +6,8 @@ export type DeltaKind = "added" | "trimmed" | "corrupt";
 export interface Deltas {
   readonly added: readonly HeldChunk[];
   /**
-   * Replicas that an earlier stream already reported as added. Nobody has read them since, so they may be damaged by now.
+   * The replicas that an earlier heartbeat stream has already reported as added. They have not been read since then, so
+   * they may have become damaged in the meantime.
    */
   readonly stillHeld: readonly HeldChunk[];
   readonly trimmed: readonly HeldChunk[];

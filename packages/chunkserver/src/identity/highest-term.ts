@@ -61,7 +61,7 @@ export async function openHighestTerm(directories: DataDirectories): Promise<Hig
 
 function termFrom(text: string): number {
   const { crc32: checksum, ...content } = parseObject(text) ?? {};
-  // Earlier versions wrote no checksum.
+  // The checksum is optional, because earlier versions of Holdfast did not write one.
   if (checksum !== undefined && checksum !== crc32(JSON.stringify(content))) return 0;
   refuseNewer(fileName, content);
   const { term } = content;

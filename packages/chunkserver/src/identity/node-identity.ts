@@ -21,7 +21,7 @@ export interface NodeIdentityOptions {
 
 interface SavedIdentity {
   readonly info: NodeInfo;
-  /** The name from the most recent join; empty before the first one. */
+  /** The node's name from the last time that it joined the cluster. It is empty if the node has never joined. */
   readonly name: string;
   readonly masterAddresses: readonly string[];
 }
@@ -33,7 +33,7 @@ const fileName = "node.json";
  * cannot join another.
  */
 export class NodeIdentity {
-  /** Whether this start created the identity. */
+  /** Whether the identity was created during this startup rather than read from disk. */
   readonly isNew: boolean;
   readonly #options: NodeIdentityOptions;
   #saved: SavedIdentity;
@@ -48,7 +48,7 @@ export class NodeIdentity {
     return this.#saved.info;
   }
 
-  /** The name from the most recent join; empty before the first one. */
+  /** The node's name from the last time that it joined the cluster. It is empty if the node has never joined. */
   get name(): string {
     return this.#saved.name;
   }

@@ -22,8 +22,8 @@ export class CopyThrottle {
   #quietReadP95Ms: number | undefined;
   #copyingCount = 0;
   /**
-   * The number of checks since copying ended. The first `quietChecksMin` do not update the baseline latency, because
-   * they still include requests that copying slowed down.
+   * The number of latency checks since copying ended. The first `quietChecksMin` checks do not update the baseline
+   * latency, because they still include requests that were slowed down by the copying.
    */
   #quietChecks = quietChecksMin;
 

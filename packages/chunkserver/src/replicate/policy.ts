@@ -11,7 +11,10 @@ export interface ForegroundView {
 }
 
 export interface ThrottlePolicy {
-  /** Copying never stops completely, because chunks that wait for repair are at risk. */
+  /**
+   * The smallest fraction of its rate limit that copying is allowed. Copying never stops completely, because chunks are
+   * at risk while they wait for repair.
+   */
   readonly shareMin: number;
   /** With this many client streams, copying gets at most `crowdedShareMax` of its rate. */
   readonly crowdedStreamCount: number;

@@ -1,7 +1,7 @@
 import { secondMs } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 
-/** After an idle period, the bytes allowed for this much time may be sent in one burst. */
+/** The size of the burst that is allowed after an idle period, expressed as sending time at the permitted rate. */
 const burstMs = 250;
 
 /** Limits a transfer rate by making the caller wait. */

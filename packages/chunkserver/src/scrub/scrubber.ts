@@ -62,7 +62,8 @@ export class Scrubber {
   #refreshView(): ScrubView {
     const { usedBytes, activeReadCount, activeWriteCount } = this.#options.store.status();
     const nowMs = this.#options.clock.wallMs();
-    // If the clock was set back, move the request back too. Otherwise no verification would count towards it.
+    // If the clock was set back, move the time of the requested pass back too. Otherwise no verification would count
+    // towards that pass.
     this.#requestedAtMs = Math.min(this.#requestedAtMs, nowMs);
     return {
       nowMs,
@@ -137,7 +138,7 @@ export class Scrubber {
       if (this.#requestedAtMs > requestedAtMs) return;
     }
     this.#verifiedAtMs[bucket] = startedAtMs;
-    // Progress on empty buckets is not worth a sync; checking them again costs nothing.
+    // Progress on an empty bucket is not worth a disk sync, because checking that bucket again costs nothing.
     if (chunks.length > 0) this.#isUnsaved = true;
   }
 

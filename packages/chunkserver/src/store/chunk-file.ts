@@ -3,7 +3,7 @@ import { assert, equalBytes, ok, refused, type Result } from "@holdfast/base";
 import { blockSizeBytes, checksumBytes } from "./block-checksums.ts";
 import { chunkLengthBytesMax, sha256Bytes, type ChunkInfo, type ChunkKey } from "./chunk-store.ts";
 
-/** The byte format of chunk files is specified in docs/reference/formats/chunk-file.md. */
+/** The size of a chunk file's footer. The byte format is specified in docs/reference/formats/chunk-file.md. */
 export const footerSizeBytes = 128;
 const magic = Buffer.from("HFCHUNK\n", "ascii");
 const formatVersion = 1;

@@ -55,7 +55,9 @@ export interface DiskStatus {
   /** See `DiskSpace`; empty if the disk could not be opened. */
   readonly fileSystemId: string;
   readonly state: DiskState;
-  /** The size of the whole file system, or 0 if the configured capacity is the lower limit. */
+  /**
+   * The size of the whole file system, or 0 if the configured capacity limits the node more than the file system does.
+   */
   readonly sizeBytes: number;
   /** Sum of used, waiting and free bytes. */
   readonly capacityBytes: number;

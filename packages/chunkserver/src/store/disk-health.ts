@@ -88,7 +88,9 @@ export class DiskHealth {
     return this.#space.fileSystemId;
   }
 
-  /** The size of the whole file system, or 0 if the configured capacity is the lower limit. */
+  /**
+   * The size of the whole file system, or 0 if the configured capacity limits the node more than the file system does.
+   */
   get sizeBytes(): number {
     if (this.capacityBytes === this.#options.capacityBytesMax) return 0;
     return this.#space.totalBytes - (this.#space.withheldBytes ?? 0);

@@ -86,7 +86,8 @@ export class Evacuation {
 
   async #copy(chunk: HeldChunk): Promise<Outcome> {
     const { source, beginWrite } = this.#options;
-    // Both disks fail with diskFailed, but only a failure of the source means that the replica is lost.
+    // A failure of either disk throws `diskFailed`, but only a failure of the source disk means that the replica is
+    // lost. This flag tells the two cases apart.
     let isReading = true;
     let write: ChunkWrite | undefined;
     try {

@@ -114,7 +114,8 @@ export class FileChunkStore implements ChunkStore {
     this.#health.assertWorking();
     const isNew = !this.has(chunk);
     if (isNew && this.#health.isTight(chunk.lengthBytes)) await this.#health.makeRoom(chunk.lengthBytes);
-    // No `await` from here on, so that another call cannot start in between and miss this write.
+    // There must be no `await` between here and the registration of the write, because another call could otherwise
+    // start in between without seeing this write.
     if (this.#isClosed) throw new HoldfastError("unavailable", "This node is stopping. Use another node.");
     if (this.#writes.size >= limits.activeWritesMax) throw tooBusy("writes");
     const heldBytes = this.#index.lengthOf(chunk);

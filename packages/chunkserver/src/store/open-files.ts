@@ -2,7 +2,10 @@ import { ignoreHoldfastError } from "@holdfast/base";
 import type { DiskFile, Timer, Timers } from "@holdfast/runtime";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
-/** Files are closed after this time, because an open file hides its deletion or replacement and prevents unmounting. */
+/**
+ * Files are closed after this time, because the node cannot notice that an open file was deleted or replaced, and
+ * because an open file prevents the disk from being unmounted.
+ */
 const keptMsMax = 10_000;
 
 interface OpenFile {

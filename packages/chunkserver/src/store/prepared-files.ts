@@ -134,7 +134,8 @@ export class PreparedFiles {
       await disk.link(path, paths.file(key));
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
-      // The file system has no hard links, or a damaged replica still has the name.
+      // Fall back to a rename, because the file system does not support hard links or a damaged replica still has the
+      // final name.
       await disk.rename(path, paths.file(key));
       await syncFolder(paths.folder(key.chunkId));
     }

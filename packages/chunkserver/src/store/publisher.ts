@@ -80,7 +80,8 @@ export class Publisher {
     const { folders, prepared, index, serial, writing, leftoverFiles } = this.#options;
     const name = chunkFileName(chunk);
     await folders.ensure(chunk.chunkId);
-    // A restart would find the file as soon as it is filled, so hold the lock while filling it to make a trim wait.
+    // Hold the lock while filling the file, so that a trim has to wait. This is necessary because a restart would find
+    // the file as soon as it is filled.
     return serial.run(name, async () => {
       if (index.lengthOf(chunk) !== undefined || writing.isTrimmed(name) || leftoverFiles.has(name)) return false;
       return this.#add(chunk, () => prepared.store(chunk, fill));

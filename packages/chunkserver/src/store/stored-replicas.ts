@@ -187,7 +187,8 @@ export class StoredReplicas {
       await quarantine.take(paths.file(chunk), chunkFileName(chunk));
       await Promise.all([syncFolder(paths.folder(chunk.chunkId)), syncFolder(paths.quarantine)]);
     } catch (error) {
-      // The replica is reported and not in the inventory any more. A restart would find the file and check it again.
+      // The file could not be moved, but the replica has been reported and removed from the inventory. After a restart,
+      // the node would find the file and check it again.
       onLeftover(chunk);
       logger.warn("chunkserver.quarantine_failed", { chunkId: chunk.chunkId, reason: String(error) });
     }

@@ -10,8 +10,9 @@ export type ListEvents = (
 ) => Promise<readonly LoggedEvent[]>;
 
 /**
- * Returns all stored events after a log index, newest first. Without a filter, the server ignores `afterIndex` and also
- * returns older events, so the pages start with a single event and grow only while all of their events are new.
+ * Returns all stored events after a log index, newest first. If the request has no filter, the server ignores
+ * `afterIndex` and also returns older events. This function therefore requests a single event first, and requests
+ * larger pages only as long as all returned events are new.
  */
 export async function eventsAfter(list: ListEvents, afterIndex: bigint): Promise<readonly LoggedEvent[]> {
   const found: LoggedEvent[] = [];

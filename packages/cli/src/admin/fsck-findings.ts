@@ -13,7 +13,9 @@ import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 
 const pollMs = 250;
-/** After this many polls, which take about a second, the user is told what the command waits for. */
+/**
+ * The number of polls, taking about a second in total, after which the user is told what the command is waiting for.
+ */
 const pollsBeforeNote = 4;
 
 /** One run of `admin fsck`. */

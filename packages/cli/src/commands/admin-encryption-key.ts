@@ -24,7 +24,8 @@ export const adminNewEncryptionKey = defineCommand({
     // Imported here so that other commands start faster.
     const { writeFileDurably } = await import("@holdfast/runtime/node");
     await writeFileDurably(file, `${randomBytes(32).toString("hex")}\n${former}`);
-    // Under sudo the new file belongs to root, and the service's user could not read it.
+    // When the command runs under sudo, the new file belongs to root. Change its owner, because the service's user
+    // could not read it otherwise.
     if (process.getuid?.() === 0) await chown(file, owner.uid, owner.gid);
     output.document({ file });
     output.line(

@@ -161,8 +161,8 @@ function free({ session, signal, includeAway }: FsckRun, { orphans }: Findings):
 }
 
 /**
- * Rewords the error if any request after the first fails. The server's message says that nothing was changed, but the
- * earlier requests have already deleted items.
+ * Rewords the error of a request that failed after earlier requests had succeeded. The server's message says that
+ * nothing was changed, which would be misleading, because the earlier requests have already deleted items.
  */
 function asPartialFailure(error: unknown): unknown {
   if (!(error instanceof HoldfastError)) return error;

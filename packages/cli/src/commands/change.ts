@@ -71,8 +71,8 @@ export const rm = defineCommand({
   examples: ["holdfast rm /draft.txt", "holdfast rm -r --forever /Old"],
   async run({ path: typed, recursive, forever }, { output }) {
     const paths = typed.map(remotePath);
-    // The shell expands * to local file names. This must not lead to the permanent deletion of remote files with the
-    // same names.
+    // Permanent deletion requires absolute paths. The shell expands * to local file names, which could otherwise cause
+    // remote files with the same names to be deleted permanently.
     const relative = forever ? typed.find((word) => !word.startsWith("/")) : undefined;
     if (relative !== undefined)
       throw new UsageError(`To delete permanently, use an absolute path: /${relative}. Nothing was deleted.`);

@@ -85,7 +85,8 @@ export const get = defineCommand({
     } else {
       const download = { session, report, signal: context.signal, comparesContent: checksum };
       await downloadTree(download, wanted).catch((thrown: unknown) => {
-        // The local folder exists now, so the same command would create another one inside it.
+        // The local folder now exists, so repeating the same command would create a second folder inside it. The
+        // command for resuming therefore names the folder's contents instead.
         const resumeWords = words.map((word) => (!isInto && word === sources[0] ? `${remotePath(word)}/.` : word));
         throw report.broken(thrown, ["get", ...resumeWords, ...(target === undefined ? [local] : [])]);
       });

@@ -117,7 +117,10 @@ async function askForCode(
   }
 }
 
-/** Only recovery codes have letters, so they can be given in place of any other code. */
+/**
+ * Returns the factor that a typed code belongs to. Only recovery codes contain letters, so the user can enter a
+ * recovery code in place of any other code.
+ */
 function factorOf(code: string, factor: string): string {
   return /[a-z]/i.test(code) ? "recovery" : factor;
 }

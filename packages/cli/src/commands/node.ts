@@ -11,7 +11,7 @@ import { anyText, localFolder } from "../values.ts";
 import { requireValidJoinToken } from "./join.ts";
 
 const chunkserverScript = path.resolve(import.meta.dirname, "../../../chunkserver/src/main.ts");
-/** npm and the launcher may each forward the same Ctrl+C, so a second signal only counts after this time. */
+/** A second signal within this time is ignored, because npm and the launcher may each forward the same Ctrl+C. */
 const repeatedSignalMs = 2_000;
 
 /** Options that are passed to the chunkserver unchanged. */

@@ -78,8 +78,8 @@ export const put = defineCommand({
 });
 
 /**
- * Normalises the target. It refuses a relative path that also exists locally, because after `put *.jpg` the last image
- * would otherwise become the target of the others. Errors: `UsageError`.
+ * Normalises the remote target of an upload. Throws `UsageError` if the target is a relative path that also exists
+ * locally, because `put *.jpg` would otherwise treat the last image as the target for the other images.
  */
 function remoteTarget(target: string): string {
   if (target.startsWith("/") || !existsSync(target)) return remotePath(target);
@@ -188,7 +188,8 @@ async function putMany(
     const { comparesContent } = what;
     await uploadTree({ session, report, signal, conflict: place.conflict, comparesContent, into }, found());
   } catch (thrown) {
-    // The folder exists now, so repeating the same command would create another one inside it.
+    // The remote folder now exists, so repeating the same command would create a second folder inside it. The command
+    // for resuming therefore names the folder's contents instead.
     const again = what.words.map((word) => (!place.isInto && word === what.sources[0] ? `${word}/.` : word));
     throw report.broken(thrown, ["put", ...again]);
   }

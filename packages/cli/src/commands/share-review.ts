@@ -55,7 +55,8 @@ export async function withReview(
   const managerNames = new Set(managers.map(({ grantee }) => (grantee?.email || grantee?.name)?.toLowerCase()));
   await change();
   for (const granteeName of who.filter((name) => managerNames.has(name.trim().toLowerCase()))) {
-    // A manager who has just removed their own share is no longer allowed to review.
+    // The review may be denied, because a manager who has just removed their own share no longer has the right to
+    // review access.
     const review = await withRetries(() => session.links.reviewAccess({ entryId, granteeName })).catch(
       ignoringKinds("denied", "notFound"),
     );

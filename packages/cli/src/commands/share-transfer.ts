@@ -38,7 +38,8 @@ export const shareTransfer = defineCommand({
       await confirm(terminal, `Transfer ${path} to ${to}? Only the new owner can transfer it back.`);
     const keptRole: Role = keep === "none" ? Role.UNSPECIFIED : roles[keep];
     const { name } = await sendChange(session.teams.offerTransfer, { entryId, receiverName: to, keptRole });
-    // The answer has the entry's new name only if the transfer needed no acceptance.
+    // The response contains the entry's new name only if the transfer took effect without the recipient having to
+    // accept it.
     const isOffered = name === "";
     output.document({ path, entryId: String(entryId), to, keep, state: isOffered ? "offered" : "transferred" });
     output.line(

@@ -17,7 +17,10 @@ const kindNames: Readonly<Record<string, string>> = {
   account: "account",
 };
 
-/** A client stores a data fingerprint only after a run without errors. Until then, it cannot detect a restore. */
+/**
+ * The warning about sync clients. A sync client stores a data fingerprint only after it has completed a run without
+ * errors, and until then it cannot detect a restore.
+ */
 const syncWarning =
   "If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and add it again. " +
   "For a command-line client, delete .sync_*.db in the synced folder, and use a new app password.";

@@ -17,7 +17,7 @@ interface Trashed {
   readonly isFolderThere: boolean;
   /** The ids of the trashed folders that contain the entry. */
   readonly folderIds: readonly bigint[];
-  /** Undefined if the entry stays until the trash is emptied. */
+  /** When the entry will be deleted permanently, or undefined if it stays until the trash is emptied. */
   readonly expiresAtMs: number | undefined;
   /** The user who deleted the entry, or undefined if the owner deleted it. */
   readonly trashedBy: Profile | undefined;
@@ -27,7 +27,7 @@ interface Trashed {
 
 /** A session, together with the trash that the command acts on. */
 interface TrashSession extends Session {
-  /** Selects the trash in a request. It has no field for the account's own trash. */
+  /** The request fields that select the trash. The object is empty for the account's own trash. */
   readonly trash: { readonly teamFolderId?: bigint };
 }
 

@@ -96,7 +96,10 @@ function isRefused(character: string): boolean {
   return /[\p{Cc}\u2028\u2029]/u.test(character);
 }
 
-/** A literal "‛" before two hex digits must be escaped itself. */
+/**
+ * Whether the character is a literal "‛" followed by two hex digits. Such a character must itself be escaped, because
+ * it would otherwise be read as the start of an escape.
+ */
 function isLikeEscape(bytes: Uint8Array, at: number, character: string): boolean {
   return character === mark && /^[0-9A-F]{2}$/.test(Buffer.from(bytes.subarray(at + 3, at + 5)).toString("latin1"));
 }

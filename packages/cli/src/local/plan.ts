@@ -29,8 +29,8 @@ export function chooseLocal(info: LocalInfo, links: LinkPolicy): LocalChoice {
 }
 
 /**
- * Whether the file on the server is the same, so that a repeated transfer can skip it. Some disks only store whole
- * seconds.
+ * Whether the local file and the file on the server are the same, so that a repeated transfer can skip the file. The
+ * comparison allows for disks that store modification times only in whole seconds.
  */
 export function isUnchanged(
   here: { readonly sizeBytes: number; readonly modifiedAtMs: number },

@@ -11,7 +11,7 @@ export interface LocalFolder {
   readonly path: Buffer;
   /** Name on the server. */
   readonly name: string;
-  /** Undefined for folders named on the command line. */
+  /** The parent folder, or undefined for a folder that was named on the command line. */
   readonly parent: LocalFolder | undefined;
   readonly modifiedAtMs: number;
   /** Device and inode, to detect loops of symbolic links. */

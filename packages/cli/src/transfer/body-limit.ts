@@ -2,11 +2,14 @@
 const smallBodyBytes = 1024 * 1024;
 const bodyBytesMin = 64 * 1024;
 
-/** The largest request body that proxies accept. It is reduced each time one is refused. */
+/**
+ * The largest request body that the proxies accept. The limit is reduced each time a proxy refuses a request as too
+ * large.
+ */
 export class BodyLimit {
   #bytesMax = Infinity;
 
-  /** Infinity until a request was refused. */
+  /** The current limit in bytes. It is Infinity until a request has been refused. */
   get bytesMax(): number {
     return this.#bytesMax;
   }

@@ -81,7 +81,7 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
   }
 }
 
-/** A write to an almost full disk may be partial. */
+/** Writes all of the bytes to the file. A single write may store only some of them if the disk is almost full. */
 async function writeFully(file: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
   for (let done = 0; done < bytes.length;) {
     const { bytesWritten } = await file.write(bytes, done, bytes.length - done, position + done);

@@ -101,8 +101,9 @@ async function* filesBelow(
 }
 
 /**
- * Returns the path of an entry in a local folder. If the folder has the name only in decomposed Unicode form (NFD), as
- * macOS writes it, that file is used, unless another remote entry maps to it.
+ * Returns the path of a remote entry in a local folder. If the folder already contains a file whose name is the
+ * decomposed Unicode form (NFD) of the entry's name, as macOS writes it, that file's path is returned, unless another
+ * remote entry maps to that file.
  */
 export async function placeIn(folder: Buffer, session: Session, path: string, name: string): Promise<Buffer> {
   const decomposed = safeLocalName(name.normalize("NFD"));

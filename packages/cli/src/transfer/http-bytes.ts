@@ -55,7 +55,8 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
     let incoming: IncomingMessage | undefined;
     outgoing.setTimeout(idleTimeoutMs);
     outgoing.on("timeout", () => {
-      // If unread data is here, our own reader is slow (`cat` into a pager), not the server.
+      // If unread data is buffered, the delay is caused by our own reader (such as `cat` into a pager) and not by the
+      // server, so the timeout is restarted.
       if (incoming !== undefined && incoming.readableLength > 0) outgoing.socket?.setTimeout(idleTimeoutMs);
       else outgoing.destroy(new Error("no data was transferred for 60 s"));
     });
@@ -71,7 +72,7 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
   const status = response.statusCode ?? 0;
   if (status >= 200 && status < 300) return response;
   const text = await readAll(response);
-  // The gateway answers with JSON, proxies do not.
+  // A 413 response without a JSON body comes from a proxy, because the gateway always reports errors as JSON.
   if (status === 413 && !text.startsWith("{")) throw new BodyRefusedError(request.body?.length ?? 0);
   throw errorFromHttp(status, text);
 }

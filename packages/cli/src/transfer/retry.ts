@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { CallOptions } from "@connectrpc/connect";
 import { backOffMs, HoldfastError, isHoldfastError } from "@holdfast/base";
 
-/** Long enough for a killed gateway or leader to be replaced. */
+/** How long a request is retried. This is long enough for a killed gateway or leader to be replaced. */
 const retryForMs = 120_000;
 const backOffLimits = { minMs: 250, maxMs: 8_000 };
 /** After this time, the user is told why the command is waiting. The message is shown only once per process. */

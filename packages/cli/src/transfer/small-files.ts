@@ -41,7 +41,8 @@ export class SmallFiles {
   #isRefused = false;
 
   /**
-   * Only `signal` aborts a request. If another file's failure could abort it, files would be stored but not counted.
+   * Only `signal` can abort a request. If the failure of another file could abort it too, some files would be stored on
+   * the server without being counted as uploaded.
    */
   constructor(session: Session, signal: AbortSignal) {
     this.#signal = signal;

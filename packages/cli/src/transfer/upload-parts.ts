@@ -31,9 +31,14 @@ export interface Upload {
   readonly target: UploadTarget;
   /** Called with the number of bytes that became durable. */
   readonly onStored: (bytes: number) => void;
-  /** Undefined for a stream; the server then uses the time of the upload. */
+  /**
+   * The file's modification time. It is undefined for a stream, in which case the server uses the time of the upload.
+   */
   readonly modifiedAtMs?: number;
-  /** Undefined for a stream, which cannot be read a second time. */
+  /**
+   * Stores the upload id, so that the upload can be resumed. It is undefined for a stream, which cannot be read a
+   * second time.
+   */
   readonly memory?: UploadMemory;
   /** Called with the hashes of the uploaded ranges before the upload is committed. Throws if the source has changed. */
   readonly requireUnchanged?: (ranges: readonly HashedRange[]) => Promise<void>;

@@ -16,8 +16,8 @@ import { uploadFile } from "./upload-file.ts";
 import type { UploadTarget } from "./upload-parts.ts";
 
 /**
- * Small files mostly wait for round trips and disk syncs, so many are sent at once. Large files have parallel parts of
- * their own.
+ * The maximum number of files that are uploaded at a time. It is high because small files spend most of their time
+ * waiting for round trips and disk syncs. A large file also sends its own parts in parallel.
  */
 export const filesInFlightMax = 16;
 
@@ -25,8 +25,8 @@ export const filesInFlightMax = 16;
 const smallFilesInFlightMax = 512;
 
 /**
- * How many items the walk may be ahead of the uploads. Each level of folders costs a round trip, so a walk that is
- * further ahead lets each request create more folders.
+ * How many items the scan of the local folders may be ahead of the uploads. Each level of folders costs a round trip,
+ * so a scan that is further ahead lets each request create more folders.
  */
 const foundAheadMax = 2048;
 
@@ -163,7 +163,8 @@ async function putFile(
     const { size, mtimeMs } = found;
     const here = { sizeBytes: size, modifiedAtMs: keptModifiedAtMs(mtimeMs) };
     const there = await folder.childNamed(name);
-    // A lost file still has its size, date and hashes. The local file may be the only copy that is left.
+    // A file that is lost on the server is never skipped, even though it still has its size, date and hashes, because
+    // the local file may be the only remaining copy.
     if (there?.kind === EntryKind.FILE && there.unreadable !== Unreadable.LOST) {
       const isSame = upload.comparesContent
         ? await upload.limitFileRequests(() => hasSameContent(upload, path, there), signal)

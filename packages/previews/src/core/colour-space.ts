@@ -82,7 +82,8 @@ function lightOf(signal: number, transfer: number): number {
   }
   if (transfer === hlg) {
     const scene = signal <= 0.5 ? signal ** 2 / 3 : (Math.exp((signal - 0.55991073) / 0.17883277) + 0.28466892) / 12;
-    // For a display of 1,000 cd/m². The gamma is applied to each component, as ffmpeg's `zscale` does.
+    // This conversion assumes a display of 1,000 cd/m². The gamma is applied to each component, as ffmpeg's `zscale`
+    // does.
     return (1000 / referenceWhite) * scene ** 1.2;
   }
   return signal <= 0.04045 ? signal / 12.92 : ((signal + 0.055) / 1.055) ** 2.4;

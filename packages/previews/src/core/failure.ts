@@ -7,8 +7,9 @@ import { dayMs, hourMs } from "@holdfast/base";
 export type FailureReason = "locked" | "unknown" | "damaged" | "tooLarge" | "tookTooLong" | "tooMuchMemory" | "crashed";
 
 /**
- * How long a failure is cached. Damage is permanent; a lack of time or memory may have been due to a busy machine. All
- * times are long, because each attempt with a malicious file can cost as much as the limits allow.
+ * How long a failure is cached, by its reason. Damage is permanent, whereas a job may have run out of time or memory
+ * only because the machine was busy. All of the times are long, because each new attempt on a malicious file can use as
+ * much time and memory as the limits allow.
  */
 export const rememberedMsByReason: Readonly<Record<FailureReason | "none", number>> = {
   none: 7 * dayMs,

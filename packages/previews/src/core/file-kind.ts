@@ -1,6 +1,6 @@
 import { extensionOf, kindOf, toHex } from "@holdfast/base";
 
-/** Each kind has its own decoder. */
+/** The kinds of file that can have a thumbnail. Each kind has its own decoder. */
 export type FileKind =
   | "jpeg"
   | "picture"
@@ -56,8 +56,8 @@ export function isNamedText(head: Uint8Array, name: string): boolean {
 }
 
 /**
- * PDF readers accept up to 1 KiB of other data before the signature. The signature alone is not enough, because a text
- * file may contain it or even begin with it.
+ * Whether a file is a PDF. PDF readers accept up to 1 KiB of other data before the signature. The signature alone is
+ * not enough, because a text file may contain it or even begin with it.
  */
 function isPdf(head: Uint8Array, text: string, name: string): boolean {
   if (!text.slice(0, 1024).includes("%PDF-")) return false;

@@ -56,7 +56,8 @@ export class JobQueue<T> {
 
   /**
    * Adds a job. If the job is already waiting, it becomes the newest job, in whichever of its old and new lanes has the
-   * higher priority. If the queue is full, the client with the most jobs loses its oldest job, which is returned.
+   * higher priority. If the queue is full, the oldest job of the client that has the most waiting jobs is removed and
+   * returned.
    */
   add(job: T, lane: Lane, client: ClientId): T | undefined {
     const known = this.#jobs.get(job);

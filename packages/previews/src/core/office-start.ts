@@ -3,7 +3,7 @@
  * the first page is needed.
  */
 
-/** These limits are more than one page or screen can show. */
+/** The maximum numbers of paragraphs and rows to keep. They are more than one page or screen can show. */
 const blocksMax = 80;
 const textLengthMax = 8000;
 

@@ -15,7 +15,8 @@ const interleaved = 10;
 const rgbaFormat = { bits: 8, channels: 4, colours: "rgb", isPlanar: false, isPacked: false } as const;
 
 /**
- * Up to this size, the embedded thumbnail is used, because decoding it is twenty times cheaper than decoding the photo.
+ * If the requested thumbnail is at most this large, it is made from the file's embedded thumbnail, which is twenty
+ * times cheaper to decode than the photo.
  */
 const thumbnailSidePxMax = 512;
 

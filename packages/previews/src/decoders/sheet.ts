@@ -12,7 +12,10 @@ type Cell = Sheet["rows"][number]["cells"][number];
 
 /** The part that is shown, in pixels at a zoom of 100 %. */
 const shown = { widthPx: 560, heightPx: 720 };
-/** Hidden rows and columns have no size, so their number is limited too. */
+/**
+ * The maximum number of rows or columns to examine. This limit is needed because hidden rows and columns take up no
+ * space, so the size of the drawing does not limit their number.
+ */
 const linesMax = 200;
 const sheetsTriedMax = 3;
 const indentShareByAlignment: Readonly<Record<string, number>> = { center: 0.5, right: 1 };

@@ -1,7 +1,7 @@
 import { DecodeFailure, readWhole, type SourceFile } from "./source-file.ts";
 import { openPicture, toWebp } from "./webp.ts";
 
-/** Larger drawings take too long to render. */
+/** The largest SVG file that gets a thumbnail. Larger drawings take too long to render. */
 const drawingBytesMax = 16 * 1024 * 1024;
 /** At this density (pixels per inch) a drawing has the size that it specifies. */
 const densityOfNamedSize = 72;

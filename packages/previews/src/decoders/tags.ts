@@ -69,7 +69,10 @@ async function durationOf(
   return new Input({ source: new BufferSource(await readWhole(file)), formats: [MP3] }).computeDuration();
 }
 
-/** Raw files state only the dimensions of their previews, so the dimensions are omitted. */
+/**
+ * Reads the tags of a TIFF file or a TIFF-based raw file. The dimensions of a raw file are omitted, because such a file
+ * states only the dimensions of its previews.
+ */
 async function tiffTags(file: SourceFile): Promise<Tags> {
   const tags = exifTags(await runPlan(file, readTiffDirectories()));
   if (file.sizeBytes > countedBytesMax || (await runPlan(file, findRawPreview(file.name))) !== "notRaw") return tags;

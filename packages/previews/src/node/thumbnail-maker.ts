@@ -19,7 +19,10 @@ export interface MakerLimits extends WorkerLimits {
    * `isYielding` returns true. Clients without a running job can use `reserveWorkers` additional workers.
    */
   readonly workersMax: number;
-  /** The maximum length of the queue. When it is full, the client with the most requests loses its oldest request. */
+  /**
+   * The maximum length of the queue. When the queue is full, the oldest request of the client that has the most waiting
+   * requests is dropped.
+   */
   readonly waitingMax: number;
   /** Maximum time in the queue. It must be shorter than the timeouts of connections. */
   readonly waitMsMax: number;
@@ -45,8 +48,8 @@ const upkeepIntervalMs = 10_000;
 const unavailableMs = 300_000;
 const capabilitiesMs = 300_000;
 /**
- * How long a converted PDF stays in memory: long enough for a caller who has to retry, and for other visitors of a
- * link.
+ * How long a converted PDF stays in memory. This is long enough to reuse the PDF for a caller who has to retry, and for
+ * other visitors of the same link.
  */
 const lastPagesMs = 60_000;
 /**

@@ -139,7 +139,7 @@ export class Worker {
         if (!sendFrame(this.#channel, { kind: "piece" }, bytes)) await this.#drained();
       }
     } catch (thrown) {
-      // The worker has received half a file. Replacing it is simpler than resetting it.
+      // Kill the worker, because it has received only part of a file and replacing it is simpler than resetting it.
       this.kill();
       throw thrown;
     }

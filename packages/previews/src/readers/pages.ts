@@ -23,7 +23,8 @@ export async function makePages(file: SourceFile): Promise<Uint8Array | undefine
   const bytes = "bytes" in document ? document.bytes : await readWhole(file);
   const pdf = await convertToPdf(bytes, extension);
   if (typeof pdf !== "string") return pdf;
-  // An old workbook reveals a password only in its records. SheetJS then throws an error that is reported as "locked".
+  // To find out whether an XLS workbook has a password, its records must be read. If it has one, SheetJS throws an
+  // error that is reported as "locked".
   if (pdf === "unknown" && extension === "xls")
     await (await import("./workbook.ts")).readBinaryWorkbook(bytes, new TextCollector(() => true));
   throw new DecodeFailure(pdf, "LibreOffice produced no PDF");

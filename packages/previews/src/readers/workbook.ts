@@ -11,7 +11,10 @@ const numberFormats = sheetJs.SSF as {
 };
 /** The built-in date format that depends on the reader's locale. It is shown as in ISO 8601. */
 const localDate = { id: 14, code: "yyyy-mm-dd" };
-/** Shared strings are not necessarily in cell order, so more of them are kept than can be shown. */
+/**
+ * The maximum total length of the shared strings that are kept. It is higher than the limit for the displayed text,
+ * because shared strings are not necessarily stored in cell order.
+ */
 const sharedLengthMax = 16 * textLengthMax;
 const skippedCellsMax = 64;
 

@@ -112,7 +112,7 @@ export class Backups {
       text = await readFile(this.#keyFile, "utf8");
     } catch (error) {
       if (!isSystemError(error)) throw error;
-      // A key that was moved away, or that only the administrator may read, is not damaged.
+      // The key file does not count as damaged if it has been moved away, or if only the administrator may read it.
       return !["ENOENT", "EACCES"].includes(error.code) && toDiskError("read", error).kind !== "tooBusy";
     }
     if (text !== this.#checkedKey.text) this.#checkedKey = { text, isDamaged: (await recipientOf(text)) === undefined };

@@ -25,7 +25,7 @@ interface Position extends Written {
   readonly rewriteAtMs: number;
   /** The public backup key with which the cluster's keys are encrypted. */
   readonly recipient: string;
-  /** Changes with every recovery and restore. */
+  /** The cluster's id floor, which changes with every recovery and restore. */
   readonly idFloor: number;
   /** Whether the file starts with a full listing of the recorded rows, as it does from feature level 10. */
   readonly hasRows?: boolean;
@@ -61,7 +61,10 @@ export class RecoveryRecordStore {
   #appendedIndex = 0n;
   #rewrittenIndex = 0n;
   #notBeforeMs = 0;
-  /** The size that the last rewrite reached, even if it failed. The next one requires that much free space. */
+  /**
+   * The file size that the last rewrite reached, even if that rewrite failed. The next rewrite requires at least this
+   * much free space.
+   */
   #rewrittenBytes = 0;
   #updating: Promise<void> | undefined;
   #rewriting: Promise<void> | undefined;
@@ -177,8 +180,8 @@ export class RecoveryRecordStore {
     const { index, recipient, idFloor } = this.#latest;
     let position = await this.#readPosition();
     if (position?.idFloor !== idFloor) {
-      // Keep records from before a recovery, because they may list files that the restored masters lack. Records
-      // without a position may be that old too.
+      // Keep the records from before a recovery, because they may list files that the restored masters lack. Records
+      // without a stored position are kept too, because they may also date from before the recovery.
       const mayBeEarlier = position !== undefined || (idFloor !== 0 && existsSync(this.#pathOf("files")));
       if (mayBeEarlier) await rename(this.#pathOf(""), `${this.#pathOf("")}-before-${backupName(Date.now())}`);
       return true;
@@ -187,7 +190,8 @@ export class RecoveryRecordStore {
       position = await this.#appendChanges(position, signal);
       this.#appendedIndex = index;
     }
-    // Nothing reads these files until a restore, so every start rewrites them to repair unnoticed damage.
+    // The records are rewritten at every startup to repair any unnoticed damage, because nothing else reads them until
+    // a restore.
     const isTime = this.#rewrittenIndex === 0n || Date.now() >= position.rewriteAtMs;
     const isDue = position.recipient !== recipient || (isTime && !isLast);
     if (!isDue) this.#notBeforeMs = 0;
@@ -219,7 +223,8 @@ export class RecoveryRecordStore {
     await this.#lock.run(async () => {
       const { needsFullListing, ...reached } = await this.#append("files.new", caughtUp, signal);
       if (this.#latest.idFloor !== idFloor) return;
-      // The old position would cut the new file short after a crash.
+      // Delete the old position first. After a crash, it would cause the new file to be truncated to the old file's
+      // size.
       await rm(this.#pathOf("position.json"), { force: true });
       await rename(this.#pathOf("files.new"), this.#pathOf("files"));
       const dueAtMs = Date.now() + Math.min(rewriting.restMsMax, Math.max(rewriting.restMsMin, Math.round(restMs)));

@@ -20,7 +20,10 @@ export interface MachineState {
    * network when this machine joined.
    */
   readonly isGatewayOpen: boolean;
-  /** Whether `defaults.preset` was chosen explicitly. Older versions also stored their default there. */
+  /**
+   * Whether `defaults.preset` was chosen explicitly. This flag is needed because older versions of Holdfast also stored
+   * their default preset in that field.
+   */
   readonly isPresetChosen?: boolean;
   /** Settings remembered from earlier starts. Flags override them. */
   readonly defaults: Partial<

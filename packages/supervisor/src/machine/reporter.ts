@@ -83,7 +83,10 @@ export class Reporter {
     }
   }
 
-  /** Repairs damaged keys once a minute. It runs between exchanges, because those write keys too. */
+  /**
+   * Repairs damaged keys once a minute. It runs between exchanges with the leader, because an exchange can also write
+   * keys.
+   */
   async #checkKeys(): Promise<void> {
     if (performance.now() - this.#keysCheckedAtMs < keyCheckIntervalMs) return;
     this.#keysCheckedAtMs = performance.now();
@@ -154,8 +157,8 @@ function missingKeys(dataPath: string, { masterIds, hasGateway }: ReportResponse
 }
 
 /**
- * Stores the keys that are missing. The authority is written last, because `missingKeys` would not request
- * `sealing.keys` after that.
+ * Stores the keys that this machine lacks. The certificate authority is written last, because once it exists,
+ * `missingKeys` no longer requests `sealing.keys`.
  */
 async function saveKeys(dataPath: string, { joinSecret, sealingKeys, authority }: ReportResponse): Promise<void> {
   const keys = { "join.secret": joinSecret, "sealing.keys": sealingKeys, "authority.pem": authority };

@@ -21,7 +21,7 @@ export interface GivenSettings {
 /** The roles with which a small machine founds a cluster, and the defaults of a machine that joins one. */
 export const smallShape = { masters: "1", chunkservers: 1 } as const;
 
-/** Whether this machine, or its container, has less than 2 GB. */
+/** Whether this machine, or its container, has less than 2 GB of memory. */
 export function hasLittleMemory(): boolean {
   return Math.min(totalmem(), process.constrainedMemory() || Infinity) < smallBelowBytes;
 }

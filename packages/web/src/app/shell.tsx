@@ -36,7 +36,10 @@ const Uploads = lazy(() =>
   import("../features/upload/upload-panel.tsx").then((module) => ({ default: module.UploadPanel })),
 );
 
-/** No folder has this id. It stands in for the root folder between signing out and leaving the page. */
+/**
+ * A placeholder id that no real folder has. It is used as the root folder's id after the user has signed out, until the
+ * browser leaves the page.
+ */
 const noFolderId = 0;
 /** The layout of all pages for signed-in users. */
 export function Shell(): ReactNode {

@@ -1,6 +1,9 @@
 import { t } from "./i18n.ts";
 
-/** The first match wins, because the user agent of most browsers also names the browsers that they are based on. */
+/**
+ * The patterns that identify a client by its user agent. The first match is used, because the user agent of most
+ * browsers also names the browsers that they are based on.
+ */
 const clients: readonly (readonly [RegExp, string])[] = [
   [/^(connect-es|node)\b/i, t("Command line")],
   [/\bEdg(A|iOS)?\//, "Edge"],

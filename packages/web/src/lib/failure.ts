@@ -46,7 +46,10 @@ export function explainFailure(thrown: unknown): Failure {
   return { kind, requestId, ...(explanations[kind] ?? explainRefusal(thrown)) };
 }
 
-/** The server's message is already translated and has its own advice, so this adds only facts that it omits. */
+/**
+ * Explains a request that the server refused. The server's message is already translated and includes advice, so this
+ * function adds only the facts that the message omits.
+ */
 function explainRefusal({ message, reason }: HoldfastError): Explanation {
   if (message === "") return { title: t("The request failed"), advice: t("Try again.") };
   if (reason === "ObjectLock") return { title: message, advice: t("Object Lock also applies to administrators.") };

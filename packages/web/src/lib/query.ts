@@ -39,8 +39,8 @@ export function useMutation<Data, Input = void>(
 }
 
 /**
- * Reloads a query after `value` changes. If a request is in progress, the reload follows it, because that request may
- * have missed the change.
+ * Reloads a query after `value` changes. If a request is already in progress, the query is reloaded once that request
+ * has finished, because its response may not include the change.
  */
 export function useRefetchOnChange(
   { isFetching, refetch }: { readonly isFetching: boolean; readonly refetch: () => Promise<unknown> },

@@ -9,7 +9,10 @@ interface ThumbnailRequest {
   attempts: number;
 }
 
-/** Browsers limit HTTP/1.1 to six connections per host, and other requests need some of them. */
+/**
+ * The maximum number of thumbnails that load at a time. Browsers limit HTTP/1.1 to six connections per host, and other
+ * requests need some of those connections.
+ */
 const loadingMax = 3;
 const attemptsMax = 6;
 /**

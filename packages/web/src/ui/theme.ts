@@ -5,7 +5,7 @@ export type Theme = "system" | "light" | "dark";
 
 const key = "holdfast.theme";
 
-/** `public/theme.js` applies the stored theme before the first paint. */
+/** The current theme. `public/theme.js` applies the stored theme before the first paint. */
 export const useTheme = create<{ readonly theme: Theme }>(() => ({ theme: storedTheme() }));
 
 /** Applies a theme and stores it in the browser. */

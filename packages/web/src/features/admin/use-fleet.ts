@@ -14,13 +14,19 @@ export function useFleet(): Fleet | undefined {
   return usePolled("fleet", pollMs.fleet, async (signal) => fleetFromWire(await fleetQueries.getFleet({}, { signal })));
 }
 
-/** Polls the disk, node, pair and zone whose loss would be worst. The list is empty until the first answer. */
+/**
+ * Polls for the disk, node, pair of nodes and zone whose loss would do the most damage. The list is empty until the
+ * first response has arrived.
+ */
 export function useWeakest(): readonly Weakness[] {
   const load = async (signal: AbortSignal) => weaknessesFromWire(await fleetQueries.getWeakest({}, { signal }));
   return usePolled("weakest", pollMs.weakest, load) ?? [];
 }
 
-/** Polls the files with the fewest replicas while `isWanted` is true. The result is discarded afterwards. */
+/**
+ * Polls for the files with the fewest replicas while `isWanted` is true. The result is discarded when `isWanted`
+ * becomes false.
+ */
 export function useFilesAtRisk(isWanted: boolean): ReturnType<typeof useQuery<ListFilesAtRiskResponse>> {
   return usePollingQuery<ListFilesAtRiskResponse>({
     queryKey: ["admin", "filesAtRisk", isWanted],

@@ -18,7 +18,7 @@ import { PasskeySignIn } from "./passkey-sign-in.tsx";
 import { ProviderSignIn, refusalOf } from "./provider-sign-in.tsx";
 import { forgetSession, loadSession } from "./session.ts";
 
-/** `/signin`. Afterwards the user returns to the requested page. */
+/** The sign-in page at `/signin`. After signing in, the user returns to the page that they originally requested. */
 export function SignInPage(): ReactNode {
   const search: { readonly next?: string; readonly ended?: boolean; readonly refused?: string } = useSearch({
     strict: false,
@@ -32,7 +32,8 @@ export function SignInPage(): ReactNode {
   const { data: options } = useQuery({
     queryKey: ["signInOptions"],
     queryFn: () => sessions.getSignInOptions({}),
-    // The setup link may have been opened in another tab.
+    // If the cluster still needs to be set up, check again on focus, because the user may have opened the setup link in
+    // another tab.
     refetchOnWindowFocus: ({ state }) => state.data?.needsSetUp === true,
   });
 
@@ -53,7 +54,7 @@ export function SignInPage(): ReactNode {
       });
       if (answer.secondStep !== undefined) return setChallenge(answer.secondStep);
       await enter();
-      // The approval page shows no toasts.
+      // The passkey suggestion is a toast, so it is skipped on the way to the approval page, which shows no toasts.
       if (!isForApproval) offerPasskey((to) => void navigate({ to }));
     },
     onError: (thrown) => {

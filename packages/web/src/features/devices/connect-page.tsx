@@ -41,7 +41,7 @@ export function ConnectPage(): ReactNode {
     queryFn: () => devices.getDeviceSettings({}),
   });
   const [kindId, setKindId] = useState<DeviceKindId>("phone");
-  // A password cannot be shown again, so it is kept while the user looks at another kind of device.
+  // The server returns a new app password only once, so it is kept here while the user looks at another kind of device.
   const [created, setCreated] = useState<Partial<Record<DeviceKindId, CreatedPassword>>>({});
   const [s3Key, setS3Key] = useState<CreatedS3Key | undefined>(undefined);
   const arrived = useArrivals();

@@ -24,8 +24,8 @@ export function applyEntry(
     isStillUnreadable ? { ...entry, unreadable: before.unreadable } : withNewerTotals(entry, before),
   );
   const isInTrash = isTrashed(entry);
-  // The entry can be known and yet missing from its folder, if this tab listed the folder while the entry was
-  // elsewhere.
+  // The entry can be in the store but missing from its folder's rows. This happens if this tab listed the folder while
+  // the entry was in another folder.
   const hasArrived =
     before === undefined || (change.sourceParentId !== entry.parentId && before.revision < entry.revision);
   const hasMoved = hasArrived || before.name !== entry.name || before.parentId !== entry.parentId || isInTrash;

@@ -92,7 +92,7 @@ export function forgetFolder(folderId: number): void {
   });
 }
 
-/** Stores entries, unless a newer revision is already known. */
+/** Adds entries to the store. An entry is skipped if the store already has a newer revision of it. */
 export function storeEntries(entries: readonly DriveEntry[]): void {
   const known = useDrive.getState().entries;
   for (const entry of entries) {

@@ -20,7 +20,7 @@ import { changeView, noteContents, useView } from "./view-store.ts";
 const EmptyFolder = lazy(() => import("./empty-folder.tsx").then((module) => ({ default: module.EmptyFolder })));
 const NothingMatches = lazy(() => import("./empty-folder.tsx").then((module) => ({ default: module.NothingMatches })));
 
-/** Folders with more entries than this are sorted again at most every `largeEveryMs`. */
+/** A folder with more entries than this is re-sorted at most once every `largeEveryMs`. */
 const largeRows = 2000;
 const largeEveryMs = 400;
 

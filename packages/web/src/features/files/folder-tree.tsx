@@ -153,8 +153,8 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
 }
 
 /**
- * Returns the ids of a folder's subfolders, or undefined while they are unknown. It loads only the first page, which
- * contains all of them unless there are very many.
+ * Returns the ids of a folder's subfolders, or undefined while they are unknown. Only the folder's first page of rows
+ * is loaded, because that page contains all subfolders unless there are very many.
  */
 function useChildFolders(id: number, isExpanded: boolean): readonly number[] | undefined {
   const page = useDrive((state) => state.folders.get(id)?.pages.get(0));

@@ -37,8 +37,8 @@ interface ListingOptions<Cursor>
   /** Loads a page. The cursor of the first page is undefined. */
   readonly load: (cursor: Cursor | undefined, signal: AbortSignal, order?: WireOrder) => Promise<ListingPage<Cursor>>;
   /**
-   * Whether `load` receives the user's sort order. Otherwise the browser sorts, which is only correct for a single
-   * page.
+   * Whether the server sorts the rows, in which case `load` receives the user's sort order. Otherwise the browser sorts
+   * them, which gives the correct order only if the listing has a single page.
    */
   readonly isSortedByServer?: boolean;
   /** The initial sort order, which is treated as the user's choice. */

@@ -23,7 +23,7 @@ import { withAllStale, withFeedFrom } from "./model/folder-pages.ts";
 const silenceMaxMs = 15_000;
 const reconnecting = { minMs: 400, maxMs: 8000 };
 const highlightMs = 1200;
-/** Larger batches of changes are not highlighted. */
+/** Changed rows are highlighted only if their batch has at most this many changes. */
 const highlightedMax = 100;
 
 /** A message of the change feed, in the form in which tabs forward it to each other. */

@@ -63,8 +63,9 @@ export async function loadIds(folderId: number, firstRow: number, lastRow: numbe
 const loadingAll = new Map<number, Promise<unknown>>();
 
 /**
- * Loads all rows of a folder that are missing or outdated. Callers share one run, because the folder changes with each
- * page that arrives. Each worker stops at its first error, and the remaining workers retry the failed page.
+ * Loads all rows of a folder that are missing or outdated. Concurrent calls share one run, because the folder's state
+ * changes with each page that arrives. Several workers load pages in parallel. A worker stops at its first error, and
+ * the remaining workers retry the failed page.
  */
 export async function loadAllRows(folderId: number): Promise<void> {
   const running = loadingAll.get(folderId);

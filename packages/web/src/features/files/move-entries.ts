@@ -19,8 +19,8 @@ import { adopt, move, putBack } from "./operations.ts";
 import { isPrivate } from "./permissions.ts";
 
 /**
- * Moves entries to another folder. If a name is already in use there, a number is added to it. If the move changes the
- * owner or who has access, the user must confirm it first.
+ * Moves entries to another folder. If an entry's name is already in use there, a number is added to the name. If the
+ * move changes an entry's owner or who has access to it, the user must confirm the move first.
  */
 export async function moveEntries(ids: readonly number[], targetId: number): Promise<void> {
   const moving = entriesOf(ids).filter((entry) => entry.parentId !== targetId);
@@ -40,8 +40,8 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
 }
 
 async function warningsOf(moving: readonly DriveEntry[], targetId: number): Promise<readonly string[]> {
-  // Moving has the same effect on all entries of a folder that have no shares or links of their own, so only one is
-  // checked.
+  // Entries that are in the same folder and have no shares or links of their own are all affected by a move in the same
+  // way, so only one of them is checked.
   const groupOf = ({ id, parentId, isShared, hasLink }: DriveEntry) =>
     isShared === true || hasLink === true ? `entry ${id}` : `folder ${parentId}`;
   const samples = new Map(moving.map((entry) => [groupOf(entry), entry]));

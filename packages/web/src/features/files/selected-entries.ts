@@ -12,7 +12,8 @@ import { useSelection } from "./selection-store.ts";
 /** The actions of a source that apply to these entries. */
 export function actionsFor(source: RowSource, ids: readonly number[]): readonly EntryAction[] {
   const single = ids.length === 1 ? entriesOf(ids)[0] : undefined;
-  // Without ids, all rows are selected, and the first one represents them.
+  // An empty list of ids means that all rows are selected. In that case, the first row is checked on behalf of all
+  // rows.
   const judged = ids.length > 0 ? ids : idsInRange(source.rows, 0, 0);
   return source.actions.filter(
     ({ needs, appliesTo }) =>

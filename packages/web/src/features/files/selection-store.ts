@@ -15,7 +15,9 @@ interface SelectionState {
 }
 
 const key = "holdfast.details";
-/** In a narrower window, the details panel covers the list. */
+/**
+ * The minimum window width at which the details panel fits beside the list. In a narrower window, it covers the list.
+ */
 const besideListWidthMinPx = 900;
 
 export const useSelection = create<SelectionState>(() => ({

@@ -6,7 +6,7 @@ import type { DriveEntry } from "./model/entry.ts";
 import styles from "./picture.module.css";
 import { readBytes } from "./preview/read-bytes.ts";
 
-/** Enough text for the thumbnail. */
+/** The number of bytes to read from the start of the file, which is enough text to fill the thumbnail. */
 const lengthBytes = 1200;
 /** Wait before loading, so that files that are only scrolled past are not read. */
 const requestDelayMs = 250;

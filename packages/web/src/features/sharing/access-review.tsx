@@ -49,7 +49,7 @@ export function AccessReview({ entryId, formerManager }: AccessReviewProps): Rea
     </Button>
   );
   const { addedShares, remainingShares } = data;
-  // The entry's own stopped links are in the link section.
+  // Stopped links on the entry itself are left out, because the dialog's link section already shows them.
   const listed = data.links.filter((link) => formerManager !== undefined || Number(link.entryId) !== entryId);
   if (listed.length + addedShares.length + remainingShares.length === 0) return null;
   const name = nameOf(formerManager);

@@ -12,7 +12,8 @@ const copiedMs = 2000;
 
 /** Shows a link's URL with a copy button. If the browser refuses to copy, the URL is selected for Ctrl+C. */
 export function LinkAddress({ address: serverAddress }: { readonly address: string }): ReactNode {
-  // Without `--public-url`, the gateway does not know the path prefix that a reverse proxy serves it under.
+  // Add the reverse proxy's path prefix to the URL, because the gateway does not know that prefix unless `--public-url`
+  // is set.
   const address = serverAddress.replace(`//${location.host}/s/`, () => `//${location.host}${gatewayUrl("s/")}`);
   const input = useRef<HTMLInputElement>(null);
   const [isCopied, setCopied] = useState(false);

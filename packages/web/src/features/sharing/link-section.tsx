@@ -63,7 +63,10 @@ interface CarriedLinksProps {
   readonly popup: RefObject<HTMLElement | null>;
 }
 
-/** The links that an editor created before moving the entry to its current owner. The editor can only revoke them. */
+/**
+ * Lists the links that an editor created before moving the entry to its current owner. The editor can revoke these
+ * links, but cannot change them.
+ */
 export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
   const { data, error } = useLinks(entryId);
   const revoke = useLinkChange(async (requestId, linkId: bigint) => {

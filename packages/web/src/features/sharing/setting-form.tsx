@@ -43,8 +43,8 @@ export interface SettingFormProps {
 }
 
 /**
- * A form with one field. Esc closes the form but leaves the dialog open. If the value is unsaved, copying the link,
- * closing the dialog or leaving the page first asks whether to save it.
+ * A form with one field. Esc closes the form but leaves the dialog open. If the user tries to copy the link, close the
+ * dialog or leave the page while the value is unsaved, the form first asks whether to save the value.
  */
 export function SettingForm(props: SettingFormProps): ReactNode {
   const { unsavedWarning, label, input, hint, isUnsaved, verb = t("Save"), onSave, onRemove, onClose } = props;

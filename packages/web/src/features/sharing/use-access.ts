@@ -34,7 +34,7 @@ export function useAccess(entryId: number, isEnabled = true) {
     enabled: isEnabled,
   });
   const change = useDrive(({ sharingCount, entries }) => `${sharingCount} ${entries.get(entryId)?.parentId}`);
-  // A disabled query is passed as fetching, so that it is reloaded only once it is enabled.
+  // A disabled query is reported to the hook as if it were fetching, which postpones its reload until it is enabled.
   useRefetchOnChange({ ...query, isFetching: query.isFetching || !isEnabled }, useThrottled(change, reloadEveryMs));
   return query;
 }

@@ -45,7 +45,7 @@ function useStoppedBatches({ account, partSizeBytes }: Uploader): readonly Saved
   useEffect(() => {
     const ended = new AbortController();
     let abandoned: readonly SavedBatch[] = [];
-    // A batch that was saved again since the check is still running in another tab.
+    // If a batch has been saved again since the check for abandoned batches, it is still running in another tab.
     const isAbandoned = (batch: SavedBatch) =>
       abandoned.some(({ batchKey, savedAtMs }) => batchKey === batch.batchKey && savedAtMs === batch.savedAtMs);
     const stopped = () => savedBatches(account).filter((batch) => batch.isClosed || isAbandoned(batch));

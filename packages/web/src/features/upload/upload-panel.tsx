@@ -181,7 +181,8 @@ function Rows({ shownMax }: { readonly shownMax: number }): ReactNode {
 function Problems(): ReactNode {
   const { tick, spaceWarning, summary } = useUploads();
   const problems = useMemo(() => problemsOf(uploadQueue().items.values()), [tick]);
-  // The warning is also hidden if files turn out to be identical, because its figure includes them.
+  // The space warning is also hidden if some files turn out to be stored already, because the size in the warning
+  // includes those files.
   const isWarningOver = summary.identical > 0 || problems.some(({ isOutOfSpace }) => isOutOfSpace);
   const warning = isWarningOver ? undefined : spaceWarning;
   if (problems.length === 0 && warning === undefined) return null;

@@ -95,7 +95,10 @@ export function join(path: string, name: string): string {
   return (path === "" ? name : `${path}/${name}`).normalize("NFC");
 }
 
-/** Browsers return at most 100 entries per call, and an empty list at the end. */
+/**
+ * Reads all entries of a folder. This takes repeated calls, because browsers return at most 100 entries per call, and
+ * an empty list at the end.
+ */
 async function readFolder(folder: FileSystemDirectoryEntry): Promise<FileSystemEntry[]> {
   const reader = folder.createReader();
   const all: FileSystemEntry[] = [];

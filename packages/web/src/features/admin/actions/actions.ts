@@ -32,7 +32,7 @@ import { questionOf } from "./use-prediction.ts";
 
 /** An action that is currently available for a machine or node. */
 export interface Action {
-  /** Unique in its list. */
+  /** The action's title, which must be unique within its list of actions. */
   readonly title: string;
   readonly icon: LucideIcon;
   /** The form that carries out the action. */
@@ -42,7 +42,10 @@ export interface Action {
    * refused, the reason is shown instead of the effect.
    */
   readonly question?: FleetQuestion;
-  /** The effect in a few words. A function receives the prediction, so it requires `question`. */
+  /**
+   * A short description of the action's effect. If this is a function, it is called with the prediction, so `question`
+   * must be set too.
+   */
   readonly effect: string | ((prediction: Prediction) => string);
 }
 

@@ -64,7 +64,10 @@ interface CommandFormProps extends Pick<FormFrameProps, "title" | "text"> {
   readonly isDangerous?: boolean;
   /** The command to predict and execute. */
   readonly command?: FleetCommand;
-  /** A question to predict instead of `command`. If neither is given, the button is enabled immediately. */
+  /**
+   * A question to send to the predictor instead of `command`. If the form has neither a question nor a command, its
+   * submit button is enabled immediately.
+   */
   readonly question?: FleetQuestion;
   /** A function to run instead of `command`. */
   readonly perform?: () => Promise<unknown>;

@@ -1,4 +1,7 @@
-/** Commands that are predicted both by their form and by their row in a list of actions. */
+/**
+ * Builds the commands whose predicted effect is shown in two places: in the command's form and in its row in a list of
+ * actions.
+ */
 import { hourMs } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { FleetCommand } from "../admin-client.ts";
@@ -19,8 +22,8 @@ export function rolesCommand({ machineId }: Machine, change: Exclude<MachineChan
 }
 
 /**
- * Returns the command that is predicted before a replacement. It is never executed; the gateway creates the actual
- * token.
+ * Returns the command that is used to predict the effect of replacing a node. This command is never executed, because
+ * the gateway creates the real join token.
  */
 export function replaceCommand(replacesNodeId: number): FleetCommand {
   const value = { tokenSha256: new Uint8Array(tokenHashBytes), lifetimeMs: BigInt(hourMs), replacesNodeId };

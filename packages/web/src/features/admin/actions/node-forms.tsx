@@ -68,7 +68,8 @@ function activationWords({ intent, name }: ClusterNode): Record<"title" | "verb"
       verb: "Return to service",
       text: "The node will store new replicas again. Any replicas that are still on it are used once it reports them.",
     };
-  // A drain can be listed a moment before the node's status reports it, so this also covers "active".
+  // A drain can be listed a moment before the node's status reports it, so this case also applies to a node whose
+  // status is still "active".
   return {
     title: `Cancel the drain of ${name}`,
     verb: "Cancel drain",

@@ -7,7 +7,10 @@ import { useAdmin } from "../use-admin.ts";
 
 /** While the user types, a prediction is requested at most this often. */
 const typingMs = 250;
-/** Uploads change the figures only slowly. When a node's state changes, a new request is sent immediately. */
+/**
+ * How often a prediction is refreshed. The interval can be long, because uploads change the figures only slowly and a
+ * change in a node's state triggers a new request immediately.
+ */
 const renewEveryMs = 30_000;
 
 export interface Answer {
@@ -19,8 +22,8 @@ export interface Answer {
 }
 
 /**
- * Requests a prediction, and repeats the request when the question or the cluster changes. Without a question, it is
- * idle.
+ * Requests a prediction, and repeats the request when the question or the cluster changes. No request is sent while
+ * `question` is undefined.
  */
 export function usePrediction(question: FleetQuestion | undefined): Answer {
   const { cluster, overview } = useAdmin();
@@ -53,8 +56,8 @@ export function usePrediction(question: FleetQuestion | undefined): Answer {
 }
 
 /**
- * Returns the question that predicts a command. The command's `reason` does not affect the prediction, so it is cleared
- * to avoid a request for every keystroke.
+ * Returns the question that asks for a command's predicted effect. The command's `reason` does not affect the
+ * prediction, so it is cleared to avoid a request for every keystroke.
  */
 export function questionOf(command: FleetCommand): FleetQuestion {
   const hasReason = command.value !== undefined && "reason" in command.value;

@@ -6,7 +6,9 @@ import { TextField } from "./fields.tsx";
 import { PredictionView } from "./prediction-view.tsx";
 import { usePrediction } from "./use-prediction.ts";
 
-/** In a larger cluster, a search field finds the nodes that are not listed. */
+/**
+ * The maximum number of nodes to list. If the cluster has more nodes, the user finds the others with a search field.
+ */
 const nodesShownMax = 24;
 
 /** The nodes or the zone whose failure is simulated. */

@@ -72,7 +72,7 @@ interface StripsProps {
   readonly history: History;
   readonly series: readonly Series[];
   readonly marks: readonly Mark[];
-  /** False if the history is no longer being updated. */
+  /** True while the history is still being updated. */
   readonly isCurrent: boolean;
 }
 
@@ -178,8 +178,8 @@ const CurrentValue = memo(function CurrentValue({
 });
 
 /**
- * Labels the marks. Each label may extend to the next mark. The last label may extend over the column of current
- * values.
+ * Labels the event marks on the time axis. Each label may extend as far as the next mark, and the last label may extend
+ * over the column of current values.
  */
 function MarkLabels({ marks }: { readonly marks: readonly Mark[] }): ReactNode {
   return (

@@ -40,7 +40,10 @@ export interface History extends Span {
 /** Samples are taken every five seconds. A sample that is older than this no longer counts as current. */
 const currentAgeMsMax = 15_000;
 
-/** Converts the server's answer. Two answers without a new sample give equal histories, so nothing is redrawn. */
+/**
+ * Converts the server's response to a `History`. If no sample was added between two responses, the resulting histories
+ * are equal, so the charts are not redrawn.
+ */
 export function historyFromWire(wire: GetHistoryResponse, range: Range): History {
   const { intervalMs, nowMs, samples, newest } = plainOf(GetHistoryResponseSchema, wire);
   const current = newest !== undefined && nowMs - newest.atMs < currentAgeMsMax ? newest : undefined;
@@ -56,7 +59,7 @@ export function sampleAt({ samples }: Pick<History, "samples">, atMs: number): S
   return samples.find((sample) => sample.fromMs <= atMs && atMs <= sample.atMs);
 }
 
-/** Returns the time since which the samples include every node, or undefined if all samples do. */
+/** Returns the time from which the samples include every node, or undefined if all samples include every node. */
 export function nodesKeptSinceMs({ samples }: Pick<History, "samples">): number | undefined {
   return samples.findLast(({ hasAllNodes }) => !hasAllNodes)?.atMs;
 }

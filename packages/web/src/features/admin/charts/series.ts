@@ -5,7 +5,7 @@ import { ranges, type History, type Sample } from "./history.ts";
 
 type ValueOf = (sample: Sample) => number | undefined;
 
-/** The `topMin` of each kind of value. */
+/** The minimum height of a chart's scale (`topMin`) for each kind of value. */
 const scaleMin = { count: 4, bytes: 1_000_000, bytesPerSecond: 100_000, tenthMs: 100, permille: 200 };
 const diskBusy = { title: "Disk busy time", topMin: scaleMin.permille };
 
@@ -129,8 +129,8 @@ export const shortChunks: Series = {
 export const latency: Series = {
   title: "Latency (99th percentile)",
   topMin: scaleMin.tenthMs,
-  // Samples from earlier versions have only `latencyTenthMs`, which is a different percentile. If a sample has neither
-  // field, there were no requests.
+  // Samples that were recorded by earlier versions of Holdfast have only `latencyTenthMs`, which is a different
+  // percentile. If a sample has neither field, there were no requests.
   isKnown: (sample) => sample.p99TenthMs !== undefined || sample.latencyTenthMs === undefined,
   ...spread((sample) => sample.p99TenthMs, formatLatency),
 };

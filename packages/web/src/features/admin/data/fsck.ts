@@ -22,7 +22,7 @@ export interface Unreadable {
   readonly reason: UnreadableReason;
   readonly path: string;
   readonly ownerEmail: string;
-  /** Such as "an older version". */
+  /** Short remarks about the unreadable item, such as "an older version". */
   readonly notes: readonly string[];
 }
 

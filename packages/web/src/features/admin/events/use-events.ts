@@ -32,7 +32,10 @@ export interface Events {
   readonly loadOlder: (() => void) | undefined;
 }
 
-/** Loads the newest events that match. It polls only for the single newest event, and reloads when that changes. */
+/**
+ * Loads the newest events that match the filter. To detect new events, it polls for the newest event only, and reloads
+ * the list when that event changes.
+ */
 export function useEvents(filter: EventFilter, pageSize: number): Events {
   const query = useInfiniteQuery<readonly ClusterEvent[], number>({
     queryKey: ["admin", "events", filter, pageSize],

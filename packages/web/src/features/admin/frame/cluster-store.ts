@@ -9,10 +9,10 @@ import { overviewQueries } from "../admin-client.ts";
 import { snapshotFromWire, type Snapshot } from "../model/snapshot.ts";
 
 interface ClusterState {
-  /** The last answer; undefined before the first. */
+  /** The cluster state from the latest response. It is undefined until the first response has arrived. */
   readonly snapshot: Snapshot | undefined;
   readonly seenAtMs: number;
-  /** The last request failed, or its answer is overdue. */
+  /** True if the last request failed or its response is overdue. */
   readonly isStale: boolean;
   readonly failure: Failure | undefined;
 }

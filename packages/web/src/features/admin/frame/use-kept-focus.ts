@@ -22,7 +22,8 @@ export function useKeptFocus(): void {
   useWindowEvent("pointerdown", (event) => {
     if (!isWithin(event, "button, a") && document.querySelector(popups) === null) trail.current = [];
   });
-  // The same is true after Tab on the last control, which moves the focus to the browser's toolbar.
+  // The user also moves the focus away on purpose by pressing Tab on the last control, which focuses the browser's
+  // toolbar.
   useWindowEvent("keydown", (event) => {
     if (event.key === "Tab" && document.querySelector(popups) === null) trail.current = [];
   });

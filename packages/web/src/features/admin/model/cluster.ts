@@ -46,7 +46,7 @@ function nodeOf(node: PlainOf<Node>): ClusterNode {
     liveness,
     // A node without a known liveness has not reported to this leader.
     isSilent: node.isSilent || liveness === "dead" || liveness === "unknown",
-    // An intent that only a newer version knows is treated as "active".
+    // If the node has an intent that was added in a newer version of Holdfast, the intent is treated as "active".
     intent: intent === "unknown" ? "active" : intent,
     caution: node.caution === "" && node.isGray ? "slow" : node.caution,
   };

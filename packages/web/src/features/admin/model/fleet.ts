@@ -36,7 +36,10 @@ export interface Weakness extends PlainOf<WeakPoint> {
   readonly title: string;
 }
 
-/** Converts the weakest disk, node, pair and zone; missing ones are omitted. */
+/**
+ * Converts the server's list of weakest points: the disk, node, pair of nodes and zone whose loss would do the most
+ * damage. Any that the server did not send are omitted.
+ */
 export function weaknessesFromWire(wire: GetWeakestResponse): readonly Weakness[] {
   const { disk, node, pair, zone } = plainOf(GetWeakestResponseSchema, wire);
   return Object.entries({ "Shared disk": disk, Node: node, "Pair of nodes": pair, Zone: zone }).flatMap(

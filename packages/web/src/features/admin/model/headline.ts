@@ -4,7 +4,7 @@ import { formatCount, formatDuration, formatItems } from "../../../lib/format.ts
 import type { Cluster, ClusterNode } from "./cluster.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** "unknown" is shown in grey, never in green. */
+/** The severity that determines the colour of a status. The tone "unknown" is shown in grey, never in green. */
 export type Tone = "ok" | "warn" | "crit" | "unknown";
 
 /** The summary at the top of the overview. */

@@ -2,11 +2,14 @@ import type { ClusterNode } from "./cluster.ts";
 
 /** A chunkserver that `npm start` runs on this machine. */
 export interface LocalNode {
-  /** Local name. In the cluster, a replacement has the name of the node it replaced. */
+  /**
+   * The node's name on this machine. It can differ from its name in the cluster, where a replacement takes the name of
+   * the node that it replaced.
+   */
   readonly name: string;
   /** "running", "stopped" or "restarting". */
   readonly state: string;
-  /** Id in the cluster; 0 if it has not joined. */
+  /** The node's id in the cluster, or 0 if the node has not joined yet. */
   readonly nodeId: number;
 }
 

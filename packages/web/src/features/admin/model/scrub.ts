@@ -30,8 +30,8 @@ export function scrubOf(nodes: readonly Pick<ClusterNode, "isSilent" | "scrub" |
   const running = reports.filter(
     ({ requestedAtMs, requestedPerMille }) => requestedAtMs > 0 && requestedPerMille < 1000,
   );
-  // Nodes that have finished the same pass count too, or the bar would jump back whenever one finishes. Requests that
-  // arrived within a minute of each other belong to the same pass.
+  // Nodes that have already finished the requested pass are included, because the progress bar would otherwise jump
+  // back whenever a node finishes. Scrub requests that arrived within a minute of each other belong to the same pass.
   const begunAtMs = Math.min(...running.map(({ requestedAtMs }) => requestedAtMs)) - minuteMs;
   const asked = reports.filter(({ requestedAtMs }) => requestedAtMs > 0 && requestedAtMs >= begunAtMs);
   return {

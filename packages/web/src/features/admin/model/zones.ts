@@ -10,7 +10,7 @@ export interface TableRow {
   readonly node: ClusterNode | undefined;
   readonly zone: string;
   readonly state: State;
-  /** Undefined while not known. */
+  /** The row's disk usage, or undefined while the usage is unknown. */
   readonly fill: Omit<DiskUse, "path"> | undefined;
 }
 
@@ -23,7 +23,10 @@ export interface ZoneGroup extends Pick<TableRow, "zone" | "fill"> {
   readonly rows: readonly TableRow[];
 }
 
-/** In a larger cluster, the cards would not fit on a screen or two, so a table is shown. */
+/**
+ * The limits up to which machines are shown as cards. A larger cluster is shown as a table, because its cards would not
+ * fit on a screen or two.
+ */
 const cardsMax = { machines: 12, nodes: 24 };
 
 export function isTooManyForCards({ overview, cluster }: Pick<Snapshot, "overview" | "cluster">): boolean {
@@ -37,8 +40,9 @@ export function fillOf(nodes: readonly ClusterNode[]): TableRow["fill"] {
 }
 
 /**
- * Finds the rows that contain `text`, and groups the worst `rowsMax` of them by zone, worst zone first. Without a text,
- * the other zones follow without rows, up to `rowsMax` zones in all. `foundCount` counts all matching rows.
+ * Finds the rows that contain `text`, takes up to `rowsMax` of them in the worst state, and groups them by zone, worst
+ * zone first. If `text` is empty, the remaining zones are appended without rows, up to a total of `rowsMax` zones.
+ * `foundCount` is the number of all matching rows.
  */
 export function zonesWorstFirst(
   snapshot: Snapshot,

@@ -44,7 +44,10 @@ export function NeedsAttention({ problems }: { readonly problems: readonly Probl
   );
 }
 
-/** Returns undefined for a notice. Outages are shown in red even if they are not critical. */
+/**
+ * Returns the tone in which a problem is shown, or undefined if the problem is only a notice. Outages are shown in red
+ * even if they are not critical.
+ */
 function toneOf({ kind, severity }: Problem): Tone | undefined {
   const isOutage = kind === "node_away" || (kind === "machine_away" && severity !== "notice");
   if (severity === "critical" || isOutage) return "crit";

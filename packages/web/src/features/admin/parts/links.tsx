@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 interface NamedLinkProps {
   readonly name: string;
   readonly className?: string | undefined;
-  /** Default: the name. */
+  /** The text of the link. It defaults to `name`. */
   readonly children?: ReactNode;
 }
 

@@ -25,7 +25,7 @@ export function ProblemDetails({ problem, children }: ProblemDetailsProps): Reac
   );
 }
 
-/** The server puts backticks around flags and file names. */
+/** Renders text between backticks as inline code. The server uses backticks to mark flags and file names. */
 function withInlineCode(text: string): ReactNode {
   return text.split("`").map((part, position) => (position % 2 === 0 ? part : <code key={position}>{part}</code>));
 }

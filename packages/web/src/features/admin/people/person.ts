@@ -6,24 +6,24 @@ import type { AccountLimits } from "@holdfast/proto/master/v1/usage";
 export interface Person {
   readonly userId: number;
   readonly email: string;
-  /** Can be empty. */
+  /** The user's display name, which can be empty. */
   readonly name: string;
   readonly isAdmin: boolean;
   readonly standing: "active" | "invited" | "suspended" | "disabled";
   readonly usedBytes: number;
-  /** 0 = no limit. */
+  /** The account's storage quota, or 0 if it has no limit. */
   readonly quotaBytes: number;
   /** The limits that an administrator has set. 0 means the default. */
   readonly entriesMax: number;
   readonly uploadsMax: number;
   /** The account's usage and the limits in force. It is undefined if the server did not send them. */
   readonly limits: AccountLimits | undefined;
-  /** 0 = never. */
+  /** The time of the user's last sign-in, or 0 if they have never signed in. */
   readonly lastSignInAtMs: number;
   readonly sessionCount: number;
   /** How one-time codes are sent: "email", "sms". */
   readonly channels: readonly string[];
-  /** Can be empty. */
+  /** The user's phone number, which can be empty. */
   readonly phone: string;
   readonly hasAuthenticator: boolean;
   /** When the invitation expires, or 0 if the account has no open invitation. */

@@ -16,7 +16,8 @@ const replicaCounts = [1, 2, 3, 4, 5, 6, 7, 8, 9];
 export function ReplicationSetting(): ReactNode {
   const { cluster } = useAdmin();
   const [chosen, setChosen] = useState<number>();
-  // The choice is kept until the status reports it, which happens a moment after the command.
+  // The user's choice stays on screen until the cluster status reports the new value, which happens a moment after the
+  // command has run.
   if (chosen === cluster.replication) setChosen(undefined);
   const replication = chosen ?? cluster.replication;
   const words = formatItems(replication, "replica");

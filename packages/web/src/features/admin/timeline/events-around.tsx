@@ -10,8 +10,8 @@ import { useDraft, useTimelineSearch } from "./use-timeline-search.ts";
 
 const eventsPerPage = 100;
 /**
- * The number of events to list after the chosen moment, the initial number before it, and the number that each click
- * adds.
+ * How many events are listed: `later` events after the chosen moment and, initially, `earlier` events before it. Each
+ * request for more events adds `step`.
  */
 const listed = { later: 4, earlier: 12, step: 50 };
 

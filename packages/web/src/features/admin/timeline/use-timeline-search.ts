@@ -28,7 +28,10 @@ export function useTimelineSearch() {
   return { search, change };
 }
 
-/** The router reads `?q=2026` as a number. */
+/**
+ * Converts a URL parameter to text. This is necessary because the router parses a parameter such as `?q=2026` as a
+ * number.
+ */
 function textOf(value: unknown): string | undefined {
   if (typeof value !== "string" && typeof value !== "number") return undefined;
   return String(value).slice(0, textLengthMax) || undefined;

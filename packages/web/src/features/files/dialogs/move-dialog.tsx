@@ -55,7 +55,7 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
   /** Chooses a folder, and focuses the main button so that Enter confirms. */
   const settleOn = (id: number) => {
     setTargetId(id);
-    // Loading the folder also loads its ancestors, which the tree needs to expand to it.
+    // Loading the folder also loads its ancestors. The tree needs them in order to expand down to the folder.
     void loadPage(id, 0);
     requestAnimationFrame(() => moveButton.current?.focus());
   };

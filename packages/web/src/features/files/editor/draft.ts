@@ -53,8 +53,8 @@ export function keepDraft(account: string, draft: Draft | undefined): void {
 }
 
 /**
- * If storage is full or blocked, the draft stays in memory only. The browser still asks for confirmation before a
- * reload.
+ * Writes the draft to session storage. If storage is full or blocked, the draft stays in memory only, but the browser
+ * still asks for confirmation before a reload.
  */
 function writeStorage(): void {
   tryStorage(() => {

@@ -123,7 +123,7 @@ function click(list: List, event: MouseEvent): void {
 
 /**
  * Clears the selection after a menu closes, because the next tap would otherwise select an entry instead of opening it.
- * The selection is kept while the details panel is open.
+ * If the details panel is open, the selection is kept.
  */
 function endMenuSelection(): void {
   if (!useSelection.getState().isDetailsOpen) changeSelection(clear);

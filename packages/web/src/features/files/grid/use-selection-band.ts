@@ -7,7 +7,7 @@ import { changeSelection, useSelection } from "../selection-store.ts";
 import { loadWholeRange } from "./load-whole-range.ts";
 import { scrollingArea } from "./use-list-place.ts";
 
-/** A shorter movement counts as a click. */
+/** The distance that the pointer must move to start a drag selection. A shorter movement counts as a click. */
 const startPx = 5;
 /** The list scrolls while the pointer is within this distance of its top or bottom edge, or outside it. */
 const edgePx = 24;

@@ -1,4 +1,4 @@
-/** A longer pause between two letters starts a new search. */
+/** If the user pauses for longer than this between two letters, the second letter starts a new search. */
 const pauseMaxMs = 600;
 
 /** The letters that the user has just typed to jump to a name. */

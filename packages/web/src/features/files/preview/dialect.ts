@@ -1,6 +1,9 @@
 import Papa from "papaparse";
 
-/** If two separators fit equally well, the earlier one wins. The comma is last, because it also occurs in "3,50". */
+/**
+ * The candidate column separators. If two fit a file equally well, the earlier one is chosen. The comma comes last,
+ * because it also occurs in decimal numbers such as "3,50".
+ */
 const separators = ["\t", ";", "|", ","];
 const sampledRows = 50;
 const sampledCharacters = 100_000;

@@ -9,7 +9,7 @@ import { TextFrame } from "./text-frame.tsx";
 import styles from "./text-view.module.css";
 import { useText } from "./use-text.ts";
 
-/** Highlighting a longer text would freeze the tab noticeably. */
+/** The maximum length of text that gets syntax highlighting. Highlighting more would freeze the tab noticeably. */
 const highlightedCharactersMax = 300_000;
 
 /** Shows a text or source code file. The first MiB is loaded immediately, and more on request. */

@@ -1,7 +1,7 @@
 import { useRef, type TouchEvent } from "react";
 import type { Neighbours } from "./neighbours.ts";
 
-/** A shorter movement is not a swipe. */
+/** The minimum distance that a finger must move for the movement to count as a swipe. */
 const swipeMinPx = 60;
 
 /** Returns touch handlers that open the previous or next file when the user swipes sideways with one finger. */

@@ -13,8 +13,8 @@ import { useTags } from "./use-tags.ts";
 import { useTransportStream } from "./use-transport-stream.ts";
 
 /**
- * The codecs by their names in a file's tags. `type` is the string for asking the browser whether it plays an audio
- * codec.
+ * The known codecs, keyed by the names that appear in a file's tags. For an audio codec, `type` is the media type that
+ * is used to ask the browser whether it can play that codec.
  */
 const codecs: Readonly<Record<string, { readonly name: string; readonly type?: string } | undefined>> = {
   avc: { name: "H.264" },

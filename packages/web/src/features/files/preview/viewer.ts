@@ -61,8 +61,8 @@ export function drawnFormatOf(name: string): Format | undefined {
 }
 
 /**
- * Whether a file is shown only as text. E-books and e-mails cannot be converted to pages, and a request to convert them
- * would wait needlessly behind other users' conversions.
+ * Whether a file is shown only as text. This applies to e-books and e-mails, which cannot be converted to pages.
+ * Requesting a conversion anyway would make the user wait needlessly behind other users' conversions.
  */
 export function hasOnlyText(name: string): boolean {
   return ["epub", "eml", "msg", "mht", "mhtml"].includes(extensionOf(name));

@@ -118,7 +118,8 @@ function useTrash({ folderId, teamFolderId }: TrashLocation) {
     load: async (cursor = new Uint8Array(), signal, order) => {
       const request = { folderId: BigInt(folderId ?? 0), teamFolderId: BigInt(teamFolderId ?? 0), cursor, order };
       const page = await drive.listTrash(request, { signal });
-      // The cached rows would still show these entries as deleted after the folder has been restored.
+      // Drop the folder's cached rows, because they would still show its entries as deleted after the folder has been
+      // restored.
       if (folderId !== undefined) forgetFolder(folderId);
       setLastPage(page);
       return pageOf(page, isOfTeam);

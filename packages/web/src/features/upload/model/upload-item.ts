@@ -55,7 +55,7 @@ export interface UploadItem {
   retryAtMs: number;
   /** Error message for the user. */
   problem: string;
-  /** Whether it failed because the quota is used up or the cluster is full. */
+  /** Whether the upload failed because the quota is used up or the cluster is full. */
   isOutOfSpace: boolean;
   /** This is set once the server has started a multipart upload. */
   parts: UploadParts | undefined;

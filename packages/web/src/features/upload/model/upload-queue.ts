@@ -34,7 +34,10 @@ export interface UploadLimits {
 /** The smallest part that a gateway accepts. */
 const bodyBytesMin = 64 * 1024;
 
-/** Uploading a file below this size is faster than looking it up first. */
+/**
+ * Only files of at least this size are compared with the stored file first. Uploading a smaller file is faster than
+ * looking it up.
+ */
 const comparedFirstBytesMin = 64 * 1024;
 
 /** The range of the delay before a retry. */
@@ -278,7 +281,10 @@ export class UploadQueue {
     return isFresh && item.sizeBytes >= comparedFirstBytesMin && this.#batch(item.batchId).hasTakenName;
   }
 
-  /** Handles a refused name by comparing the item with the stored file next. */
+  /**
+   * Schedules a comparison of the item with the stored file, after the server has refused the item's name as already
+   * taken.
+   */
   #compareNext(item: UploadItem): void {
     item.comparison = "due";
     this.#batch(item.batchId).hasTakenName = true;
@@ -358,7 +364,10 @@ export class UploadQueue {
     this.#effects.push({ kind: "stop", item });
   }
 
-  /** Marks an item as inactive and stops its requests. Before a retry, its other parts are allowed to finish. */
+  /**
+   * Marks an item as inactive and stops its requests. If the item is only waiting for a retry, the requests for its
+   * other parts are allowed to finish.
+   */
   #deactivate(item: UploadItem, status: UploadStatus): void {
     if (status !== "retrying") this.#interrupt(item);
     item.status = status;

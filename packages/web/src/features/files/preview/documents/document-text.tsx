@@ -4,7 +4,7 @@ import { t } from "../../../../lib/i18n.ts";
 import styles from "./documents.module.css";
 import type { TextSection } from "./use-reading.ts";
 
-/** Rendering more text than this as tables would freeze the tab noticeably. */
+/** The maximum length of text that is rendered as tables. Rendering more would freeze the tab noticeably. */
 const tabledLengthMax = 100_000;
 
 function headingOf({ kind, title }: TextSection): string {

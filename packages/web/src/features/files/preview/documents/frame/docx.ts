@@ -3,7 +3,10 @@ import { DocxScrollViewer } from "@silurus/ooxml/docx";
 import { pageLayout, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
 import { onStart } from "./page-connection.ts";
 
-/** On a wide screen, a page that fills the width would show only a few lines. */
+/**
+ * The maximum scale when a page is fitted to the window. Without this limit, a page that fills a wide screen would show
+ * only a few lines.
+ */
 const fittedScaleMax = 1.1;
 
 onStart(async (page, container) => {

@@ -16,7 +16,9 @@ import type { ZoomStep } from "../messages.ts";
 import { addStyles, onStart, scriptUrl, type Page } from "./page-connection.ts";
 
 const rangeBytes = 256 * 1024;
-/** This limits a page to 64 MiB. Safari on phones draws nothing on larger canvases. */
+/**
+ * The maximum canvas size, which limits a rendered page to 64 MiB. Safari on phones draws nothing on larger canvases.
+ */
 const canvasPixelsMax = 2 ** 24;
 /**
  * The icon for annotations. pdf.js appends an icon name to this URL, and the trailing "#" makes the browser ignore it.
