@@ -18,8 +18,8 @@ export interface RealInputOptions {
 }
 
 /**
- * Uploads and downloads a real folder and very large files with the command line and compares their hashes. Then
- * repeats the folder while a process of each kind is killed.
+ * Uploads and downloads a real folder and very large files with the command line, and compares their hashes. It then
+ * transfers the folder again while one process of each kind is killed.
  */
 export async function measureRealInput(
   cluster: LocalCluster,

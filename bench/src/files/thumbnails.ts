@@ -15,7 +15,7 @@ import type { Measurement } from "../measurement.ts";
 
 const [widthPx, heightPx] = [4032, 3024];
 const workers = 2;
-/** Both programs alternate after this many photos, so that other load on the machine affects them equally. */
+/** The two programs take turns after this many photos, so that other load on the machine affects them equally. */
 const turnPhotos = 50;
 
 interface Used {
@@ -65,7 +65,7 @@ async function makePhotos(folder: string, photos: number): Promise<readonly stri
   for (let index = 0; index < photos; index++) {
     const file = path.join(folder, `${index}.jpg`);
     const handle = await open(file, "w");
-    // Data after the end of a JPEG only changes its hash.
+    // Appending data after the end of the JPEG changes the file's hash without changing the image.
     await handle.write(Buffer.concat([photo, Buffer.from(String(index))]));
     await handle.close();
     files.push(file);

@@ -23,7 +23,10 @@ export const attackNames = [
 ] as const;
 export type AttackName = (typeof attackNames)[number];
 
-/** A flood uses every core of a small host, so it would measure the host rather than the cluster. */
+/**
+ * The attacks that run by default. The request flood is left out because it uses every core of a small host, so the
+ * benchmark would measure the host rather than the cluster.
+ */
 export const defaultAttacks = attackNames.filter((name) => name !== "request-flood");
 
 /** Each attacker has its own IP address. A visitor has links, and a stranger has no credentials at all. */

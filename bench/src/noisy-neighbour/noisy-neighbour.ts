@@ -66,14 +66,16 @@ export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: No
   for (let round = 1; round <= roundCount; round++) {
     console.error(`round ${round} of ${roundCount} ...`);
     await untilAtRest(scene.pids, 2 * durationMs);
-    // Starting a worker or compiling code would inflate the quiet p99. Only failures of this warm-up count.
+    // Warm up first, because starting a worker or compiling code would inflate the p99 latency of the quiet phase. Only
+    // the failures from the warm-up are recorded.
     quiet.samples.push(...(await ordinary.work(durationMs / 8)).filter(({ failure }) => failure !== undefined));
     await time(quiet);
     const { entry } = await scene.hostile.drive.createFolder({ name: "bench" });
     const plan = { attacks, durationMs, downloadCount: 300, folderId: String(entry?.entryId) };
     const attackers = await Promise.all(attackerNames.map((name) => startAttacker(scene, name)));
     await Promise.all([time(noisy), ...attackers.map((attack) => attack(plan))]);
-    // Otherwise the cluster would index the heavy documents during the next quiet phase.
+    // Delete the attacker's folder, because the cluster would otherwise index the heavy documents during the next quiet
+    // phase.
     await scene.hostile.drive.purgeEntry({ entryId: entry?.entryId ?? 0n });
   }
   const { text, areGoalsMet } = judge({ quiet: quiet.samples, noisy: noisy.samples, growthMebibytes });

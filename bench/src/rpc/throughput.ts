@@ -3,7 +3,7 @@
  *
  *   node bench/src/rpc/throughput.ts [--mib 256] [--calls 3000] [--rounds 3] [--rows PATTERN]
  *
- * Prints the processor time of all processes for a call or a MB, for each way in which a call can travel. The ways take
+ * Prints the processor time of all processes per call or per MB, for each route that a call can take. The routes take
  * turns, and the median of the rounds is shown, so that the ratios hold whatever else the machine does.
  */
 import { create } from "@bufbuild/protobuf";

@@ -77,7 +77,7 @@ export class ScaleNode {
   #corrupt: Replica[] = [];
   #listed: { readonly bucket: number; readonly chunks: Replica[] }[] = [];
   #sequence = 0;
-  /** Increases with every start; events of an earlier run are ignored. */
+  /** A counter that increases each time the node starts, so that events from an earlier run can be ignored. */
   #run = 0;
   #timer: NodeJS.Timeout | undefined;
 

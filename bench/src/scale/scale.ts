@@ -164,7 +164,8 @@ class ScaleRun {
     this.#profile("scrub", 20);
     await this.#fleet.tell({ kind: "damage", nodeIds, replicasMax: 10 });
     await this.#until("damage is known", ({ under, corrupt }) => under + corrupt > 0, 60_000);
-    // A chunk that was being moved has enough replicas without the damaged one, which then remains listed.
+    // A few damaged replicas may remain listed, because a chunk that was being moved has enough replicas without the
+    // damaged one.
     await this.#until("damage is repaired", ({ under, corrupt }) => under === 0 && corrupt < 5, 120_000);
     this.#note("1,000 damaged replicas found by scrubs, replaced after", (performance.now() - fromMs) / 1000, "s");
     await this.#read("1,000 damaged replicas are replaced");
@@ -344,7 +345,7 @@ class ScaleRun {
 }
 
 interface ReadHow {
-  /** Only resets the measurements. */
+  /** If set, the measurements are reset without being recorded. */
   readonly isQuiet?: boolean;
   readonly isStallOnly?: boolean;
   /** Latest counts of the nodes. */

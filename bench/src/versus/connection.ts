@@ -15,7 +15,7 @@ export interface Request {
 export interface Response {
   /** Bytes of the body that arrived; for HEAD, its Content-Length. */
   readonly sizeBytes: number;
-  /** Empty without `isBodyKept`. */
+  /** The response body. It is empty unless the request set `isBodyKept`. */
   readonly body: Buffer;
   /** The ETag including its quotes, or an empty string if the response has none. */
   readonly etag: string;
@@ -27,7 +27,7 @@ interface Exchange extends PromiseWithResolvers<Response> {
   expectedLine: "status" | "header" | "chunkSize" | "trailer";
   status: number;
   etag: string;
-  /** Undefined = the body is chunked. */
+  /** The length of the body, or undefined if the body uses chunked encoding. */
   contentLength: number | undefined;
   /** The bytes that remain of the body, or of its current chunk. */
   remainingBytes: number;

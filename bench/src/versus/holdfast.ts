@@ -190,7 +190,8 @@ async function launch(
 ): Promise<Server> {
   const own = {
     HOLDFAST_DATA: path.join(place.folder, "data"),
-    // Earlier builds ignore the variables, but would refuse the flags.
+    // These settings are passed as environment variables, because earlier builds ignore unknown variables but would
+    // refuse unknown flags.
     HOLDFAST_S3_PORT: "0",
     ...(hasProcesses ? { HOLDFAST_PROCESSES: "true" } : {}),
     // The launcher then ends with this process.

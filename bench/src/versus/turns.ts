@@ -43,7 +43,7 @@ interface Round {
 
 interface Contestant<Store extends Running = Running> {
   readonly store: Store;
-  /** The processes of the stores that wait meanwhile. */
+  /** The process ids of the other stores, which are waiting for their turn. */
   readonly otherPids: readonly number[];
   readonly figures: Map<string, Figures>;
   readonly failures: string[];

@@ -38,10 +38,11 @@ interface Comparison {
 const storeBytesMax = 8e9;
 
 /**
- * Runs the same workloads on this build and on other stores in turn, and prints the results as Markdown.
- * This build alternates first with the peers and then with each other build, on new clusters. They do not all run at
- * once, because a store's idle load must not favour us. For example, 4a71fd04 uses a sixth of a core when idle, which
- * would slow a peer that uses all cores more than a build that uses one.
+ * Runs the same workloads on this build and on other stores in turn, and prints the results as Markdown. This build
+ * alternates first with the peers and then with each other build, on new clusters. The stores do not all run at once,
+ * because one store's idle load could skew the results in Holdfast's favour. For example, commit 4a71fd04 uses a sixth
+ * of a core when idle. That load would slow down a peer that uses all cores more than it would slow down a build that
+ * uses only one.
  */
 export async function measureVersus(options: VersusOptions): Promise<void> {
   await using cleanup = new AsyncDisposableStack();

@@ -19,7 +19,7 @@ export interface Workload<Subject = Store> {
   readonly warmUpCount: number;
   /** The ratio to reach against the faster peer. */
   readonly goal?: number;
-  /** Only this peer counts. */
+  /** If set, the goal is measured only against the peer with this name. */
   readonly peer?: string;
   /** The target ratio against commit 4a71fd04 when roles run in separate processes. The default is 1. */
   readonly goalApart?: number;
@@ -193,7 +193,7 @@ export function newName(): string {
 
 /** Returns every file once before repeating any, in an order that does not follow their position on disk. */
 function inRandomOrder(files: readonly StoredFile[]): () => StoredFile {
-  // Their names are random.
+  // Sorting by path shuffles the files, because their names are random.
   const shuffled = files.toSorted((left, right) => (left.path < right.path ? -1 : 1));
   let position = 0;
   return () => shuffled[position++ % shuffled.length] as StoredFile;

@@ -59,7 +59,7 @@ export function versionOf(program: string, word: string): string {
   return /\d+(\.\d+)+/.exec(execFileSync(program, [word], { encoding: "utf8" }))?.[0] ?? "";
 }
 
-/** Apache does not serve as root. */
+/** Prepares a folder that other users can access, because Apache does not serve files as root. */
 async function openFolder({ folder }: Place): Promise<string> {
   const files = path.join(folder, "files");
   await mkdir(files, { recursive: true });

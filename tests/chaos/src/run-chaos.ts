@@ -24,7 +24,10 @@ export interface ChaosRunOptions {
    */
   readonly faultsMin?: number;
   readonly report: (line: string) => void;
-  /** Defects to plant into every process, to check that the suite finds them. Not for the driver "machine". */
+  /**
+   * The defects to plant in every process, to check that the test suite finds them. The "machine" driver does not
+   * support this option.
+   */
   readonly planted?: readonly string[];
   readonly clients?: number;
   /** Kinds of faults to omit. */

@@ -30,7 +30,7 @@ export interface EdgeClient {
 export interface PutOptions {
   readonly parentId?: bigint;
   readonly conflict?: "fail" | "replace" | "keepBoth";
-  /** The same for all retries. */
+  /** The request id, which must be the same for all retries of a request. */
   readonly requestId?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;

@@ -3,9 +3,9 @@ import { createServer } from "node:net";
 import { choosePorts } from "../../../packages/supervisor/src/ports.ts";
 
 /**
- * An outgoing connection or another test could take a free port before its server listens. Each test process therefore
- * has its own block of ports, below the ports of `npm start` and of outgoing connections. It reserves the block by
- * listening on the first port.
+ * The first port of the range that tests use. An outgoing connection or another test could take a free port before the
+ * intended server listens on it. Each test process therefore has its own block of ports, below the ports that `npm
+ * start` and outgoing connections use. The process reserves its block by listening on the block's first port.
  */
 const firstPort = 10_000;
 const blockCount = 25;

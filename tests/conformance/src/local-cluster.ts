@@ -26,7 +26,7 @@ export interface LocalClusterOptions {
   /** An existing data directory; default: a new temporary one. */
   readonly dataPath?: string;
   readonly port?: number;
-  /** Default: a free one. */
+  /** The port for the S3 API. By default, a free port is chosen. */
   readonly s3Port?: number;
   /** Additional flags of `npm start`. */
   readonly flags?: readonly string[];

@@ -23,12 +23,15 @@ const flags = [
 ];
 
 /**
- * In `npm test`, pages close too soon to benefit from script optimisation. Soak runs and benchmarks use the normal
- * optimiser.
+ * Whether the browser's script optimiser can be turned off. In `npm test`, pages close too soon to benefit from
+ * optimisation, whereas soak runs and benchmarks use the normal optimiser.
  */
 const isShortLived = process.env["VITEST"] !== undefined && process.env["SOAK_SEED"] === undefined;
 
-/** The full Chromium loads these internal pages for every visitor, which takes two seconds. */
+/**
+ * The Chromium features to disable because the tests do not use them. The full Chromium would otherwise load these
+ * internal pages for every visitor, which takes two seconds.
+ */
 const unusedFeatures = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "InitialWebUI", "PreloadTopChromeWebUI"];
 /**
  * Chromium reads only the last `--disable-features` flag, so this list repeats the Playwright defaults that matter

@@ -39,7 +39,7 @@ export class HistoryRecorder<Input, Output> {
     return operation;
   }
 
-  /** Only the first call counts. */
+  /** Records the end of an operation. If it is called more than once for an operation, only the first call counts. */
   end(operation: OpenOperation<Input>, output: Output, returnAt: number): void {
     if (this.#open.delete(operation)) this.#closed.push({ ...operation, output, returnAt });
   }

@@ -85,7 +85,7 @@ class OrderSearch<State, Input, Output> {
 
   #goOn(at: Beginning<State>): void {
     const { candidates, firstReturn } = this.#candidates(at);
-    // If a read fits now, it can be done now without excluding any order.
+    // If a read is valid in the current state, it can be placed next without ruling out any possible order.
     for (const place of candidates) {
       const operation = this.#known[place];
       if (operation === undefined || !this.#model.isReadOnly(operation.input)) continue;

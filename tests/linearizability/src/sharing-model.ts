@@ -50,7 +50,7 @@ export interface ModelEntry extends LockableEntry {
   readonly links: Record<string, { kind: "view" | "upload" | "stopped"; readonly creator: string }>;
 }
 
-/** Oldest first. */
+/** The entries in the model, oldest first. */
 export type SharingState = readonly ModelEntry[];
 
 /** Three accounts without files. */
@@ -358,7 +358,8 @@ class Drive {
       return Math.max(
         ...lineage.map(({ shares, links }) => (links[by]?.kind === "view" ? viewer : (shares[by]?.role ?? 0))),
       );
-    // An entry in the trash is visible only to the person who put it there, while they can edit its original folder.
+    // An entry in the trash is visible only to the person who put it there, and only while that person can still edit
+    // its original folder.
     let place: ModelEntry | undefined = entry;
     while (place !== undefined && this.#isInTrash(place)) place = this.#find(place.parent);
     const role = place === undefined || lineage.at(-1)?.trashedBy !== by ? 0 : this.#role(place);

@@ -3,7 +3,7 @@
  * the first page is needed.
  */
 
-/** The maximum numbers of paragraphs and rows to keep. They are more than one page or screen can show. */
+/** The limits on how much of the document is kept. They allow more than one page or screen can show. */
 const blocksMax = 80;
 const textLengthMax = 8000;
 

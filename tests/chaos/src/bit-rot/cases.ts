@@ -3,7 +3,10 @@ import { damages, fileKinds, type Damage, type FileKind, type RestoreSource } fr
 /** Describes the data folder that a case starts with. It has as many nodes as masters. */
 export interface Shape {
   readonly masterCount: 1 | 3;
-  /** The masters were restored from a backup once, so they have a snapshot file and a log that begins there. */
+  /**
+   * Whether the masters have been restored from a backup once, so that they have a snapshot file and a log that begins
+   * after that snapshot.
+   */
   readonly isAfterSnapshot: boolean;
 }
 

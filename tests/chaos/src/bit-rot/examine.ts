@@ -139,7 +139,10 @@ async function checkDownload(cluster: RunningCluster, address: string, sha256: s
   return [];
 }
 
-/** If replicas are missing although all nodes run, they won't come back. */
+/**
+ * Checks that no replicas are missing. If replicas are missing even though all nodes are running, they will not come
+ * back.
+ */
 async function requireReplicas(cluster: RunningCluster, errors: readonly string[]): Promise<void> {
   if ((await cluster.unreadyNames()).length > 0) return;
   const missing = (await cluster.overview.getOverview({})).problems.find(({ kind }) => kind === "chunks_missing");

@@ -19,13 +19,16 @@ export interface FileKind {
   readonly aim?: RegExp | "content" | "name";
   /** The kinds of damage to apply. The default is all three. */
   readonly damages?: readonly Damage[];
-  /** Nothing depends on these files, so one case damages all of them. */
+  /** Whether nothing depends on the files of this kind. If so, a single case damages all of them. */
   readonly isDisposable?: boolean;
   /** The file counts as healed only when it has its old bytes again, so that replacing a lost key does not pass. */
   readonly isIrreplaceable?: boolean;
   /** The file counts as healed only when a file that matches this pattern has been written since the damage. */
   readonly replacement?: RegExp;
-  /** With a single node there is no other replica, so the best possible outcome is that the loss is reported. */
+  /**
+   * Whether the file is a replica of a chunk. A cluster with a single node has no other replica, so the best possible
+   * outcome there is that the loss is reported.
+   */
   readonly isReplica?: boolean;
   /** Whether the file is also, or only, tested on a master that has a snapshot file and a truncated log. */
   readonly afterSnapshot?: "also" | "only";
@@ -84,7 +87,7 @@ export const fileKinds: readonly FileKind[] = [
   },
   { name: "records-keys", pattern: recordKeysFile, replacement: recordKeysFile, restoreSource: "records" },
   { name: "backup", pattern: backupFile, replacement: backupFile, restoreSource: "backup" },
-  // Earlier versions wrote no checksum, so a missing checksum does not count as damage.
+  // A missing checksum file does not count as damage, because earlier versions of Holdfast did not write one.
   {
     name: "backup-checksum",
     pattern: /^backups\/[^/]+\/SHA256SUMS$/,

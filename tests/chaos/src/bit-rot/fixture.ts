@@ -8,7 +8,7 @@ import { httpsFlags, RunningCluster } from "./running-cluster.ts";
 
 /** A file that the cluster has acknowledged. */
 export interface StoredFile {
-  /** Below the account's root, such as "early/3fa9c2". */
+  /** The file's path below the account's root folder, such as "early/3fa9c2". */
   readonly path: string;
   readonly entryId: bigint;
   readonly bytes: Buffer;
@@ -34,8 +34,8 @@ const everySecond = ["--backup-interval-seconds", "1"];
 const timeoutMs = 120_000;
 
 /**
- * Fills a new data folder. The "early" files are in LevelDB's tables and in the backups. The "late" ones are in its
- * journal, and no backup has them: a restore finds them in the recovery records.
+ * Fills a new data folder with test files. The "early" files are in LevelDB's tables and in the backups. The "late"
+ * files are in LevelDB's journal and in no backup, so a restore has to find them in the recovery records.
  */
 export async function prepareFixture(dataPath: string, shape: Shape, seed: number): Promise<Fixture> {
   let token = "";
@@ -124,7 +124,10 @@ export async function storeFile(
   return { path: filePath, entryId: BigInt(entryId), bytes, storage: bytes.length > 4096 ? "chunk" : "inline" };
 }
 
-/** Makes a folder with enough inline files for several blocks of a journal, with a pack, and with a chunk. */
+/**
+ * Creates a folder that contains files in a pack, a file in its own chunk, and enough inline files to fill several
+ * blocks of a journal.
+ */
 async function storeFiles(cluster: RunningCluster, folder: string, seed: number): Promise<readonly StoredFile[]> {
   const parentId = (await cluster.drive.createFolder({ requestId: "", name: folder })).entry?.entryId ?? 0n;
   // Random names and contents are not compressed, so they can be found in a table.
@@ -162,7 +165,7 @@ async function untilSettled(cluster: RunningCluster): Promise<void> {
   await waitFor("an undamaged cluster to settle", isSettled, timeoutMs);
 }
 
-/** A backup is named after the second in which it began. */
+/** Waits until two more backups exist. Each backup is named after the second in which it began. */
 async function untilTwoMoreBackups(dataPath: string): Promise<void> {
   const now = new Date().toISOString().replace(/:|\.\d+/g, "");
   const countNewer = async () => (await listBackups(dataPath)).filter((file) => path.basename(file) > now).length;

@@ -42,7 +42,8 @@ export async function runCase(
   { dataPath, seed }: { readonly dataPath: string; readonly seed: number },
 ): Promise<CaseResult> {
   await cp(fixture.dataPath, dataPath, { recursive: true, preserveTimestamps: true });
-  // Otherwise the masters would notice the copy and begin a new epoch, which the damage alone does not cause.
+  // Keep the masters from noticing that their folder was copied. They would otherwise begin a new epoch, which the
+  // damage alone would not cause.
   for (const file of fixture.paths)
     if (file.endsWith("/start-record")) await writeFile(path.join(dataPath, file), "-\n");
   const damagedPaths = await chooseFiles(sweepCase.kind, fixture);
@@ -113,7 +114,8 @@ async function startAndExamine(
     if (finding.kind !== "sound") return { ...finding, output: cluster.output };
   }
   const isFirstMasterLeading = shape.masterCount > 1 && damagedPaths.every((file) => file.startsWith("master-1/"));
-  // One process starts faster than seven, but its masters can't be paused one by one.
+  // A single process starts faster than seven, but separate processes are needed if the masters must be paused
+  // individually.
   await using cluster = await RunningCluster.start(dataPath, shape, [
     ...(isFirstMasterLeading ? separateProcesses : []),
     ...flags,

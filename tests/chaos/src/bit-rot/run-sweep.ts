@@ -9,7 +9,10 @@ import { runCase, type CaseResult, type Outcome } from "./run-case.ts";
 export interface SweepOptions {
   /** Selects cases by name. */
   readonly filter: RegExp;
-  /** Decides the contents of files and the places of damage. Keys and ids are new in every run. */
+  /**
+   * The seed that determines the contents of the files and the positions of the damage. Keys and ids are new in every
+   * run.
+   */
   readonly seed: number;
   /** Called with a line for every case. */
   readonly report: (line: string) => void;
@@ -25,10 +28,14 @@ const columns: Readonly<Record<Outcome, string>> = {
   reportedLoss: "only replica lost, and reported",
 };
 /**
- * Copies of a fixture share ports and certificates, so they cannot run in parallel. Longer lists use several fixtures.
+ * The maximum number of cases that use one fixture. Copies of a fixture share ports and certificates and so cannot run
+ * in parallel, which is why a longer list of cases is split across several fixtures.
  */
 const casesPerFixtureMax = 60;
-/** A case spends about half of its time waiting for elections and heartbeats. */
+/**
+ * The number of cases that run in parallel. It can exceed the number of cores, because a case spends about half of its
+ * time waiting for elections and heartbeats.
+ */
 const laneCount = Math.min(8, availableParallelism() + 1);
 
 /** Runs the cases, several at a time. The data folder of a failed case is kept. Throws if it meets an unknown kind of file. */
@@ -40,7 +47,7 @@ export async function runSweep(options: SweepOptions): Promise<readonly CaseResu
     const count = Math.ceil(list.length / casesPerFixtureMax);
     return [...Map.groupBy(list, (_, position) => position % count).values()];
   });
-  // The longest lists come last, and so are taken first.
+  // Sort the longest lists to the end, because lists are taken from the end and the longest should start first.
   waiting.sort((left, right) => left.length - right.length);
   const results: CaseResult[] = [];
   const runLane = async (): Promise<void> => {

@@ -35,7 +35,7 @@ export class ChaosCluster implements CheckedCluster {
   readonly unexpectedExits: UnexpectedExit[] = [];
   readonly #driver: ClusterDriver;
   readonly #states = new Map<string, ProcessState>();
-  /** Processes that should run; others were stopped on purpose. */
+  /** The processes that should be running. Any other process was stopped on purpose. */
   readonly #wanted = new Set<string>();
   readonly #disks: ReadonlyMap<string, SmallDisk>;
   readonly #fullDisks = new Set<string>();
@@ -214,7 +214,10 @@ export class ChaosCluster implements CheckedCluster {
     this.#fullDisks.delete(name);
   }
 
-  /** Makes the wall clock of a process wrong by `offsetMs`, also after restarts; 0 = correct. */
+  /**
+   * Shifts a process's wall clock by `offsetMs`. The offset also applies after restarts, and 0 restores the correct
+   * time.
+   */
   async setClockOffset(name: string, offsetMs: number): Promise<void> {
     await writeFile(clockFileOf(this.shape, name), String(offsetMs));
     if (this.stateOf(name) === "up") await this.#driver.signal(name, "SIGUSR2");
@@ -284,7 +287,10 @@ export class ChaosCluster implements CheckedCluster {
     if (this.#wanted.has(name)) await this.startProcess(name);
   }
 
-  /** A restarted container has a new network without rules. */
+  /**
+   * Applies the current network cuts to a process again, because a restarted container has a new network without any
+   * firewall rules.
+   */
   async #applyCuts(name: string): Promise<void> {
     if (this.driver === "process") return;
     for (const key of this.#cuts) {

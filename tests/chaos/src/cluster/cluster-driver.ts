@@ -1,5 +1,5 @@
 export interface Endpoint {
-  /** IP address for other hosts. */
+  /** The IP address at which other hosts reach this host. */
   readonly host: string;
   readonly port: number;
   readonly healthPort: number;
@@ -15,7 +15,9 @@ export interface ProcessPlan {
   /** Local folders that the process needs at the same absolute path. */
   readonly folders: readonly string[];
   readonly logPath: string;
-  /** A checkout of another version to run instead of this one. Not for containers. */
+  /**
+   * A checkout of another Holdfast version to run instead of this checkout. The container driver does not support it.
+   */
   readonly buildPath?: string | undefined;
 }
 
@@ -32,7 +34,7 @@ export interface ClusterDriver {
   readonly cutMissing: string | undefined;
   /** Starts a process. `onExit` is called once when it ends for any reason. */
   launch(plan: ProcessPlan, onExit: (how: string) => void): Promise<void>;
-  /** SIGSTOP and SIGCONT affect the whole host. */
+  /** Sends a signal to a process. SIGSTOP and SIGCONT affect the process's whole host. */
   signal(name: string, signal: ProcessSignal): Promise<void>;
   /** Runs a local program in the network of a process's host. */
   inNetworkOf(name: string, command: readonly string[]): Promise<void>;

@@ -60,7 +60,7 @@ export class ContainerDriver implements ClusterDriver {
 
   /** Builds the image and creates the network. */
   static async create(names: readonly string[]): Promise<ContainerDriver> {
-    // The library's cleanup container would have to be downloaded.
+    // Disable the library's cleanup container, because its image would have to be downloaded.
     process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true";
     await runCommand([path.join(root, "compose/make-image.sh"), image]);
     const client = await getContainerRuntimeClient();
@@ -79,7 +79,7 @@ export class ContainerDriver implements ClusterDriver {
   }
 
   endpoint(name: string): Endpoint {
-    // .1 is the host machine.
+    // Container addresses start at .2, because .1 belongs to the host machine.
     const host = `${this.#subnet}.${this.#names.indexOf(name) + 2}`;
     return { host, port: 7000, healthPort: 7001 };
   }
@@ -101,7 +101,7 @@ export class ContainerDriver implements ClusterDriver {
     if (placed === undefined) return;
     const handle = this.#handle(name);
     if (signal === "SIGSTOP" && !placed.isPaused) await handle.pause();
-    // A paused container only receives signals after it continues.
+    // Unpause the container, because a paused container receives signals only after it has been resumed.
     else if (placed.isPaused && signal !== "SIGUSR2") await handle.unpause();
     placed.isPaused = signal === "SIGSTOP";
     if (signal === "SIGKILL" || signal === "SIGTERM" || signal === "SIGUSR2") await handle.kill({ signal });

@@ -1,8 +1,8 @@
 import "./wrong-clock.ts";
 
 /**
- * These tests load this module before each process's program (`node --import`). It plants the defects named in this
- * variable.
+ * The chaos tests load this module before each process's program (`node --import`). The module plants the defects that
+ * are named in this environment variable.
  */
 const planted = process.env["CHAOS_PLANTED"];
 

@@ -10,7 +10,7 @@ export interface FigureReport {
   readonly violations: readonly string[];
 }
 
-/** Further violations are only counted. */
+/** The maximum number of violations that are shown in full. Any further violations are only counted. */
 const shownMax = 20;
 
 export function figureTable(report: FigureReport): string {

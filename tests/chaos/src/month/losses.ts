@@ -84,7 +84,10 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
   await site.untilAnyCanFail();
 }
 
-/** A link that was revoked after the snapshot is suspended until its owner confirms it. */
+/**
+ * Rolls all machines back to a snapshot. A link that was revoked after the snapshot was taken must stay suspended until
+ * its owner confirms it.
+ */
 export async function rollBackAllMachines(site: Site): Promise<undefined> {
   const { cellar, attic, slip, laptop } = site.hosts;
   await site.admin("npx holdfast get -r / ./copy                    # only your own files");

@@ -17,7 +17,7 @@ export async function buildThreeMachines(site: Site): Promise<Experience> {
   await cellar.start(
     site.line(
       "npm start -- --name cellar --advertise-host 192.168.1.10 --host 0.0.0.0 --base-port 7300 --masters 1 --chunkservers 1 --preset production",
-      // In production a repair waits for ten minutes.
+      // Use the demo preset, because with the production preset a repair would start only after ten minutes.
       { "192.168.1.10": cellar.address, production: "demo" },
     ),
   );

@@ -54,7 +54,7 @@ export class MachineNemesis implements FaultSource {
     for (const kind of this.#waiting.splice(position, 1)) await this.log.record(kind, () => this.#hurt(kind));
   }
 
-  /** Returns a description; undefined if the fault was not possible. */
+  /** Injects a fault and returns its description, or undefined if the fault could not be injected. */
   async #hurt(kind: Kind): Promise<string | undefined> {
     const { cluster, chance, holdMsMin, holdMsMax } = this.#options;
     const [node, holdMs] = [chance.pick(cluster.ofRole("node")), chance.between(holdMsMin, holdMsMax)];

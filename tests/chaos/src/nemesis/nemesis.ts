@@ -22,7 +22,10 @@ export class FaultLog {
     this.#report = report;
   }
 
-  /** `hurt` applies a fault and ends it. It returns a description; undefined if the fault was not possible. */
+  /**
+   * Runs `hurt` and records the fault. `hurt` must inject the fault, end it, and return its description, or undefined
+   * if the fault could not be injected.
+   */
   async record(kind: string, hurt: () => Promise<string | undefined>): Promise<void> {
     const atMs = performance.now() - this.#startedAtMs;
     const what = await hurt();
@@ -77,7 +80,7 @@ export class Nemesis implements FaultSource {
     return [leader, ...fault.targets.slice(1)];
   }
 
-  /** Returns a description; undefined if the fault was not possible. */
+  /** Injects a fault and returns its description, or undefined if the fault could not be injected. */
   async #hurt(fault: PlannedFault, targets: readonly string[]): Promise<string | undefined> {
     const { cluster, chance } = this.#options;
     const [first = "", second = ""] = targets;

@@ -17,7 +17,10 @@ export interface Ledger {
 /** Random changes skip names with this prefix, because nextcloudcmd waits for a confirmation if no file remains. */
 export const unchangingName = "unchanging";
 
-/** Keeps a file below 32 versions even with conflicts. Above that number, Holdfast deletes the oldest version. */
+/**
+ * The maximum number of times that a file is overwritten. This keeps a file below 32 versions even if there are
+ * conflicts, because Holdfast deletes the oldest version above that number.
+ */
 const generationsMax = 10;
 /** A small number of files makes it likely that both people change the same file. */
 const filesMax = 30;

@@ -22,7 +22,10 @@ const masterNames = ["master-1", "master-2", "master-3"];
 export class RewindingCluster {
   readonly basePath: string;
   #cluster: LocalCluster;
-  /** A rollback also reverts the log files, so their errors are collected beforehand. */
+  /**
+   * The internal errors that have been logged so far. They are collected before each rollback, because a rollback also
+   * reverts the log files.
+   */
   readonly #internalErrors = new Set<string>();
 
   private constructor(basePath: string, cluster: LocalCluster) {
@@ -81,7 +84,7 @@ export class RewindingCluster {
       await remove("data");
       await rename(saved, this.#at("data"));
       if (rewind === "rollback that is detected") return [];
-      // A snapshot of the whole machine leaves no evidence.
+      // Clear the start records, because restoring a snapshot of the whole machine leaves no evidence of the rollback.
       for (const name of masterNames) await writeFile(this.#at("data", name, "start-record"), "");
       return ["--rolled-back"];
     }

@@ -99,7 +99,8 @@ class Scenario {
         );
       }
     for (const { api } of [places.ann, places.bob]) await api.put(unchangingName, Buffer.from("stays"));
-    // The server needs three runs to see that a long first sync had no errors. Otherwise a rewind would pause it.
+    // Sync three times, because the server needs three runs to see that a long first sync had no errors. Otherwise the
+    // server would pause the client's sync after a rewind.
     for (let count = 0; count < 3; count++) await scenario.#syncEverywhere();
     await scenario.#changeShare();
     await scenario.#workEverywhere();
@@ -199,7 +200,7 @@ class Scenario {
     for (const computer of this.#chance.shuffle(this.#everyone)) await computer.sync();
   }
 
-  /** Both of Ann's computers create the same name, and sync at the same time. */
+  /** Creates an item with the same name on both of Ann's computers, and then syncs both at the same time. */
   async #createSameName(): Promise<void> {
     const name = `same name ${this.#ledger.saved.size}`;
     for (const computer of this.#computers.ann) await computer.save(name);
@@ -254,7 +255,10 @@ class Scenario {
     await share.setShares({ requestId: randomUUID(), entryId, granteeNames, role: Role.EDITOR });
   }
 
-  /** Ann's computers may have moved or deleted her folder, so it is created if necessary. */
+  /**
+   * Returns the id of an owner's folder. The folder is created if it is missing, because Ann's computers may have moved
+   * or deleted it.
+   */
   async #folderIdOf(owner: Name, name: string): Promise<bigint> {
     const request = { requestId: randomUUID(), name, keepExisting: true };
     return (await this.#sessions[owner].drive.createFolder(request)).entry?.entryId ?? 0n;

@@ -9,7 +9,7 @@ export interface ParsedChunk {
   readonly chunkId: string;
   readonly generation: number;
   readonly lengthBytes: number;
-  /** Hex; verified against the data. */
+  /** The SHA-256 of the chunk in hex. It has been verified against the data. */
   readonly sha256: string;
   readonly clusterId: string;
 }

@@ -3,14 +3,14 @@ import { createCipheriv, createHash } from "node:crypto";
 /** The content of a file. Every file has unique content. */
 export interface Content {
   readonly bytes: Buffer;
-  /** Hex. */
+  /** The SHA-256 of the content, in hex. */
   readonly sha256: string;
 }
 
 /** The data that must be on disk for a file's content. */
 export interface ContentInfo {
   readonly sizeBytes: number;
-  /** Hex, in order; empty for inline content. */
+  /** The SHA-256 of each chunk in hex, in file order. The list is empty for inline content. */
   readonly chunkSha256s: readonly string[];
 }
 

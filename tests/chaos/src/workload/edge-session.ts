@@ -58,7 +58,7 @@ export interface EdgeSessionOptions {
   readonly signal: AbortSignal;
 }
 
-/** More frequent retries would slow down a recovering cluster. */
+/** The range of pauses between retries. More frequent retries would slow down a cluster that is recovering. */
 const retryPauses = { minMs: 30, maxMs: 500 };
 
 /**
@@ -114,7 +114,7 @@ export class EdgeSession {
     readonly name: string;
     readonly bytes: Uint8Array;
     readonly sha256: string;
-    /** Default: replace. */
+    /** What to do if the name is already taken. The default is "replace". */
     readonly conflict?: "replace" | "keepBoth";
   }): Promise<string> {
     const conflict = file.conflict ?? "replace";

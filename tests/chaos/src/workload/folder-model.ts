@@ -101,7 +101,10 @@ function stepPurge(state: FolderState, entryId: string, output: FolderOutput | u
   return name === undefined ? state : without(state, name);
 }
 
-/** File names cannot contain a slash. */
+/**
+ * Returns the key of an entry in the trash. It cannot collide with a file name, because file names cannot contain a
+ * slash.
+ */
 function trashKey(entryId: string): string {
   return `trash/${entryId}`;
 }

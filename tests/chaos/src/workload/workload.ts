@@ -28,7 +28,7 @@ interface WorkFolder {
   readonly name: string;
   readonly folderId: bigint;
   storedBytes: number;
-  /** Clients that use the folder; it is only deleted when there are none. */
+  /** The number of clients that are using the folder. The folder is deleted only when this number is 0. */
   visitors: number;
 }
 
@@ -78,8 +78,8 @@ export class Workload {
   }
 
   /**
-   * Waits until every client has finished its operation. After the timeout they are aborted and their outcome is
-   * unknown.
+   * Waits until every client has finished its current operation. Operations that are still running after the timeout
+   * are aborted, and their outcome is recorded as unknown.
    */
   async finish(timeoutMs: number): Promise<void> {
     this.#isEnding = true;

@@ -192,7 +192,7 @@ export const mc: Client = {
   name: "mc",
   isCostly: true,
   needs: [`${condaBin}/mc`],
-  // Its version is a date.
+  // Use the package's version, because the program's own version is a date.
   versionCommand: packageVersion("minio-client"),
   prepare: prepareS3(condaBin),
   checks: {

@@ -20,7 +20,8 @@ export const condaBin = path.join(homedir(), ".cache/holdfast-s3-clients/conda/b
 export type Tree = Readonly<Record<string, string | Uint8Array>>;
 
 /**
- * The web app and S3 sort these names differently: numbers, capitals, accents, and characters on either side of "/".
+ * Small test files whose names the web app and S3 sort differently. The names contain numbers, capitals, accents, and
+ * characters that sort just before or after "/".
  */
 export const smallFiles: Tree = {
   ...Object.fromEntries(
@@ -81,7 +82,10 @@ export async function writeTree(workplace: Workplace, folder: string, tree: Tree
   for (const [name, content] of Object.entries(tree)) await workplace.write(`${folder}/${name}`, content);
 }
 
-/** Hashes are faster to compare than buffers, and give a readable diff. */
+/**
+ * Replaces each file's content with its hash, because hashes are faster to compare than buffers and give a readable
+ * diff.
+ */
 function hashesOf(tree: Tree): Record<string, string> {
   return Object.fromEntries(Object.entries(tree).map(([name, content]) => [name, hash("sha256", content)]));
 }

@@ -39,7 +39,10 @@ export class SyncFolder {
   readonly proxy: RecordingProxy;
   readonly #options: SyncFolderOptions;
   #appPassword: string;
-  /** The clients compare times in whole seconds, and skip files that have only just changed. */
+  /**
+   * The clock that provides modification times for test files. A simulated clock is used because the sync clients
+   * compare times in whole seconds and skip files that have only just changed.
+   */
   static #clockSeconds = 1_700_000_000;
 
   private constructor(workplace: Workplace, proxy: RecordingProxy, options: SyncFolderOptions) {

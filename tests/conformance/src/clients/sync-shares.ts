@@ -137,7 +137,8 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
         for (const _ of [1, 2]) await folder.attempt();
         await folder.forgetFailures();
       };
-      // A client finds the source or the destination of a move first, depending on their names.
+      // Test two folder names, because the names determine whether a client finds the source or the destination of a
+      // move first.
       for (const name of ["Archive", "mine"]) await mkdir(folder.pathOf(name));
       for (const [from, to] of [
         [`${shared}/P`, "Archive/P"],

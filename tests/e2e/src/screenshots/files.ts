@@ -77,7 +77,10 @@ async function captureHistory(page: Page): Promise<void> {
   await capture(page, "version-history");
 }
 
-/** Expects the list with an open details panel, as `captureHistory` leaves it. */
+/**
+ * Captures the folder view. The page must show the file list with the details panel open, as `captureHistory` leaves
+ * it.
+ */
 async function captureFolder(page: Page): Promise<void> {
   await rowOf(page, photo).click();
   await page.getByText(/^3 replicas/).click();

@@ -8,7 +8,7 @@ export interface ExpectedReplica {
   readonly chunkId: number;
   readonly generation: number;
   readonly lengthBytes: number;
-  /** Hex. */
+  /** The SHA-256 of the replica's data, in hex. */
   readonly sha256: string;
 }
 

@@ -6,12 +6,12 @@ export interface MasterView {
   /** The master that this master believes to be the leader of its term, or undefined if it knows of no leader. */
   readonly leaderId: number | undefined;
   readonly appliedIndex: number;
-  /** Hex; hash over (index, key changes) up to the applied index. */
+  /** A hash, in hex, of all (index, key changes) pairs up to the applied index. */
   readonly stateHash: string;
   readonly commitIndex: number;
   /** False while a master that has lost its log is rejoining. Its old state is ignored. */
   readonly isMember: boolean;
-  /** Number of starts of the process. Indexes may only decrease between two starts. */
+  /** The number of times that the process has started. A master's indexes may decrease only across a restart. */
   readonly startCount: number;
 }
 

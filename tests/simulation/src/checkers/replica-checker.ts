@@ -131,7 +131,7 @@ export class ReplicaChecker implements ReplicaHarm {
         for (const chunkId of event.chunkIds) this.#checkConfirmed(chunkId, event.nodeId);
         return;
       case "replicaLost":
-        // The damage was found, so the replica only counts again when it is valid.
+        // The damage has been detected, so from now on the replica counts only if it is valid again.
         for (const chunkId of event.chunkIds)
           this.#damaged.delete(`${this.clusterInfo.nodes.get(event.nodeId)?.machine ?? ""}/${chunkId}`);
         return;
@@ -204,7 +204,7 @@ export class ReplicaChecker implements ReplicaHarm {
 
   /** The simulation never forces a removal, so all of the node's chunks must have enough other replicas. */
   #checkRemoved({ nodeId }: EventOf<"nodeRemoved">): void {
-    // From now on its replicas do not count, even if they are still on its disk.
+    // From now on, the removed node's replicas do not count, even if they are still on its disk.
     this.#wiped.add(nodeId);
     for (const chunk of this.clusterInfo.held()) {
       if (!chunk.confirmed.has(nodeId)) continue;
@@ -221,7 +221,7 @@ export class ReplicaChecker implements ReplicaHarm {
     return this.#damaged.has(`${machine.name}/${replica.chunkId}`) || this.files.isDurable(machine, replica);
   }
 
-  /** Undefined if the node's disk was replaced. */
+  /** Returns the machine that a node runs on, or undefined if the node's disk has been replaced. */
   #machineOf(nodeId: number): SimMachine | undefined {
     if (this.#wiped.has(nodeId)) return undefined;
     return this.#machines.get(this.clusterInfo.nodes.get(nodeId)?.machine ?? "");

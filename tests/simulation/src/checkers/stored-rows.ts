@@ -40,8 +40,9 @@ export function isIdleDamageMended(world: SimWorld, masters: readonly SimMachine
 }
 
 /**
- * Restarts the masters, which empties their caches, and damages the values in the new leader's tables. During the
- * faults, caches and restarts nearly always keep such rows from being used. Returns whether a leader was elected.
+ * Restarts the masters, which empties their caches, and damages the values in the new leader's tables. This is a
+ * separate test because, during the fault phase, caches and restarts nearly always keep damaged rows from being used.
+ * Returns whether a leader was elected.
  */
 export async function damageUncachedRows(
   world: SimWorld,
@@ -58,7 +59,8 @@ export async function damageUncachedRows(
 
 function hashSharedRows(machine: SimMachine): string {
   const hash = createHash("sha1");
-  // From the counters, which come after the progress, up to the projections.
+  // Damage the rows in the key range that starts at the counters, which follow the progress rows, and ends at the
+  // projections.
   for (const { key, value } of activeTables(machine).map.snapshot().upwards(Uint8Array.of(0x03), Uint8Array.of(0x60)))
     hash.update(key).update(value);
   return hash.digest("hex");

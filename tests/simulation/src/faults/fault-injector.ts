@@ -282,7 +282,7 @@ function isLogSegment(path: string): boolean {
   return path.startsWith("/data/raft/log-");
 }
 
-/** For faults that end by themselves or never. */
+/** Does nothing. It is used as the end function of faults that either end by themselves or never end. */
 function nothing(): void {
   return undefined;
 }

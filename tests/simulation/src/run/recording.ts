@@ -1,6 +1,6 @@
 export interface MachineState {
   readonly phase: "up" | "starting" | "paused" | "down";
-  /** Only for masters; otherwise empty. */
+  /** The machine's Raft role. It is empty if the machine is not a master. */
   readonly role: "leader" | "follower" | "";
   readonly term: number;
 }

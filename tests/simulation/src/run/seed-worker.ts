@@ -3,7 +3,8 @@ import { withPlanted } from "@holdfast/tests-defects";
 import { runSeed } from "./run-seed.ts";
 import type { SeedAnswer, SeedRequest } from "./seed-pool.ts";
 
-// Broken connections create thousands of errors, whose stack traces would be expensive.
+// Turn off stack traces, because broken connections create thousands of errors and capturing their traces would be
+// expensive.
 Error.stackTraceLimit = 0;
 
 /** Errors that would have ended a real process, such as a broken invariant. They are violations of the running seed. */

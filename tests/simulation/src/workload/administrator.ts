@@ -19,7 +19,10 @@ export class Administrator implements Steering {
   readonly #deps: AdministratorDeps;
   readonly #patient: PatientCaller;
   readonly #commands: Promise<void>[] = [];
-  /** Removed nodes. A repeated command for the same node also succeeds, so it must be recognised. */
+  /**
+   * The nodes that have been removed. They are tracked because repeating the command for a removed node also succeeds,
+   * and must not count as a second removal.
+   */
   readonly #removed = new Set<number>();
   /** Machines whose node is being removed. */
   readonly #removing = new Set<string>();

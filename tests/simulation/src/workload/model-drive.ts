@@ -20,18 +20,18 @@ export class ModelDrive {
     return [...new Set([...this.#certain.keys(), ...this.#unresolved.keys()])];
   }
 
-  /** An operation was sent that will have these effects. */
+  /** Records that an operation with these effects has been sent. */
   begin(effects: ReadonlyMap<string, Content>): void {
     this.#unresolved = effects;
   }
 
-  /** The operation was acknowledged. */
+  /** Records that the pending operation was acknowledged. */
   acknowledge(): void {
     for (const [name, content] of this.#unresolved) this.#certain.set(name, content);
     this.#unresolved = new Map();
   }
 
-  /** The operation was refused and will not happen. */
+  /** Records that the pending operation was refused and will not take effect. */
   refuse(): void {
     this.#unresolved = new Map();
   }
@@ -42,7 +42,7 @@ export class ModelDrive {
     return this.#unresolved.has(name) && this.#unresolved.get(name) === content;
   }
 
-  /** For error messages. */
+  /** Describes the contents that a file may have, for use in error messages. */
   describe(name: string): string {
     const short = (content: Content): string => (content === undefined ? "nothing" : content.slice(0, 8));
     const certain = short(this.#certain.get(name));

@@ -12,7 +12,7 @@ export interface GatewayAccess {
 export type Gateways = () => readonly GatewayAccess[];
 
 export interface PatientCallerDeps {
-  /** Its timers are used for timeouts. */
+  /** The simulated process whose timers are used for timeouts. */
   readonly process: SimProcess;
   readonly random: SeededRandom;
   readonly gateways: Gateways;

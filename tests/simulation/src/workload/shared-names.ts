@@ -27,7 +27,7 @@ export class SharedNames {
     this.#recorder.end(open, output, this.#world.nowMs());
   }
 
-  /** The operation certainly did not happen. */
+  /** Records that the operation definitely did not take effect. */
   cancel(open: OpenOperation<PathInput>): void {
     this.#recorder.cancel(open);
   }

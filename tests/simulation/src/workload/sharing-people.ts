@@ -182,7 +182,7 @@ export class SharingPeople {
     const { kind } = outcome.error;
     const isTold = isPerson(input.by) && (kind === "notFound" || kind === "denied" || kind === "locked");
     this.#recorder.end(open, isTold ? kind : "refused", world.nowMs());
-    // Refusals are not remembered, so an abandoned attempt may still arrive and succeed.
+    // The cluster does not remember refusals, so an attempt that the client has abandoned may still arrive and succeed.
     if (attemptCount > 1) this.#recorder.begin({ ...operation });
   }
 

@@ -39,8 +39,8 @@ const addressesOf = (shape: WorldShape): readonly string[] =>
   Array.from({ length: shape.masterCount }, (_, index) => `master-${index + 1}:7000`);
 
 /**
- * Intervals are two to five times shorter than in the demo preset, because virtual waiting time also costs computing
- * time.
+ * Returns the configuration and ports of a simulated master. Its intervals are two to five times shorter than in the
+ * demo preset, because waiting in virtual time also costs processor time.
  */
 export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [MasterConfig, MasterPorts] {
   const { demo } = presets;
@@ -97,7 +97,7 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
   ];
 }
 
-/** A scrub covers all chunks within a second. */
+/** Returns the configuration and ports of a simulated chunkserver. Its scrubber covers all chunks within a second. */
 export function chunkserverOf(id: number, shape: WorldShape, ports: HostPorts): [ChunkserverConfig, ChunkserverPorts] {
   const config: ChunkserverConfig = {
     ...chunkserverDefaults,
@@ -122,7 +122,10 @@ export function chunkserverOf(id: number, shape: WorldShape, ports: HostPorts): 
   return [config, { ...quietPorts(ports), hostIdentity: () => ({ ip: `10.0.0.${id}`, mac }) }];
 }
 
-/** After its disk was replaced, a machine runs a new node, which needs a new name. */
+/**
+ * Returns the name of the node on a machine. After a disk replacement, the machine runs a new node, which needs a new
+ * name.
+ */
 function nodeNameOf(machine: string, wipeCount: number): string {
   return wipeCount === 0 ? machine : `${machine}.${wipeCount}`;
 }

@@ -29,7 +29,7 @@ export interface WorldShape {
   readonly hasSharing?: boolean;
   /** Time between two scrubs of replicas, and of tables. Default: a few seconds, so that damage is found during a run. */
   readonly scrubIntervalMs?: number;
-  /** Default: every node may join. */
+  /** The secret that nodes need in order to join. By default, every node may join. */
   readonly joinSecret?: string;
 }
 
@@ -41,8 +41,9 @@ interface WorldLength extends Pick<WorldShape, "clientCount"> {
 }
 
 /**
- * The cost of a seed depends on steps and time. Most bugs need one fault at the right moment, so most worlds are short.
- * A few are long, for bugs that need a compacted log or drifting clocks.
+ * Chooses the length of a run. The cost of a seed depends on its number of steps and its duration. Most bugs need only
+ * one fault at the right moment, so most runs are short. A few runs are long, to find bugs that need a compacted log or
+ * drifting clocks.
  */
 function drawLength(random: SeededRandom): WorldLength {
   const choice = random.fraction();

@@ -34,10 +34,7 @@ export interface UploadLimits {
 /** The smallest part that a gateway accepts. */
 const bodyBytesMin = 64 * 1024;
 
-/**
- * Only files of at least this size are compared with the stored file first. Uploading a smaller file is faster than
- * looking it up.
- */
+/** Smaller files are not compared with the stored file first, because uploading them is faster than a lookup. */
 const comparedFirstBytesMin = 64 * 1024;
 
 /** The range of the delay before a retry. */
@@ -281,10 +278,7 @@ export class UploadQueue {
     return isFresh && item.sizeBytes >= comparedFirstBytesMin && this.#batch(item.batchId).hasTakenName;
   }
 
-  /**
-   * Schedules a comparison of the item with the stored file, after the server has refused the item's name as already
-   * taken.
-   */
+  /** Schedules a comparison of the item with the stored file, after the server has reported a name conflict. */
   #compareNext(item: UploadItem): void {
     item.comparison = "due";
     this.#batch(item.batchId).hasTakenName = true;
@@ -364,10 +358,7 @@ export class UploadQueue {
     this.#effects.push({ kind: "stop", item });
   }
 
-  /**
-   * Marks an item as inactive and stops its requests. If the item is only waiting for a retry, the requests for its
-   * other parts are allowed to finish.
-   */
+  /** Marks an item as inactive and stops its requests. If it awaits a retry, its other parts may still finish. */
   #deactivate(item: UploadItem, status: UploadStatus): void {
     if (status !== "retrying") this.#interrupt(item);
     item.status = status;
