@@ -91,7 +91,7 @@ export class EarlyThumbnails {
     if (file.sizeBytes === 0) return;
     const source = thumbnailSourceOf(file, scope.requestId);
     await thumbnails.get(source, "small", scope.signal, "background");
-    // The grid also shows the duration of a video.
+    // For a video, also prepare its metadata, because the web app's grid view shows the video's duration.
     if (kindOf({ kind: "file", ...source }) === "video")
       await thumbnails.get(source, "tags", scope.signal, "background");
   }

@@ -42,7 +42,8 @@ export class FailureReporter {
   async #report(): Promise<void> {
     const { masters, timers, random } = this.#deps;
     const { signal } = this.#stopping;
-    // A report is repeated with the same id and count until it is answered, so that the leader counts it once.
+    // A report is resent with the same id and count until the leader answers, so that the leader counts its failures
+    // only once.
     let unanswered: { readonly reportId: string; readonly count: number } | undefined;
     while (this.#count > 0 && !signal.aborted) {
       try {

@@ -187,7 +187,7 @@ export const program = defineProgram({
     cleanup.defer(measureEventLoopDelay(metrics));
     isReceiving = gateway.isReceiving;
     const handlers = createHttpHandlers(gateway, http, ports);
-    // S3 starts first, so that it is listening once /readyz answers.
+    // Start the S3 server first, so that it is already listening by the time that /readyz responds.
     const s3 = await startS3Server(values, http, handlers.s3, ports);
     const servers = s3 === undefined ? [] : [s3];
     parts.push(...servers);

@@ -87,7 +87,8 @@ export class ThumbnailCleaner {
   async #run(): Promise<number> {
     const { feed, clock } = this.#deps;
     try {
-      // Once the feed is ready, it reports every later change.
+      // Wait for the change feed before checking. Once it is ready, it reports every later change, so no change can be
+      // missed.
       await feed.whenReady(this.#stopping.signal);
       // Previews that are added to the cache from now on are checked in the next run.
       const { isAll, ownerIds, entryIds } = this.#due;

@@ -12,7 +12,10 @@ export interface RaftPeer {
 }
 
 export interface RaftConfig {
-  /** Folders and peers of another cluster are refused with `wrongCluster`. 1 to 255 bytes of UTF-8. */
+  /**
+   * The cluster's id, as 1 to 255 bytes of UTF-8. Log folders and peers that belong to another cluster are refused with
+   * `wrongCluster`.
+   */
   readonly clusterId: string;
   /** Id of this node; must be in `peers`. */
   readonly id: PeerId;
@@ -22,7 +25,10 @@ export interface RaftConfig {
    * an existing group lists itself and the members that it knows.
    */
   readonly peers: readonly RaftPeer[];
-  /** True if the group is known to exist. A node with a new folder then waits to join, even if all folders are new. */
+  /**
+   * True if the group is known to exist already. A node with a new log folder then waits to join the group instead of
+   * founding one, even if every other member's folder is new too.
+   */
   readonly isFounded?: boolean;
   /**
    * True if the log folder may have been restored from a disk snapshot. The node then forgets the votes and
@@ -60,15 +66,16 @@ export interface CommittedEntry {
 }
 
 /**
- * The application's state, to which Raft applies committed entries. After a restart Raft continues after its durable
- * applied index. Calls never overlap.
+ * The application's state, to which Raft applies committed entries. After a restart, Raft resumes with the first entry
+ * after `appliedIndex()`. Calls to the state machine never overlap.
  */
 export interface StateMachine {
   /** Index of the last entry whose effects are stored durably. It must be written in the same batch as the effects. */
   appliedIndex(): LogIndex;
   /**
-   * Applies entries in order. Entries without application data (configuration, empty entries of elections) are not
-   * passed, so indexes may have gaps. Afterwards everything up to `throughIndex` counts as applied.
+   * Applies entries in order. Entries without application data, such as configuration changes and a new leader's empty
+   * entry, are not passed, so the indexes may have gaps. After the call, every entry up to `throughIndex` counts as
+   * applied.
    */
   apply(entries: readonly CommittedEntry[], throughIndex: LogIndex): Promise<void>;
   /** Makes all applied entries durable. Afterwards the log up to `appliedIndex()` may be deleted. */
@@ -90,8 +97,8 @@ export interface StateMachine {
 /** The state machine's part of snapshots. Raft does not interpret the pieces. */
 export interface SnapshotSupport {
   /**
-   * Opens a consistent view of the state. Called concurrently with `apply`, and must not delay it. Errors:
-   * `diskFailed`.
+   * Opens a consistent view of the state. This method is called concurrently with `apply`, and must not delay `apply`.
+   * Errors: `diskFailed`.
    */
   open(): Promise<StateSnapshot>;
   /**
@@ -112,7 +119,7 @@ export interface SnapshotPiece {
 export interface StateSnapshot {
   /** The index of the last entry that the snapshot contains. */
   readonly index: LogIndex;
-  /** Estimated total size of the pieces, for showing progress; 0 = unknown. */
+  /** The estimated total size of the pieces, which is used to show progress. It is 0 if the size is unknown. */
   readonly sizeBytesEstimate: number;
   /**
    * Yields the pieces after `afterKey` in key order. An empty key starts from the beginning. The content is
@@ -162,8 +169,9 @@ export interface SnapshotTransfer {
 }
 
 /**
- * Whether a node belongs to a group. `undecided`: its folder is new, and it is asking the others. `joining`: it waits
- * to be added to a group and to receive the state. `member`: it belongs to a group.
+ * Whether a node belongs to a group. An `undecided` node has a new log folder and is asking the other members whether a
+ * group exists. A `joining` node is waiting to be added to a group and to receive its state. A `member` belongs to a
+ * group.
  */
 export type JoinState = "undecided" | "joining" | "member";
 
@@ -190,7 +198,7 @@ export interface RaftStatus {
    * been deleted.
    */
   readonly snapshotIndex: LogIndex;
-  /** Whether the node leads and has applied the first entry of its term, so that it may accept commands. */
+  /** True if the node is the leader and has applied the first entry of its term, so that it may accept commands. */
   readonly isReadyLeader: boolean;
   readonly joinState: JoinState;
   /** Id of this node's log folder, 32 hex digits. */
@@ -212,8 +220,9 @@ export interface RaftStatus {
 export interface RaftElection {
   readonly term: Term;
   /**
-   * "transfer": the previous leader handed over. "timeout": it stopped responding or lost its majority. "start": this
-   * node had not known a leader since it started.
+   * The reason for the election. "transfer" means that the previous leader handed over its leadership. "timeout" means
+   * that the previous leader stopped responding or lost its majority. "start" means that this node had not known any
+   * leader since it started.
    */
   readonly cause: "transfer" | "timeout" | "start";
   /** The previous leader, which may be the winner itself. */
@@ -228,7 +237,7 @@ export type RaftEvent =
   | { readonly kind: "leaderChanged"; readonly leader: PeerId | undefined; readonly term: Term }
   | { readonly kind: "readyToLead"; readonly term: Term }
   | { readonly kind: "committed"; readonly index: LogIndex }
-  /** The membership as of this entry. */
+  /** The membership has changed. The event gives the membership as of the entry at `index`. */
   | {
       readonly kind: "membershipChanged";
       readonly index: LogIndex;
@@ -275,7 +284,9 @@ export type MembershipRequest =
 export interface RaftNode {
   /** The services that other members call; pass them to `network.listen`. Always the same array. */
   readonly services: readonly ServedService[];
-  /** Starts to take part in the group. Idempotent. Proposals before this end as `notLeader`. */
+  /**
+   * Starts taking part in the group. Idempotent. Proposals that are made before this call have the outcome `notLeader`.
+   */
   start(): void;
   /**
    * Appends an entry if this node leads. Proposals of one node are committed in the order of the calls. Returns exactly
@@ -305,9 +316,10 @@ export interface RaftNode {
    */
   changeMembership(requests: readonly MembershipRequest[]): Promise<LogIndex>;
   /**
-   * Transfers leadership, by default to the most suitable voter (dissertation §3.10). Proposals made meanwhile wait and
-   * then end as `notLeader`, so no accepted proposal fails. Resolves when another member leads. Errors: `notLeader`,
-   * `precondition` (the target has no vote), `unavailable` (it took too long, and this node still leads).
+   * Transfers leadership, by default to the most suitable voter (dissertation §3.10). Proposals that are made during
+   * the transfer wait and then end as `notLeader`, so no accepted proposal fails. Resolves when another member is the
+   * leader. Errors: `notLeader`, `precondition` (the target has no vote), `unavailable` (the transfer took too long,
+   * and this node is still the leader).
    */
   transferLeadership(to?: PeerId): Promise<void>;
   /**
@@ -317,9 +329,10 @@ export interface RaftNode {
    */
   setAside(reason: string): Promise<void>;
   /**
-   * Steps down and moves to a later term. Use this when all members have lost terms that other processes still
-   * remember. An earlier term is ignored. The term must be less than 10,000 ahead, because members treat a larger jump
-   * as a disaster recovery and stop campaigning.
+   * Steps down and moves to a later term. Use this when all members have lost their record of recent terms, but other
+   * processes still remember those terms. The call is ignored if `term` is earlier than the current term. `term` must
+   * be less than 10,000 ahead of the current term, because members treat a larger jump as a disaster recovery and stop
+   * campaigning.
    */
   skipToTerm(term: Term): void;
   status(): RaftStatus;

@@ -32,7 +32,10 @@ async function measure(bug: PlantedBug, finder: FinderName): Promise<{ effort: n
   return { effort: efforts[Math.floor(efforts.length / 2)] ?? 0, message };
 }
 
-/** Runs once: the explorer and the scenarios are deterministic. */
+/**
+ * Checks whether a second finder also detects the bug. One run is enough, because the explorer and the scenarios are
+ * deterministic.
+ */
 async function alsoFoundBy(bug: PlantedBug, finder: FinderName | undefined): Promise<string | undefined> {
   if (finder === undefined || finder === "random") return "";
   const found = await measure(bug, finder);
@@ -46,7 +49,8 @@ out("| planted bug | what is wrong | seen in | random seeds (median) | also foun
 out("|---|---|---|---|---|---|");
 for (const bug of chosen) {
   const finder = (values.finder as FinderName | undefined) ?? "random";
-  // Random runs have only cores, and the lease belongs to the node.
+  // The random finder cannot detect lease bugs, because it runs only the Raft cores and the lease is implemented in the
+  // node.
   const found = finder === "random" && bug.finder === "lease" ? undefined : await measure(bug, finder);
   const also = await alsoFoundBy(bug, bug.also ?? bug.finder);
   if (found !== undefined) killedByRandom++;

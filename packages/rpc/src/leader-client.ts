@@ -148,7 +148,8 @@ async function callLeader<S extends DescService, T>({
       if (!isRetryable(error) || limits.signal?.aborted === true) throw error;
       if (mostInformative === undefined || error.kind !== "notLeader") mostInformative = error;
       const hint = error.leaderAddress;
-      // Another call may have found the leader meanwhile; keep that newer result.
+      // Update the presumed leader only if it is still the master that failed, because another call may have found the
+      // new leader in the meantime.
       if (leader.address === address && error.kind !== "tooBusy") leader.learn(hint);
       const pauseMs =
         hint !== undefined && attemptCount === 0 ? 0 : backOffMs(retryBackOff, attemptCount, random.fraction());

@@ -23,6 +23,6 @@ export interface Network {
 export interface Listener {
   /** The actual host:port. */
   readonly address: string;
-  /** Refuses new calls, and ends open ones after `graceMs` with `unavailable`. */
+  /** Refuses new calls. Calls that are still in progress after `graceMs` fail with `unavailable`. */
   close(graceMs?: number): Promise<void>;
 }

@@ -38,8 +38,9 @@ export class OpenAttempts {
   }
 
   /**
-   * Settles as `answer` does, or earlier with an `unavailable` error that names another leader. The call itself is not
-   * cancelled then, so it may still take effect, like one that has timed out.
+   * Waits for `answer`, but rejects early if another master turns out to be the leader. The error is `unavailable` and
+   * names that leader. The call itself is not cancelled, so it may still take effect, just like a call that has timed
+   * out.
    */
   wait<T>(address: string, answer: Promise<T>): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>();

@@ -20,7 +20,8 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.chunk.v1.ChunkScrubService": ["gateway"],
   "holdfast.chunk.v1.ChunkRecoveryService": ["master"],
   "holdfast.supervisor.v1.LocalNodesService": ["gateway"],
-  // Each call on the shared stream is checked by its own path.
+  // This entry only allows opening the shared stream. The permission for each call on that stream is checked
+  // separately.
   "holdfast.rpc.v1.MultiplexService": ["gateway", "master", "node"],
   // New processes have no certificate yet; the service checks their credentials itself.
   "holdfast.master.v1.JoinService": "anybody",
@@ -48,7 +49,10 @@ export function isOpenToAnybody(path: string): boolean {
   return callersOf[serviceOf(path)] === "anybody";
 }
 
-/** Whether calls of refused peers are passed to the handler, so that it can explain the refusal. */
+/**
+ * Whether this method's handler also receives calls from peers that the cluster refuses, so that the handler can
+ * explain the refusal.
+ */
 export function explainsRefusals(path: string): boolean {
   return serviceOf(path) === "holdfast.master.v1.FleetService";
 }

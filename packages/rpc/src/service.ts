@@ -4,7 +4,7 @@ import type { PeerIdentity } from "./peer-identity.ts";
 export interface CallContext {
   /** Aborts when the client cancels, the deadline passes or the connection breaks. */
   readonly signal: AbortSignal;
-  /** The same in all processes and logs that handle the request. */
+  /** The request's id, which is the same in every process that handles the request and in their logs. */
   readonly requestId: string;
   /** host:port of the client; empty if unknown. */
   readonly peer: string;
@@ -20,7 +20,7 @@ export interface CallContext {
 export interface CallOptions {
   /** Aborting it cancels the call. */
   readonly signal?: AbortSignal;
-  /** The timeout for the whole call. Only streaming calls should omit it. */
+  /** The timeout for the whole call. It should be omitted only for streaming calls. */
   readonly timeoutMs?: number;
   /** The request id, which retries must reuse. Default: a random id. */
   readonly requestId?: string;
@@ -63,11 +63,11 @@ export type ServiceClient<S extends DescService> = {
 /** Created by `serve(...)`. */
 export interface ServedService {
   readonly service: DescService;
-  // `serve` has checked the types; the handlers are looked up by name.
+  // The handlers by method name. `serve` has already checked their types.
   readonly handlers: Readonly<Record<string, unknown>>;
 }
 
-/** Combines a service with its handlers; wrong types do not compile. */
+/** Combines a service with its handlers. A handler with the wrong type causes a compile error. */
 export function serve<S extends DescService>(service: S, handlers: ServiceHandlers<S>): ServedService {
   return { service, handlers: handlers as unknown as Readonly<Record<string, unknown>> };
 }

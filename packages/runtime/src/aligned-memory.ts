@@ -1,4 +1,7 @@
-/** Direct I/O needs memory, position and length aligned to the disk's blocks, which are at most this large. */
+/**
+ * The alignment for direct I/O, which requires the memory address, file position and length to be multiples of the
+ * disk's block size. No disk has larger blocks than this.
+ */
 export const alignmentBytes = 4096;
 
 /** The offset at which each buffer's aligned part begins. It is recorded because JavaScript cannot query an address. */
@@ -6,7 +9,7 @@ const startByBuffer = new WeakMap<ArrayBufferLike, number>();
 
 /** Returns uninitialised memory that is aligned for direct I/O, so that it can be written without copying. */
 export function allocateAligned(sizeBytes: number): Uint8Array {
-  // Node 26 takes an alignment; its type declarations do not say so yet.
+  // Node 26 accepts an alignment as the second argument, but its type declarations do not include that argument yet.
   const { buffer, byteOffset } = Reflect.apply(Buffer.allocUnsafeSlow, Buffer, [sizeBytes, alignmentBytes]) as Buffer;
   startByBuffer.set(buffer, byteOffset);
   return new Uint8Array(buffer, byteOffset, sizeBytes);

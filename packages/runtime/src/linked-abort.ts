@@ -4,8 +4,8 @@ export interface LinkedAbort {
   /** Idempotent. Does not abort the parent. */
   abort(): void;
   /**
-   * Removes the listener from the parent. Must be called when the work has ended, because a long-lived parent would
-   * keep it in memory.
+   * Removes the listener from the parent signal. Call this when the work has ended, because a long-lived parent would
+   * otherwise keep the listener in memory.
    */
   release(): void;
 }

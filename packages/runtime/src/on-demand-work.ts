@@ -6,8 +6,8 @@ import type { Timer, Timers } from "./ports/timers.ts";
 export const untilWoken = Number.POSITIVE_INFINITY;
 
 /**
- * Every job runs at least this often. The interval limits the harm of a missed wake-up, but is long enough for tests to
- * notice the delay.
+ * Every job runs at least this often, which limits the harm if a call to `wake` is missing. The interval is still long
+ * enough for tests to notice such a missing call.
  */
 const sleepMsMax = hourMs;
 

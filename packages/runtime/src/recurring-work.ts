@@ -16,7 +16,7 @@ export class RecurringWork {
     this.#work = work;
   }
 
-  /** The first run comes within one interval. Idempotent. */
+  /** Starts the job, whose first run begins within one interval. Idempotent. */
   start(): void {
     this.#timer ??= alignedInterval(this.#ports, this.#intervalMs, () => {
       this.#running ??= this.#work().finally(() => (this.#running = undefined));

@@ -8,7 +8,10 @@ export class Semaphore {
     this.#runningMax = runningMax;
   }
 
-  /** Runs `work` as soon as a slot is free, and settles like it. An error does not affect later tasks. */
+  /**
+   * Runs `work` as soon as a slot is free, and returns its result or rethrows its error. An error does not affect later
+   * tasks.
+   */
   async run<T>(work: () => Promise<T>): Promise<T> {
     const leave = await this.enter();
     try {

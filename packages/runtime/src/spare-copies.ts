@@ -31,8 +31,8 @@ export class SpareCopies {
   }
 
   /**
-   * Replaces a file and its spare copy. The old spare is removed first, so that a crash cannot leave it next to a newer
-   * file.
+   * Replaces a file and its spare copy. The old spare copy is removed first, because after a crash it could otherwise
+   * be used to overwrite the newer file.
    */
   async write(path: string, text: string): Promise<void> {
     await this.#files.remove(sparePathOf(path));

@@ -16,7 +16,10 @@ export interface LocalNode {
   readonly name: string;
   /** "running", "stopped" or "restarting". */
   readonly state: string;
-  /** The node's id in the cluster, where it may have another name. It is 0 if the node has not joined. */
+  /**
+   * The node's id in the cluster, or 0 if the node has not joined. The cluster may know the node under a different
+   * name.
+   */
   readonly nodeId: number;
 }
 
@@ -44,7 +47,7 @@ export interface LocalNodes {
 export interface Supervisor {
   /** host:port on loopback. */
   readonly address: string;
-  /** Reads the supervisor's secret, which changes with every start. */
+  /** Reads the supervisor's secret, which changes every time that the supervisor starts. */
   readonly readSecret: () => Promise<string>;
 }
 

@@ -12,7 +12,8 @@ import type { MessageTransport } from "../messages/messages.ts";
 import { linkTokenIn } from "../messages/wording.ts";
 
 /**
- * Port that shows the outbox to the machine's operator, because an administrator may need a code from it to sign in.
+ * The port that shows the outbox to the machine's operator. It exists because an administrator may need a code from the
+ * outbox in order to sign in.
  */
 export interface OutboxFile {
   /** Replaces the content with these messages, which are sorted newest first. */

@@ -50,7 +50,8 @@ export function createReplacementStart({ fleet, localNodes, random }: Replacemen
       const command = { case: "revokeJoinToken", value: { joinTokenId, isAll: false } } as const;
       const requestId = toHex(random.bytes(16));
       const revocation = create(FleetCommandSchema, { command });
-      // The administrator needs the original error. A token that nobody knows is harmless until it expires.
+      // Ignore a failed revocation, because the administrator needs to see the original error. Nobody knows the token,
+      // so it can safely be left to expire.
       await fleet.change(caller, revocation, { ...scope, requestId }).catch(ignoreHoldfastError);
       throw error;
     }

@@ -28,7 +28,10 @@ interface StoredMailServerDeps {
   readonly masters: Masters;
   readonly encryptor: Encryptor;
   readonly random: Random;
-  /** Undefined in the simulator, which sends no e-mail through the stored server. */
+  /**
+   * Creates the transport for the stored mail server. It is undefined in the simulator, which sends no e-mail through
+   * that server.
+   */
   readonly createMailTransport?: CreateMailTransport | undefined;
 }
 
@@ -120,7 +123,10 @@ export class StoredMailServer {
   }
 }
 
-/** The purpose ties the encrypted password to one server and user: it cannot be decrypted for any other. */
+/**
+ * Returns the `Encryptor` purpose for a mail server's password. The purpose names the server and the user, so the
+ * password cannot be decrypted for any other server or user.
+ */
 function passwordPurpose({ host, port, user }: MailServer): string {
   return `mail server ${JSON.stringify([host, port, user])}`;
 }

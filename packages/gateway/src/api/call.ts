@@ -15,7 +15,10 @@ import type { RequestInfo } from "../http/request-info.ts";
 export type Handlers<S extends DescService> = { readonly [Name in keyof S["method"]]: Handler<S["method"][Name]> };
 
 interface Handler<M extends DescMethod> {
-  /** The permission that is checked before `handle` is called. For a stream, it cannot depend on the request. */
+  /**
+   * The permission that is checked before `handle` is called. For a streaming method, the permission cannot depend on
+   * the request message.
+   */
   readonly requires: Permission | ((request: MessageShape<M["input"]>) => Permission);
   readonly handle: (
     request: MessageShape<M["input"]>,

@@ -5,7 +5,7 @@ import { ErrorDetailSchema, type ErrorDetail, type ErrorKind as WireErrorKind } 
 import { outsideError } from "../http/error-response.ts";
 import { messageIn } from "../http/language.ts";
 
-/** Connect's status code for each error kind; a missing kind is a type error. */
+/** The Connect status code for each error kind. Omitting a kind from this table is a type error. */
 export const connectCodeByKind = {
   invalidArgument: Code.InvalidArgument,
   notFound: Code.NotFound,

@@ -113,7 +113,8 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
   };
   const identifyAndServe: Mount["serve"] = async (exchange) => {
     await deps.identify(exchange).catch(ignoreHoldfastError);
-    // If the connection has closed in the meantime, the library would wait for it forever.
+    // Skip the call if the connection has closed in the meantime, because the library would wait forever on a closed
+    // connection.
     if (!exchange.response.destroyed) await serve(exchange);
   };
   return (exchange) => (exchange.request.complete ? serve(exchange) : identifyAndServe(exchange));

@@ -62,8 +62,8 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
     async handle(request, { requester, scope, query }) {
       const { credentials } = await query("listSuspended", {});
       const suspendedIds = new Set(credentials.map(({ credentialId }) => credentialId));
-      // "All" excludes other people's shares. Only the owners know which of those shares they had revoked, so an
-      // administrator must confirm each share explicitly.
+      // Confirming "all" does not include other people's shares. Only their owners know which of those shares had been
+      // revoked, so an administrator must confirm each share explicitly.
       const allIds = credentials.filter(({ kind }) => kind !== "otherShare").map(({ credentialId }) => credentialId);
       const ids = request.all ? allIds : [...new Set(request.credentialIds)];
       if (ids.some((id) => !suspendedIds.has(id)))

@@ -101,7 +101,7 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
     open: userOf,
 
     async setPassword({ token, password, name }, scope) {
-      // The link is checked first because hashing is expensive.
+      // Check the link before hashing the new password, because hashing is expensive.
       const user = await userOf(token, scope);
       requirePassword(password, user);
       const value = create(SetPasswordByLinkSchema, {

@@ -22,7 +22,10 @@ import { tokenSha256 } from "./token.ts";
  * A rate-limited request waits for up to this long before it is refused, so that several devices can sign in at once.
  */
 const delayMsMax = 4000;
-/** The maximum number of waiting requests. Beyond it, the newest request of the busiest IP address is refused. */
+/**
+ * The maximum number of waiting requests. When the limit is exceeded, the IP address with the most waiting requests has
+ * its newest request refused.
+ */
 const waitingMax = 200;
 
 /** A counter that an attempt is charged to. The masters receive only a hash of `value`. */
@@ -80,8 +83,8 @@ async function ownerAttemptOf(
 }
 
 /**
- * Adds the counter for authenticator codes to the result of `attemptsOf`. The counter depends on the password, so an
- * owner who changes a stolen password does not inherit the thief's delays.
+ * Adds the counter for authenticator codes to the result of `attemptsOf`. The counter's key depends on the password, so
+ * once the owner changes a stolen password, the delays caused by the thief's wrong codes no longer apply.
  */
 export function withAuthenticatorAttempt(attempts: readonly Attempt[], passwordHash: string): readonly Attempt[] {
   return [...attempts, { kind: "authenticator", value: `${attempts[0]?.value} ${passwordHash}` }];

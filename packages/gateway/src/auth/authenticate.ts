@@ -60,8 +60,8 @@ export async function authenticate(
 }
 
 /**
- * Asks the masters for a caller that is not cached, and caches it. While the masters are unreachable, a stale cache
- * entry is used. Returns undefined if the credential gives no access. Errors: unavailable.
+ * Asks the masters who owns a credential that is not cached, and caches the result. If the masters are unreachable, a
+ * stale cache entry is used instead. Returns undefined if the credential gives no access. Errors: unavailable.
  */
 export async function refreshCaller(
   { cache, clock }: Pick<SessionsDeps, "cache" | "clock">,

@@ -1,4 +1,7 @@
-/** An app password's name has at most 100 bytes, and a number may be appended to this name. */
+/**
+ * The maximum length of a device name. It leaves room for an appended number within the 100 bytes that an app
+ * password's name may have.
+ */
 const nameCharactersMax = 60;
 const userAgentCharactersMax = 300;
 

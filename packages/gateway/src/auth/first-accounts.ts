@@ -30,8 +30,8 @@ import type { ImportedAccount } from "./user-store.ts";
 /** Port that gives the one-time setup link to the person who started the cluster. */
 export interface SetupLink {
   /**
-   * Shows a link with this secret token, replacing the previous link. Undefined if this gateway has no way to show
-   * links.
+   * Shows a setup link with this secret token, replacing the previous link. The function is undefined if this gateway
+   * has no way to show links.
    */
   readonly publish?: (token: string) => Promise<void>;
   /** Removes the link once an account exists. */
@@ -128,7 +128,8 @@ export async function followSetUp(
 }
 
 async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
-  // A new token would invalidate the link that another gateway has published, so issue one only if it can be shown.
+  // Issuing a new token invalidates any link that another gateway has published, so issue one only if this gateway can
+  // show its own link.
   if (deps.setupLink.publish === undefined) return;
   const token = newToken(deps.random);
   const value = create(IssueSetupTokenSchema, {

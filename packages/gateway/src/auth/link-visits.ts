@@ -47,8 +47,8 @@ export interface VisitorRequest {
   /** The user agent. */
   readonly client: string;
   /**
-   * "begin" means that the visitor is about to get a cookie. "resume" means that the request has a range, so it may
-   * continue an earlier download.
+   * The visitor's intent. "begin" means that the visitor is about to get a cookie. "resume" means that the request has
+   * a `Range` header, so it may continue an earlier download.
    */
   readonly intent?: "begin" | "resume" | undefined;
 }
@@ -157,7 +157,8 @@ export class LinkVisits {
     const hash = toHex(tokenSha256(`${link.passwordHash} ${password}`));
     const known = this.#remembered.get(key);
     if (known?.hash === hash && known.untilMs > clock.monotonicMs()) return;
-    // Forget the password, or others at the same IP address could test guesses against it without a rate limit.
+    // Forget the remembered password, because other people at the same IP address could otherwise test guesses against
+    // it without a rate limit.
     this.#remembered.delete(key);
     const counted: readonly Attempt[] = [{ kind: "link", value: String(link.linkId) }, ...addressAttempts(ip)];
     await pace.take(ip === undefined ? key : anonymousClient(ip), () => attempts.admit(counted, scope.signal));

@@ -15,8 +15,8 @@ const requestPurpose = "device request";
 const passwordPurpose = "device password";
 const approvalMsMax = 20 * minuteMs;
 /**
- * The polling period is longer than the time allowed for approval, because the Android app polls only after the user
- * has switched back to it.
+ * How long an app may poll for its password. This is longer than the time allowed for approval, because the Android app
+ * polls only after the user has switched back to it.
  */
 const pollMsMax = 30 * minuteMs;
 const requestCharactersMax = 1000;
@@ -118,7 +118,8 @@ export class LoginFlow {
     scope: RequestScope,
   ): Promise<{ readonly caller: Caller; readonly password: string } | undefined> {
     const { masters, clock } = this.#deps;
-    // The time in the token cannot be forged, because changing it changes the password.
+    // The start time in the poll token cannot be forged, because the password is derived from the whole token and a
+    // changed token would yield a different password.
     const [, startedAtMs] = /^(\d{1,15})-[\w-]{43}$/.exec(pollToken) ?? [];
     if (startedAtMs === undefined || clock.wallMs() - Number(startedAtMs) > pollMsMax) return undefined;
     const password = await this.#passwordOf(pollToken, scope.signal);

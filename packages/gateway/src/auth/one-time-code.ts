@@ -8,7 +8,8 @@ export function newCode(random: Random): string {
   for (;;) {
     const bytes = random.bytes(4);
     const value = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
-    // Values in the last, incomplete million are rejected, because they would make low codes more likely.
+    // Reject values above the highest multiple of a million, because they would make low codes more likely than high
+    // codes.
     if (value < uint32Count - (uint32Count % codeCount)) return String(value % codeCount).padStart(6, "0");
   }
 }

@@ -11,7 +11,10 @@ export interface PasskeyRequest {
   readonly state: Uint8Array;
 }
 
-/** Random bytes for an authenticator to sign. The browser keeps them, so that any gateway can check the answer. */
+/**
+ * Random bytes for an authenticator to sign. The browser keeps an encrypted copy and sends it back, so that any gateway
+ * can verify the signature.
+ */
 export interface Challenge {
   /** The bytes in base64url. */
   readonly challenge: string;

@@ -6,7 +6,10 @@ import { FairSemaphore } from "@holdfast/runtime";
 export interface PasswordHasher {
   /** Returns a PHC string with a new salt. Errors: tooBusy. */
   hash(password: string, client: ClientId): Promise<string>;
-  /** Takes the same time for right and wrong passwords. Returns false for an unreadable hash. Errors: tooBusy. */
+  /**
+   * Checks a password against a hash, taking the same time whether the password is right or wrong. Returns false if the
+   * hash is unreadable. Errors: tooBusy.
+   */
   verify(password: string, phc: string, client: ClientId): Promise<boolean>;
   /**
    * A hash to verify against if the account does not exist, so that the sign-in takes as long as for a real account.

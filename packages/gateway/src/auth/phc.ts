@@ -10,7 +10,10 @@ export interface Argon2idHash {
   readonly tag: Uint8Array;
 }
 
-/** Limits for imported hashes, which could otherwise demand any amount of work. */
+/**
+ * Limits on the cost parameters of imported hashes. Without them, verifying a password against an imported hash could
+ * take any amount of work.
+ */
 const memoryKiBMax = 256 * 1024;
 const passesMax = 16;
 const parallelismMax = 16;

@@ -37,7 +37,8 @@ export async function readProof(deps: SessionsDeps, typed: TypedProof, scope: Re
   const digits = typedCode(code);
   if (digits === undefined) throw malformedCode(phrase("The code must have six digits. Check the code and try again."));
   if (way !== "authenticator") return { codeMac: await codeMacOf(deps, { ticketSha256, code: digits }, scope) };
-  // The limit of five tries per sign-in is not enough, because an attacker can start a new sign-in at any time.
+  // Rate-limit these attempts too. The limit of five tries per sign-in is not enough, because an attacker can start a
+  // new sign-in at any time.
   await deps.attempts.admit(attempts, scope.signal);
   const seed = await findSeed(deps, user, scope);
   const step = seed && stepOfCode(seed, digits, deps.clock.wallMs());

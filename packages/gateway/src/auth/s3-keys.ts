@@ -40,7 +40,10 @@ export class S3Keys {
   readonly #deps: S3KeysDeps;
   /** Maps each key id that has been valid to its hash in hex, least recently refreshed first. */
   readonly #known = new Map<string, string>();
-  /** A secret stays in memory as long as the session cache has its caller. */
+  /**
+   * The decrypted keys, by caller. A key's secret stays in memory only for as long as the session cache holds its
+   * caller.
+   */
   readonly #keys = new WeakMap<Caller, S3Key>();
   /** The lookups that are waiting for the masters, by key id. */
   readonly #lookups = new Map<string, Promise<S3Key | undefined>>();
@@ -158,7 +161,10 @@ function tooManyUnknown(): HoldfastError {
   return new HoldfastError("tooBusy", "There are too many requests with unknown access keys. Try again in a moment.");
 }
 
-/** The purpose includes the key id, so that an encrypted secret is useless in the row of another key. */
+/**
+ * Returns the `Encryptor` purpose for an S3 key's secret. The purpose includes the key id, so that an encrypted secret
+ * cannot be decrypted if it is copied to another key's row.
+ */
 function purposeOf(accessKeyId: string): string {
   return `s3 secret ${accessKeyId}`;
 }

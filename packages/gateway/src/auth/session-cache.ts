@@ -34,7 +34,10 @@ export class SessionCache {
    * The sessions that have ended, oldest first. They are remembered so that a delayed response cannot add them again.
    */
   readonly #gone = new Set<string>();
-  /** The monotonic time at which any account last changed. Responses to earlier queries may be outdated. */
+  /**
+   * The monotonic time at which any account last changed. Responses to queries that were sent before this time may be
+   * outdated.
+   */
   #accountChangedAtMs = -Infinity;
 
   constructor(clock: Clock, limits: SessionCacheLimits) {

@@ -84,7 +84,9 @@ const sessionIdBytes = 8;
 /** Implements `Sessions` with the masters' services. */
 export function createSessions(deps: SessionsDeps): Sessions {
   const { masters, cache } = deps;
-  /** Once true, this stays true, because the last administrator cannot be removed. */
+  /**
+   * Whether any account is known to exist. Once true, it stays true, because the last administrator cannot be removed.
+   */
   let hasAccounts = false;
   const list = async (caller: Caller, scope: RequestScope): Promise<readonly OwnSession[]> => {
     const request = create(ListSessionsRequestSchema, { userId: caller.userId });
@@ -171,7 +173,8 @@ async function changePassword(
   const passwordHash = await deps.hasher.hash(change.newPassword, accountClient(caller.userId));
   const keepTokenSha256 = caller.tokenSha256;
   await new Requester(masters, caller, scope).execute("changePassword", { passwordHash, keepTokenSha256 });
-  // The change feed will report the ended sessions; until then, ask the masters again.
+  // The change feed will report which sessions have ended. Clear the cache so that, until then, every session is
+  // checked with the masters.
   cache.clear();
 }
 

@@ -142,7 +142,10 @@ export class Sharing {
     return (await this.#requester.query("listSharedWithMe", {})).shares.filter(({ isHidden }) => !isHidden);
   }
 
-  /** A link that is created with an app password stops working when that password is revoked. */
+  /**
+   * Returns the fields that tie a new link to the caller's app password, if there is one. Such a link stops working
+   * when the app password is revoked.
+   */
   #credential(): { readonly appPasswordSha256: Uint8Array | undefined } {
     const { access, tokenSha256 } = this.#requester.caller;
     return { appPasswordSha256: access.isApp ? tokenSha256 : undefined };

@@ -10,9 +10,12 @@ export interface SignInPaceLimits {
 
 /** A client that has used up its first attempts may use only this fraction of the bucket. */
 const repeatedTriesShare = 0.5;
-/** The number of tokens per period for which a client may use the whole bucket. */
+/** In each period, a client may draw on the whole bucket for this many attempts. */
 const firstTriesMax = 3;
-/** The corresponding limit for a whole network, because an attacker can own thousands of addresses. */
+/**
+ * In each period, a network may draw on the whole bucket for this many attempts. Networks are limited too, because an
+ * attacker can own thousands of addresses.
+ */
 const networkFirstTriesMax = 30;
 const periodMs = 10 * minuteMs;
 const clientsMax = 10_000;

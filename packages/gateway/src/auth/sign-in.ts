@@ -143,9 +143,10 @@ export async function startSession(
     providerSession: start.providerSession,
     passkey: start.passkey,
   });
-  // The device token is issued first, so that a failure leaves no session behind.
+  // Issue the device token before creating the session, so that no unused session is left behind if issuing the token
+  // fails.
   const deviceToken = await issueDeviceToken(deps, user.email, scope.signal);
-  // The scope's request id may already have been used, for example to create the account.
+  // Use a new request id, because the scope's id may already have been used, for example to create the account.
   const requestId = newRequestId(deps.random);
   await deps.masters.execute(
     { case: "startSession", value },

@@ -53,7 +53,7 @@ export interface CodeRequest {
 export interface CodeProof extends Omit<SignInOrigin, "client"> {
   readonly ticket: string;
   readonly code: string;
-  /** A `Factor.kind`. Empty stands for a code that was sent by e-mail or SMS. */
+  /** The `Factor.kind` that the code belongs to. An empty string means that the code was sent by e-mail or SMS. */
   readonly way: string;
   readonly deviceToken?: string | undefined;
 }
@@ -153,7 +153,8 @@ export async function continueSignIn(
     successfulAttempts: keysOf([...attempts, await codeAttemptOf(deps, client, scope)]),
     address: request.ip ?? "",
   });
-  // The device token is issued first, so that a failure leaves no session behind.
+  // Issue the device token before creating the session, so that no unused session is left behind if issuing the token
+  // fails.
   const deviceToken = await issueDeviceToken(deps, user.email, scope.signal);
   const { outcome } = await deps.masters.execute({ case: "continueSignIn", value }, optionsFor(deps, user, scope));
   // The command succeeds even if the code is wrong, so that the attempt is counted. In that case the outcome has no

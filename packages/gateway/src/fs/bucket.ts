@@ -306,7 +306,7 @@ export class Bucket {
   /** Begins a multipart upload, and returns its id. Errors: those of `put`; quotaExceeded also for too many uploads. */
   async createUpload(key: string, planned: PlannedObject): Promise<string> {
     const { clock, random } = this.#deps;
-    // The time comes first, so that ids sort by age.
+    // The upload id begins with the current time, so that ids sort by age.
     const uploadId = Math.floor(clock.wallMs()).toString(16).padStart(12, "0") + toHex(random.bytes(10));
     const object = { ...this.#writeTo(key, undefined, planned.lock), metadata: encodeMetadata(planned.metadata) };
     const fields = { uploadId, object, modifiedAtMs: planned.modifiedAtMs ?? 0n };
@@ -359,7 +359,8 @@ export class Bucket {
         results.push(...(await this.#deleteSome(some, results.length, options)));
         count = Math.min(2 * count, deletedAtOnceMax);
       } catch (error) {
-        // One object that is locked or being copied fails the whole command, so halve the batch until it is found.
+        // The whole command fails if a single object is locked or being copied, so split the batch in half repeatedly
+        // to isolate that object.
         if (!isHoldfastError(error, "locked", "precondition")) throw error;
         if (some.length === 1) results.push(error);
         count = Math.ceil(some.length / 2);

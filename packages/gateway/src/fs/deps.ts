@@ -26,11 +26,16 @@ export interface FileSystemDeps {
   readonly onStored: (caller: Caller, file: StoredNote) => void;
   /** The memory of all uploads, in bytes. */
   readonly uploadMemory: FairBudget;
-  /** Every read of more than a short range needs a slot, which entitles it to one small piece at a time. */
+  /**
+   * The download slots. Every read except a short one needs a slot, which allows it to fetch one small piece at a time.
+   */
   readonly downloadSlots: FairBudget;
   /** Paces the clients that have very many downloads. */
   readonly crowdedReads: CrowdedReads;
-  /** The memory for reading ahead, in bytes. A download that gets none continues without it instead of waiting. */
+  /**
+   * The memory budget for reading ahead, in bytes. If no memory is available, a download continues without reading
+   * ahead instead of waiting.
+   */
   readonly readAheadMemory: FairBudget;
   readonly layouts: SharedLayouts;
   /** The memory of one download at full speed. */

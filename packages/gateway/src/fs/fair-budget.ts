@@ -5,7 +5,7 @@ import type { LimitCounters } from "./limit-metrics.ts";
 export interface FairBudgetLimits {
   /** The size of the budget, in bytes or slots. */
   readonly capacity: number;
-  /** The maximum number of waiting requests. One client may have half of them. */
+  /** The maximum number of waiting requests. A single client may use at most half of this limit. */
   readonly waitingMax: number;
   /** A request that waits longer is refused. */
   readonly waitMsMax: number;
@@ -68,7 +68,7 @@ export class FairBudget {
   readonly #deps: FairBudgetDeps;
   readonly #held = new ClientTree<Holding>();
   readonly #waiting: FairQueue<Waiting>;
-  /** Runs only while requests wait. */
+  /** The timer for reclaiming leases, which runs only while requests are waiting. */
   #reclaiming: Timer | undefined;
 
   constructor(limits: FairBudgetLimits, deps: FairBudgetDeps) {
@@ -174,7 +174,8 @@ export class FairBudget {
   }
 
   /**
-   * Reclaims leases for the waiting clients that hold the least, starting with the transfers that have stalled longest.
+   * Reclaims leases on behalf of the waiting clients that hold the smallest share of the budget. The transfers that
+   * have been stalled for longest lose their leases first.
    */
   #reclaim(): void {
     const nowMs = this.#deps.clock.monotonicMs();

@@ -135,7 +135,7 @@ export class FileHasher {
         clientChecksums: sha1Hex === undefined ? clientChecksums : `${clientChecksums} SHA1:${sha1Hex}`.trim(),
       };
     } catch (error) {
-      // The file is queued again when a client lists it the next time.
+      // A file that could not be hashed is queued again the next time that a client lists it.
       if (!isHoldfastError(error, "notFound", "cancelled"))
         logger.warn("gateway.checksum_failed", { entryId: Number(entryId), reason: String(error) });
       return undefined;

@@ -120,8 +120,8 @@ export class FileSystem {
   }
 
   /**
-   * Returns an instance for one more change. Its request id is derived from the current id, so a retry of the request
-   * gets the same id again.
+   * Returns a new `FileSystem` that can make one more change. Its request id is derived from this instance's request
+   * id, so a retry of the client's request produces the same id again.
    */
   next(): FileSystem {
     const { caller, scope } = this.#requester;

@@ -48,8 +48,9 @@ const attemptsMax = 3;
 const unpackedEntriesMax = 200;
 
 /**
- * Implements `FileSystem.list`. The leader reads all pages from one snapshot. Fetching ahead releases that snapshot
- * early however slow the client is, and lets a listing restart unnoticed if the leader changes.
+ * Implements `FileSystem.list`. The leader reads all pages from one snapshot. The gateway fetches pages ahead of the
+ * client, so that the leader can release the snapshot early however slow the client is, and so that a listing can
+ * restart after a leader change without the client noticing.
  */
 export async function* listFolder(
   deps: FileSystemDeps,
@@ -92,7 +93,9 @@ export async function* listFolder(
   }
 }
 
-/** The cause of the error when the snapshot was lost and the folder has changed. */
+/**
+ * Marks the error that ends a listing when the leader's snapshot was lost and the folder has changed in the meantime.
+ */
 const interrupted = Symbol("interrupted");
 
 async function untilUninterrupted<T>(fetch: () => Promise<T>): Promise<T> {

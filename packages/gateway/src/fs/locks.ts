@@ -68,7 +68,7 @@ export class Locks {
       isDeep,
       ownerXml,
       appPasswordSha256: caller.access.isApp ? caller.tokenSha256 : new Uint8Array(0),
-      // Only mounts use locks, so the request may be a step of a save.
+      // Only mounted drives use locks, so this request may be one of the steps in which an application saves a file.
       clientId: clientIdOf(caller, { isSaving: true }),
     };
     const done = caller.access.isReadOnly

@@ -8,6 +8,7 @@ import type { Change } from "@holdfast/proto/master/v1/watch";
 export function whoMayHaveLostFiles({ change }: Change): number | "anybody" | undefined {
   if (change.case === "entryGone" || change.case === "trashGone") return Number(change.value.ownerId);
   if (change.case === "account") return Number(change.value.userId);
-  // Transfers, and the removal of an account or a team folder, give files new owners without naming them.
+  // An ownership transfer, or the removal of an account or team folder, gives files new owners, but the change does not
+  // say which files or owners are affected.
   return change.case === "access" && change.value.granteeId === 0n ? "anybody" : undefined;
 }

@@ -38,7 +38,10 @@ export interface OpenFile {
    * tooBusy, unavailable, cancelled.
    */
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
-  /** Like `read`, for a worker that other requests wait for. It does not queue behind the caller's own downloads. */
+  /**
+   * Works like `read`, but does not queue behind the caller's own downloads. Use it for a worker, because other
+   * requests may be waiting for that worker.
+   */
   readForWorker(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** Like `read`, but returns a short range in one piece. */
   readAtOnce(range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
@@ -147,8 +150,8 @@ const leanPieceBytes = 256 * 1024;
  */
 const fullSpeedDownloadsMax = 4;
 /**
- * A client with more downloads than this reads only small pieces, because each download would send only a small part of
- * a chunk before pausing.
+ * A client with more downloads than this reads small pieces instead of whole chunks, because each of its downloads
+ * would send only a small part of a chunk before pausing.
  */
 const chunkwiseDownloadsMax = 32;
 

@@ -92,8 +92,8 @@ export function writeFields(caller: Caller, to: Target, rules: WriteRules) {
 }
 
 /**
- * A version condition overrides the conflict policy. The policy is then always sent as FAIL, because it is part of the
- * request's fingerprint.
+ * Returns the conflict fields of a command. A version condition overrides the conflict policy. In that case the policy
+ * is always sent as FAIL, because it is part of the request's fingerprint and must be the same in every retry.
  */
 function conflictFields({ onConflict = ConflictPolicy.FAIL, ifVersionId }: WriteRules) {
   return { conflict: ifVersionId === undefined ? onConflict : ConflictPolicy.FAIL, ifVersionId };

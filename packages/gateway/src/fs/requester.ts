@@ -40,7 +40,10 @@ export class Requester {
     return new Requester(this.#masters, this.caller, { ...this.scope, ...changes });
   }
 
-  /** Returns a requester with a random request id, for a command that a retry of the request must execute again. */
+  /**
+   * Returns a requester with a random request id. Use it for a command that must be executed again, rather than
+   * deduplicated, if the client retries its request.
+   */
   withNewId(random: Random): Requester {
     return this.with({ requestId: newRequestId(random) });
   }

@@ -1,7 +1,10 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 
-/** How long a permission check stays valid. This makes a revocation take effect within a second. */
+/**
+ * How long a permission check stays valid. The interval is short enough that revoking access stops a download within a
+ * second.
+ */
 export const recheckIntervalMs = 500;
 /** How long an owner's download waits for a permission check before it continues. */
 const ownerWaitMs = 250;

@@ -48,8 +48,8 @@ export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailS
   const origin = { ownerId: Number(ownerId), entryId: Number(entryId), versionId: Number(versionId) };
   return {
     contentKey: file.contentKey(),
-    // Older versions get no origin, which keeps their previews out of the disk cache. The change feed does not report
-    // when they are deleted.
+    // Older file versions get no `origin`, which keeps their previews out of the disk cache. Those previews must not be
+    // cached, because the change feed does not report when an older version is deleted.
     origin: file.versionId === versionId ? origin : undefined,
     owner: String(file.entry.ownerId),
     client: file.client,

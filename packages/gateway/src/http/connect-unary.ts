@@ -11,7 +11,7 @@ import { codeToHttpStatus, errorToJsonBytes } from "@connectrpc/connect/protocol
 import { linkAbort } from "@holdfast/runtime";
 import { header, readBody, type Exchange } from "./exchange.ts";
 
-/** Shorter responses are not compressed, because they take only a few packets either way. */
+/** Responses shorter than this are not compressed, because they take only a few packets even without compression. */
 export const compressedBytesMin = 4096;
 
 const compress = promisify(gzip);

@@ -38,7 +38,10 @@ export interface SessionCookies {
 /** A visitor's cookie lasts as long as an upload can be resumed. */
 const visitCookieMs = 7 * dayMs;
 
-/** The user may need some time to find a second factor at the provider. */
+/**
+ * The lifetime of the single sign-on cookie. It is long enough for the user to find their second factor while at the
+ * provider.
+ */
 const journeyCookieMs = 10 * minuteMs;
 
 /** Browsers keep no cookie longer than 400 days. */

@@ -1,4 +1,7 @@
-/** Formats times in whole seconds. `Date`'s own methods are several times slower, which is noticeable in listings. */
+/**
+ * Formats times to whole seconds. `Date`'s own formatting methods are not used because they are several times slower,
+ * which is noticeable in large listings.
+ */
 
 const weekdays = "Sun Mon Tue Wed Thu Fri Sat".split(" ");
 const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");

@@ -3,7 +3,10 @@ import { HoldfastError, phrase, stackOf, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { languageOf, messageIn } from "./language.ts";
 
-/** HTTP status of each error kind; a missing kind is a type error. docs/reference/http-api.md lists them. */
+/**
+ * The HTTP status for each error kind, as listed in docs/reference/http-api.md. Omitting a kind from this table is a
+ * type error.
+ */
 export const statusByKind = {
   invalidArgument: 400,
   notFound: 404,

@@ -11,7 +11,7 @@ export interface Form {
   readonly fileName: string;
   /** The file's content. It ends normally only if the whole form has arrived. Errors: invalidArgument, cancelled. */
   readonly file: AsyncIterable<Uint8Array>;
-  /** Stops reading. Always call it. */
+  /** Stops reading the form. The caller must always call this function when it has finished. */
   readonly close: () => void;
 }
 
@@ -27,7 +27,8 @@ export async function openForm(exchange: BareExchange): Promise<Form> {
   const fields: [string, string][] = [];
   let file: Readable | undefined;
   let isStopped = false;
-  // This ends a pending write, whose callback the parser never calls after an error.
+  // Calling `wake` stops waiting for a pending write to the parser. It is needed because the parser never calls a
+  // write's callback after an error.
   let wake = (): void => undefined;
   const stop = (thrown?: unknown): void => {
     const error = isHoldfastError(thrown) ? thrown : malformed();

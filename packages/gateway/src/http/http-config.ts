@@ -13,7 +13,10 @@ export interface HttpConfig {
   readonly s3PublicUrl: string;
   /** Addresses and networks of proxies whose `Forwarded` headers are trusted. */
   readonly trustedProxies: readonly string[];
-  /** Set if the gateway itself uses TLS. `authority` is the certificate that people have to trust first, in PEM. */
+  /**
+   * The certificate and key, if the gateway itself serves TLS. `authority` is the certificate, in PEM, that users must
+   * trust before their devices accept the server's certificate.
+   */
   readonly tls: (ServerCertificate & { readonly authority?: string | undefined }) | undefined;
   /** The folder that contains the built web app. */
   readonly webDirectory: string;

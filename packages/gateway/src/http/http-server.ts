@@ -44,12 +44,13 @@ export async function startHttpServer(
     tls &&
     createTlsServer({ ...options, handshakeTimeout: config.headersTimeoutMs, cert: tls.certificate, key: tls.key });
   const server: Server = tlsServer ?? createServer(options);
-  // Use at most a quarter of the file descriptors, because the S3 port and any masters and nodes in this process need
-  // some too.
+  // Let connections use at most a quarter of the file descriptors, because the S3 port and any masters and nodes in
+  // this process need file descriptors too.
   const connectionsMax = Math.min(config.connectionsMax, Math.floor((await readOpenFilesMax()) / 4));
   const connections = new Connections(connectionsMax, metrics && limitCounters(metrics, "connections").reclaimed);
   server.on("connection", (socket: Socket) => connections.add(socket));
-  // Otherwise a failed handshake would get an HTTP answer from `refuseConnection`, which can never be sent.
+  // Destroy the socket after a failed TLS handshake. Otherwise `refuseConnection` would try to write an HTTP response
+  // that can never be sent.
   tlsServer?.prependListener("tlsClientError", (_error, socket) => socket.destroy());
   server.timeout = config.idleTimeoutMs;
   const inTurn = oneAtATime((request, response) => handler(request, response, connections.of(request.socket)));
@@ -101,7 +102,7 @@ function oneAtATime(handler: Listener): Listener {
     if (addWaitingBytes(request.socket, bytes) > pipelinedBytesMax) return void request.socket.destroy();
     response.once("socket", (socket: Socket) => {
       addWaitingBytes(socket, -bytes);
-      // Node is still setting the response up.
+      // Start the handler on the next tick, because Node is still setting up the response.
       process.nextTick(() => socket.destroyed || handler(request, response));
     });
   };

@@ -49,7 +49,8 @@ export async function findTranslatedHtml(
 ): Promise<PageFile | undefined> {
   const file = await findPageFile(files, path.replace(/html$/, `${language}.html`));
   if (file === undefined) return findPageFile(files, path);
-  // Two translations can have the same size and modification time, and they are served at the same URL.
+  // Add the language to the ETag, because two translations are served at the same URL and can have the same size and
+  // modification time.
   return { ...file, tag: file.tag.replace('"', `"${language}-`) };
 }
 

@@ -29,7 +29,7 @@ export interface Reservation {
   readonly bytes: number;
 }
 
-/** Every connection may have this much in its buffers without being charged for it. */
+/** Each connection may buffer this many bytes before its client is charged for the memory. */
 const unchargedBytesMax = 32 * 1024;
 const answersWaiting = { waitingMax: 1024, waitMsMax: 30_000 } as const;
 
@@ -69,7 +69,7 @@ export class HttpMemory {
     if (bytes === 0) return void buffers.delete(response);
     buffers.set(response, client, bytes);
     const closeOldest = ([oldest]: ReadonlySet<ServerResponse>): boolean => {
-      // A single response may exceed the limits, so it is never closed to make room for itself.
+      // Never close the response that is asking for memory. A single response may exceed the limits.
       if (oldest === undefined || oldest === response) return false;
       buffers.delete(oldest);
       oldest.destroy();

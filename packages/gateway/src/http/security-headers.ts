@@ -41,7 +41,7 @@ export function setCommonHeaders(
   response.setHeader("X-Content-Type-Options", "nosniff");
   response.setHeader("Referrer-Policy", "no-referrer");
   response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
-  // Disables nginx's buffering. It would delay live updates, and read downloads faster than their clients do.
+  // Disable nginx's buffering, which would delay live updates and make nginx read downloads faster than its clients do.
   response.setHeader("X-Accel-Buffering", "no");
   if (options.isSecure) response.setHeader("Strict-Transport-Security", "max-age=31536000");
 }
@@ -50,8 +50,8 @@ export function setCommonHeaders(
 export function setPageHeaders(request: IncomingMessage, response: ServerResponse): void {
   response.setHeader("Content-Security-Policy", pagePolicy);
   response.setHeader("X-Frame-Options", "DENY");
-  // Browsers obey this header over HTTPS and on localhost, where they also send Sec-Fetch headers. Elsewhere they report
-  // it as an error.
+  // Browsers obey `Cross-Origin-Opener-Policy` only over HTTPS and on localhost, and report it as an error elsewhere.
+  // They send Sec-Fetch headers under the same conditions, so those headers show when to set it.
   if (request.headers["sec-fetch-site"] !== undefined) response.setHeader("Cross-Origin-Opener-Policy", "same-origin");
   response.setHeader("Permissions-Policy", "camera=(), geolocation=(), microphone=(), payment=(), usb=()");
 }

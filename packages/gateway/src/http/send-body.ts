@@ -38,7 +38,8 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
         if (body.signal.aborted) return;
         offsetBytes += piece.length;
         writePiece(response, piece, body);
-        // The loop also waits after the last piece, because the memory reservation ends when the loop does.
+        // The loop also waits for the client after the last piece, because the memory reservation is released when the
+        // loop ends.
         const hasRoom = offsetBytes < endBytes && response.writableLength < unsentBytesMax;
         if (hasRoom || !response.writableNeedDrain) continue;
         isPaused = !(await happensBeforePause(response, "drain", body));
@@ -48,7 +49,8 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
       if (body.signal.aborted) return;
     }
   } catch (error) {
-    // Let the client read the correct data before the connection is closed, so that it can continue from there.
+    // Let the client read the data that has already been written before closing the connection, so that it can resume
+    // the download from that point.
     if (response.writableNeedDrain && !body.signal.aborted) await untilResumed(response, "drain", body);
     throw error;
   }

@@ -23,7 +23,10 @@ export interface XmlElement extends PrefixedName {
 }
 
 const depthMax = 32;
-/** The longest name, including its namespace. Responses repeat both for every entry. */
+/**
+ * The maximum length of a name, including its namespace. It is limited because responses repeat the name and the
+ * namespace for every entry.
+ */
 const nameLengthMax = 512;
 
 /**

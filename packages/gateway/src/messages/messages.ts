@@ -109,7 +109,8 @@ export function createMessages(deps: MessagesDeps): Messages {
         // The server's answer is not logged, because it can quote the message, which may contain a code.
         const advice = "`holdfast admin test-message ADDRESS` shows what is wrong.";
         logger.warn("gateway.message_not_sent", { channel, kind: errorKindOf(thrown), advice });
-        // A misconfigured mail server must not lock out the administrator who could correct it.
+        // Keep the undelivered message in the outbox, so that a misconfigured mail server cannot lock out the
+        // administrator who could correct the configuration.
         if (clock.wallMs() < message.expiresAtMs && (await findTransport(channel)) !== undefined)
           await outbox.send(message);
       };

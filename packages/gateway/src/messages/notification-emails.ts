@@ -9,7 +9,10 @@ import { errorKindOf, type Messages } from "./messages.ts";
 import { languageOfRecipient, notificationMessage } from "./wording.ts";
 
 const retryMs = 30_000;
-/** Without a mail server, e-mails go to the outbox, where they must not displace invitations and codes. */
+/**
+ * The maximum number of notification e-mails that go to the outbox each day when no mail server is configured. The
+ * limit stops them from displacing invitations and sign-in codes.
+ */
 const dailyKeptMax = 20;
 
 export interface NotificationEmailsDeps {

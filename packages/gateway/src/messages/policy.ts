@@ -1,6 +1,9 @@
 import { isPhoneNumber, type ContactChannel } from "@holdfast/base";
 
-/** Mail servers that use greylisting accept a message on the second or third attempt. */
+/**
+ * The delays before each retry. Several retries are needed because mail servers that use greylisting accept a message
+ * only on the second or third attempt.
+ */
 const retryDelaysMs = [30_000, 120_000, 300_000] as const;
 
 /** Returns the delay before a message is retried, or undefined to give up. `failureCount` starts at 1. */

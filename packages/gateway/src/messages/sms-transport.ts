@@ -31,7 +31,8 @@ export function createSmsTransport({ url, headers, body }: SmsSettings, timers: 
           method: "POST",
           headers: { ...given, "content-type": contentType },
           body: filledTemplate(body, message, contentType),
-          // A redirect would send the code and the provider's password elsewhere.
+          // Do not follow redirects, because a redirect would send the sign-in code and the provider's password to
+          // another URL.
           redirect: "manual",
           signal: attempt.signal,
         });

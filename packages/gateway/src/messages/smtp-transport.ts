@@ -28,7 +28,8 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
     secure: port === implicitTlsPort,
     requireTLS: login !== undefined,
     ...(login === undefined ? {} : { auth: { user: login.user, pass: login.password } }),
-    // Otherwise nodemailer sends anonymously if the server offers no login, and the misconfiguration goes unnoticed.
+    // Without `forceAuth`, nodemailer sends mail anonymously if the server does not offer authentication, so the
+    // misconfiguration would go unnoticed.
     forceAuth: login !== undefined,
     tls: authority === undefined ? {} : { ca: authority },
     // Without these timeouts, a server that does not respond would hold a connection for ten minutes.
@@ -43,7 +44,8 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
       try {
         await transport.sendMail({
           from,
-          // The recipient is an object, because in a string a comma would begin another recipient.
+          // Pass the recipient as an object, because nodemailer would treat a comma in a string as the start of another
+          // recipient.
           to: { name: "", address: to },
           subject,
           text,

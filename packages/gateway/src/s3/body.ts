@@ -160,7 +160,7 @@ function verify(
       const isOfEmptyBody = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
       if (expected.isPresigned !== true || !isOfEmptyBody) throw badDigest(checksum.algorithm);
     }
-    // The key is checked again, because a sender could delay the body until after the key has been revoked.
+    // Check the S3 key again, because a client could delay sending the body until after the key has been revoked.
     await expected.checkCallerAgain();
     digests = { md5, checksum };
   }

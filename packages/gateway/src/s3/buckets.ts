@@ -48,8 +48,8 @@ export async function createBucket(request: S3Request): Promise<void> {
     await files.bucket(address.bucket).create({ hasObjectLock });
   } catch (thrown) {
     if (!isHoldfastError(thrown) || thrown.reason !== "BucketAlreadyOwnedByYou") throw thrown;
-    // If Object Lock was requested and the existing bucket lacks it, success would promise protection that is not
-    // there.
+    // If Object Lock was requested but the existing bucket does not have it, fail the request. Otherwise the client
+    // would believe that its objects are protected.
     if (hasObjectLock && (await files.bucket(address.bucket).stat()).versioning?.hasObjectLock !== true) throw thrown;
   }
   response.setHeader("Location", `/${encodeURIComponent(address.bucket)}`);

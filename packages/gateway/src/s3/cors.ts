@@ -96,8 +96,8 @@ export async function allowOrigin(request: S3Request): Promise<void> {
 
 /**
  * Answers a browser's preflight request. Different accounts can use the same bucket name, so the bucket's rules can be
- * found only if the URL is presigned. Every other preflight is granted. That reveals nothing, because the actual
- * request needs a signature, and the web page can read the response only if the bucket's rules allow it.
+ * found only if the URL is presigned. All other preflight requests are granted. Granting them reveals nothing, because
+ * the actual request needs a signature, and the web page can read the response only if the bucket's rules allow it.
  */
 export async function preflight(exchange: S3Exchange): Promise<void> {
   const { address, headers, gateway, ip, scope } = exchange;

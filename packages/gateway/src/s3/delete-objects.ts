@@ -52,7 +52,7 @@ export async function deleteObjects(request: S3Request): Promise<void> {
 }
 
 function objectOf(object: XmlElement) {
-  // An unknown element is refused, because it could be a condition.
+  // Refuse unknown elements, because one of them could be a condition that must not be ignored.
   for (const child of object.content)
     if (typeof child !== "string" && !objectFields.has(child.name)) throw notImplemented(`${child.name} in a deletion`);
   const key = textOf(object, "Key");

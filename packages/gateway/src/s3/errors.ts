@@ -102,7 +102,10 @@ const codeByKind = {
   locked: "OperationAborted",
 } as const satisfies Record<ErrorKind, S3ErrorCode>;
 
-/** Without `x-amz-retry-after`, which is in milliseconds, AWS SDKs use up their attempts within 0.1 s. */
+/**
+ * Headers that tell clients to wait for a second before retrying. Without `x-amz-retry-after`, which is in
+ * milliseconds, AWS SDKs use up all their attempts within 0.1 s.
+ */
 const retryHeaders = { "x-amz-retry-after": "1000", "Retry-After": "1" };
 
 /** Converts any thrown value to an S3 error. Unexpected errors become InternalError without details. */

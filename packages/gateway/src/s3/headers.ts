@@ -49,7 +49,7 @@ const alwaysAllowed = new RegExp(
   ].join("|")})$`,
 );
 
-/** These header values are accepted, because they request behaviour that Holdfast has anyway. */
+/** These header values are accepted, because they request behaviour that Holdfast provides by default. */
 const allowedValues = new Map([
   ["x-amz-acl", ["", "private", "bucket-owner-read", "bucket-owner-full-control"]],
   ["x-amz-storage-class", ["", "STANDARD"]],

@@ -51,7 +51,8 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
 }
 
 /**
- * Returns the host that the client used. The host is signed, so the proxy that reports it does not have to be trusted.
+ * Returns the host that the client used. The request's signature covers the host, so a forwarded host can be accepted
+ * even from an untrusted proxy.
  */
 function hostOf(request: IncomingMessage): string {
   return header(request, "x-forwarded-host")?.split(",", 1)[0] ?? header(request, "host") ?? "";

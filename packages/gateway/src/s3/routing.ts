@@ -58,7 +58,7 @@ function allows(route: Route, word: string): boolean {
   // A preflight has the same URL as the request that it asks about.
   if (route.method === "OPTIONS") return true;
   if (word === route.word || route.parameters?.includes(word) === true) return true;
-  // Browsers and caches add their own parameters to reads.
+  // Ignore unknown query parameters in reads, because browsers and caches add their own parameters.
   if (isReading(route.method)) return !subresources.has(word);
   return commonParameters.has(word) || word.startsWith("response-") || isHeaderInQuery(word.toLowerCase());
 }

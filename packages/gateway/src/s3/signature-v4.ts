@@ -152,7 +152,8 @@ function claimOf(parts: SignedParts, stated: StatedSignature): Claim {
       const path = percentEncodedPath(percentDecoded(sentPath));
       const isValid =
         matches(path, host) ||
-        // Some clients sign the path as they send it.
+        // Also try the path exactly as it was sent, because some clients sign that form instead of the canonical
+        // encoding.
         (path !== sentPath && matches(sentPath, host)) ||
         otherSpellingsOfHost(parts).some((other) => matches(path, other));
       if (!isValid) throw wrongSignature();
@@ -189,7 +190,8 @@ function valueOf(parts: SignedParts, name: string): string {
 
 /**
  * Returns the other forms of the host that the client may have signed. Proxies drop the port, and clients differ on
- * whether they sign 80 and 443. The name is never varied, because it can identify the bucket.
+ * whether they include the ports 80 and 443 in the signature. Only the port is varied, because the host name can
+ * identify the bucket.
  */
 function otherSpellingsOfHost({ address: { host }, headers }: SignedParts): string[] {
   const name = hostNameOf(host);

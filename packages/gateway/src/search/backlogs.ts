@@ -57,7 +57,7 @@ export class Backlogs {
     return this.#nextFresh(isDue, nowMs) ?? this.#nextInTurn(isDue, nowMs);
   }
 
-  /** Fresh owners are served in rotation, one batch each. */
+  /** Chooses the next owner among those with a new file. These owners are served in rotation, one batch each. */
   #nextFresh(isDue: (ownerId: number) => boolean, nowMs: number): number | undefined {
     for (const [ownerId, untilMs] of this.#freshUntilMs)
       if (untilMs !== "notServedYet" && untilMs + turnMs < nowMs) this.#freshUntilMs.delete(ownerId);

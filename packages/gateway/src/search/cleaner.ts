@@ -96,8 +96,8 @@ export class Cleaner {
       (file) => Number(file.ownerId) === ownerId && firstStepOf(file.name, Number(file.sizeBytes)) !== undefined,
     );
     const keptIds = new Set(kept.map(({ entryId }) => Number(entryId)));
-    // The change is sent even if it is empty. Its result includes the backlog, which reveals any words that were still
-    // waiting to be erased before a restart.
+    // Send the change even if it removes no files. Its result includes the index's backlog, which shows whether words
+    // from before a restart are still waiting to be erased.
     const goneIds = entryIds.filter((entryId) => !keptIds.has(entryId));
     await index.change(ownerId, "remove", goneIds);
     return entryIds[pageFiles - 1];

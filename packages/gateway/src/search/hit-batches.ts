@@ -3,7 +3,10 @@ import { bestFirst, type Hit, type Rank } from "./core/ranking.ts";
 /** Asks one owner's index for its best hits after a rank. */
 type AskIndex = (ownerId: number, after: Rank, limit: number) => Promise<readonly Hit[]>;
 
-/** Most pages are full after the first batch. Later batches grow, because a guest may see few of the files. */
+/**
+ * The size of the first batch of hits, and the factor by which later batches grow. One batch usually fills a page of
+ * results, but a guest may be allowed to see only a few of the hits.
+ */
 const batch = { firstHits: 250, growth: 2 };
 /** The maximum number of hits that the masters check in one query. */
 const hitsMax = 20_000;

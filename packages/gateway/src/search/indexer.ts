@@ -44,7 +44,8 @@ export class Indexer {
   readonly #noting: OnDemandWork;
   readonly #reading: OnDemandWork;
   /**
-   * These two jobs are separate from `#reading`, so that a new file does not wait for them. One scan can take minutes.
+   * The jobs for slow files and scans run separately from `#reading`, so that a new file does not have to wait for
+   * them. A single scan can take minutes.
    */
   readonly #readingSlowly: OnDemandWork;
   readonly #scanning: OnDemandWork;
@@ -211,7 +212,8 @@ export class Indexer {
     const list = (afterEntryId: bigint) =>
       masters.queries.listFileVersions(create(ListFileVersionsRequestSchema, { afterEntryId }), { signal });
     if (!this.#isOpen) {
-      // Once the feed is ready, it reports every later change.
+      // Wait for the change feed before walking. Once it is ready, it reports every later change, so no change can be
+      // missed.
       await feed.whenReady(signal);
       this.#hasOcr = (await thumbnails.capabilities()).ocr;
       await this.#open((await list(0n)).clusterId);

@@ -18,8 +18,8 @@ export class Pace {
   }
 
   /**
-   * Counts file requests at this gateway and changes in the cluster. This is the only way in which small transfers are
-   * detected.
+   * Counts file requests at this gateway and changes in the cluster. Small transfers are detected only through these
+   * counts.
    */
   count(count: number): void {
     const nowMs = this.#clock.monotonicMs();

@@ -7,7 +7,10 @@ import type { ScrubPosition } from "./search-index.ts";
 const pause = { factor: 3, minMs: hourMs };
 /** After each step, the scrubber pauses for the step's duration multiplied by this factor. */
 const restFactor = 19;
-/** The pause is capped, because a long step has spent most of its time waiting for the index process. */
+/**
+ * The longest pause after a step. The pause is capped because a slow step has spent most of its time waiting for the
+ * index process rather than working.
+ */
 const restMsMax = 2000;
 
 /**

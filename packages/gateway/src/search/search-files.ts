@@ -45,7 +45,8 @@ export async function searchFiles(
 ): Promise<SearchResponse & { readonly indexState: IndexState }> {
   const isForFolders = request.filter?.kinds.join() === "folder";
   const query = request.isNamesOnly || request.allowsTypos || isForFolders ? undefined : parseTextQuery(request.text);
-  // After the last page of names, the masters only validate the request.
+  // Once the last page of name matches has been returned, this query finds nothing and only lets the masters validate
+  // the request.
   const byName = () =>
     requester.query("search", request.cursor < firstHitCursor ? request : { ...request, cursor: afterLastNameCursor });
   if (query === undefined) return { ...(await byName()), indexState: IndexState.UNSPECIFIED };
@@ -55,8 +56,8 @@ export async function searchFiles(
     const { shares } = await requester.query("listHeldShares", {});
     const ownerIds = new Set([requester.caller.userId, ...shares.map(({ ownerId }) => ownerId)].map(Number));
     const search = { indexer, requester, request, query, ownerIds };
-    // The state is read before the hits. A file that is indexed in the meantime is then either reported as waiting or
-    // found.
+    // Read the index's state before its hits. If a file is indexed between the two reads, it is then either reported as
+    // waiting or included in the hits.
     const indexState = await stateOf(search);
     const page = await (request.order === undefined ? rankedPage(search, names) : sortedPage(search, names));
     return { ...page, entries: await withExcerpts(search, page.entries, names), indexState };

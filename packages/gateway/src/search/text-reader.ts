@@ -26,7 +26,10 @@ const batches = {
 };
 /** The most text in one batch, in UTF-16 code units. Searches have to wait while a batch is stored. */
 const batchLengthMax = 200_000;
-/** A file that takes longer than `afterMs` is postponed if others are waiting. That is checked every `intervalMs`. */
+/**
+ * If reading a file takes longer than `afterMs` and other files are waiting, the file is postponed. This condition is
+ * checked every `intervalMs`.
+ */
 const slow = { afterMs: 1000, intervalMs: 200 };
 /** The delays before a file that could not be fetched is tried again. */
 const refetchMs = { unavailable: minuteMs, lost: hourMs };

@@ -35,7 +35,8 @@ export const syncDialect: Dialect = {
   writableProperties: [writableFavourite],
   prepareEntries,
   sendsOnlyResults,
-  // If the folder disappeared, ownCloud's client would delete it together with the unsent files in its shares.
+  // If "Shared with me" disappeared from the listing, ownCloud's client would delete its local copy of that folder,
+  // including any files in it that have not been uploaded yet.
   keepsSharedFolder: isDesktopClient,
   keepsAbsentShares: deletesUnsentFiles,
   prepareWrite,

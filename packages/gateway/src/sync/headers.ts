@@ -83,7 +83,8 @@ export function prepareTransfer(request: DavRequest, rules: TransferRules): Tran
 /** Implements `Dialect.setHeaders`: adds the file's id, ETag and checksum, and confirms the stated times. */
 export function setHeaders({ exchange: { request, response } }: DavRequest, { entryId, etag, entry }: Answered): void {
   response.setHeader("OC-FileId", globalIdOf(entryId));
-  // Compressing proxies change `ETag`, but not this header.
+  // Repeat the ETag in `OC-ETag`, because proxies that compress responses change the `ETag` header but leave this
+  // header alone.
   response.setHeader("OC-ETag", etag);
   if (request.method === "GET" || request.method === "HEAD") {
     setChecksum(response, entry);

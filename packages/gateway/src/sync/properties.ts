@@ -68,8 +68,8 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
     },
   }),
   {
-    // When this value changes, desktop clients upload the files that the server lacks instead of deleting them. This
-    // works only if they have stored an earlier value.
+    // When the data fingerprint changes, desktop clients upload the files that the server lacks instead of deleting
+    // their local copies. This works only if a client has stored an earlier fingerprint to compare with.
     name: "oc:data-fingerprint",
     async prepare({ usage }) {
       const { idFloor = 0n } = await usage();

@@ -50,18 +50,27 @@ const observationsMax = 10_000;
  */
 const briefRequestsMax = 50;
 const multiStatus = 207;
-/** After these statuses a client skips the file for a while, and all its runs count as failed in the meantime. */
+/**
+ * After a response with one of these statuses, a sync client skips the file for a while, and all its sync runs count as
+ * failed in the meantime.
+ */
 const lastingErrorStatuses: ReadonlySet<number> = new Set([400, 403, 409, 412, 413, 415, 423, 507]);
 
-/** Clients show the status line of a failed listing, but not its body. */
+/**
+ * The message for a paused client. It is sent in the status line, because clients show the status line of a failed
+ * listing but not its body.
+ */
 const pausedMessage =
   "Sync is paused because the server was restored. To keep your newer files, remove this account from the sync " +
   "client and add it again. Command-line clients: delete .sync_*.db in the synced folder, then use a new app password.";
 
-/** Finds out which desktop clients have synced without errors, and refuses the others after a restore. */
+/**
+ * Tracks which desktop clients have completed a sync without errors. After the cluster has been restored from a backup,
+ * it refuses requests from all other desktop clients.
+ */
 export class RestoreGuard {
   readonly #deps: RestoreGuardDeps;
-  /** By the hash of the app password, least recently used first. */
+  /** The observations of each client, keyed by the hash of its app password, least recently used first. */
   readonly #observations = new Map<string, Observation>();
 
   constructor(deps: RestoreGuardDeps) {
@@ -106,7 +115,10 @@ export class RestoreGuard {
     return observation;
   }
 
-  /** Never rejects. If the masters do not record the state, a request reports it again after a minute. */
+  /**
+   * Reports a client's first-sync state to the masters, and never rejects. If the masters do not record the state, a
+   * later request reports it again once a minute has passed.
+   */
   async #report(caller: Caller, observation: Observation): Promise<void> {
     const { masters, clock, random, logger } = this.#deps;
     const value = create(RecordFirstSyncSchema, { tokenSha256: caller.tokenSha256, state: observation.state });

@@ -12,7 +12,10 @@ import { pageAddressOf } from "./properties.ts";
 
 const limitDefault = 5;
 const limitMax = 200;
-/** The apps' cursor must be a number, so it is the offset of a page. This limits how far they can page. */
+/**
+ * The highest cursor value, which limits how far apps can page through results. The apps require a numeric cursor, so
+ * the cursor is the offset of a page.
+ */
 const cursorMax = 5000;
 
 /** Answers `search/providers`. */
@@ -40,7 +43,9 @@ export async function searchNames(gateway: Gateway, exchange: Exchange): Promise
   return { name: "Files", isPaginated: hasMore, cursor: hasMore ? end : null, entries };
 }
 
-/** The iOS app ignores a result that lacks any of these fields. */
+/**
+ * Describes one search result. All fields are required, because the iOS app ignores a result that lacks any of them.
+ */
 function resultOf(found: ListedEntry, address: string): OcsValue {
   const { entry, folderPath } = found;
   return {

@@ -121,7 +121,8 @@ export async function reportFavourites(request: DavRequest): Promise<void> {
     throw new DavError(415, "The only supported report is filter-files.", "<d:supported-report/>");
   const rules = childrenOf(childOf(body, "filter-rules", ownCloud));
   if (rules.length === 0) throw malformed("the report needs filter-rules.");
-  // Other rules name tags and circles, which no file has.
+  // Any other filter rule refers to Nextcloud's tags or circles. No file in Holdfast has those, so such a rule matches
+  // nothing.
   const starred = rules.every(({ name }) => name === "favorite") ? await request.files.stars.list() : [];
   const asked: Asked = childOf(body, "prop") === undefined ? { kind: "default", names: [] } : askedIn(body);
   await sendEntries(request, place, { asked, entries: starred.filter((found) => isBelow(found, place)) });

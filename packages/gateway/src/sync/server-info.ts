@@ -125,7 +125,7 @@ const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathP
       undelete: hasTrash,
       delete_from_trash: mayPurge,
       versioning: true,
-      // Without these lists, apps refuse the names that Nextcloud refuses.
+      // If these lists were omitted, the apps would apply Nextcloud's own lists of forbidden file names.
       blacklisted_files: [],
       forbidden_filenames: [],
       forbidden_filename_basenames: [],
@@ -146,7 +146,8 @@ export async function describeUser(gateway: Gateway, exchange: Exchange, [name]:
   const usage = await gateway.files(caller, exchange.scope).usage();
   const [free, used] = [Number(usage.freeBytes), Number(usage.usedBytes)];
   const total = free + used;
-  // Android accepts only whole numbers. After a 507, iOS waits until `free` is large enough.
+  // The percentage is rounded because the Android app accepts only whole numbers. After a 507 response, the iOS app
+  // waits until `free` is large enough.
   const relative = total === 0 ? 0 : Math.floor((100 * used) / total);
   const quota = { free, used, total, relative, quota: Number(usage.quotaBytes) || unlimited };
   const { email } = caller;

@@ -108,7 +108,7 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
   if (shareType !== shareTypes.person && shareType !== shareTypes.group)
     throw refusal("You can share only with a user or a group on this server, or with a public link.");
   const role = roleAsked(parameters, isFolder(found.entry)) ?? roles.viewer;
-  // Ids are not accepted here, because someone could enumerate them and learn every e-mail address.
+  // A grantee cannot be named by id here, because someone could try every id and learn every user's e-mail address.
   const granteeId = (await sharing.granteeNamed(parameters.get("shareWith") ?? ""))?.id;
   if (granteeId === undefined)
     throw new HoldfastError("notFound", "No other user has this e-mail address, and no group has this name.");

@@ -22,7 +22,10 @@ const folderText = "This is a folder. Open this URL in a WebDAV client.\n";
 /** As `ifVersionId`, this value matches any version, so it requires only that the file exists. */
 const anyVersionId = 0n;
 
-/** Answers GET and HEAD. A folder also gets 200, because several applications request it before they save. */
+/**
+ * Answers GET and HEAD. A request for a folder also gets 200, because several applications request the folder before
+ * they save a file in it.
+ */
 export async function get(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, dialect } = request;
   const { response } = exchange;

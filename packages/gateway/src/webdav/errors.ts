@@ -15,7 +15,10 @@ export class DavError extends HoldfastError {
   }
 }
 
-/** Temporary failures always get 503, because after any other status a phone may never upload the file again. */
+/**
+ * The HTTP status for each error kind. Temporary failures always get 503, because after any other status a phone app
+ * may never retry the upload.
+ */
 const statuses: Readonly<Record<ErrorKind, number>> = {
   ...statusByKind,
   versionConflict: 412,

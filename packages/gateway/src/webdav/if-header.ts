@@ -6,7 +6,10 @@ import { HoldfastError } from "@holdfast/base";
 
 export type Condition = { readonly isNegated: boolean } & ({ readonly token: string } | { readonly etag: string });
 
-/** A list holds if all its conditions do. The header holds if any of its lists does. */
+/**
+ * One list of conditions in an `If` header. The list is satisfied if all its conditions are true, and the header is
+ * satisfied if any of its lists is.
+ */
 export interface ConditionList {
   /** The URL or path that the list is about; undefined for the request's own URL. */
   readonly resource: string | undefined;

@@ -31,7 +31,7 @@ function isParentRequest({ request, sentPath, basePath }: Exchange): boolean {
   const isDavMethod = request.method === "OPTIONS" || request.method === "PROPFIND";
   if (!isDavMethod) return false;
   const isAboveDav = sentPath === "/" || basePath.startsWith(withTrailingSlash(sentPath));
-  // GVfs is excluded, because it mounts the topmost folder that answers.
+  // GVfs is excluded, because it would mount the topmost folder that answers WebDAV requests instead of `/dav/`.
   return isAboveDav && header(request, "user-agent")?.startsWith("gvfs/") !== true;
 }
 

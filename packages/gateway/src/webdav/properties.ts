@@ -73,7 +73,10 @@ export function livePropertiesOf({ properties = [] }: Dialect): readonly LivePro
   return [...standard, ...properties];
 }
 
-/** Explorer gets only the essential properties, because it accepts at most 1,000,000 bytes for a listing. */
+/**
+ * Whether to send only the essential properties. This applies to Windows Explorer, which accepts at most 1,000,000
+ * bytes for a listing.
+ */
 function wantsFew({ exchange }: DavRequest, { kind }: Asked): boolean {
   return kind === "default" && isExplorer(exchange);
 }

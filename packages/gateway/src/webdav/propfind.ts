@@ -13,8 +13,8 @@ import { isFolder, resourceAt, resourceResponderFor, wantsDeadProperties } from 
 
 const attemptsMax = 3;
 /**
- * Every href repeats the path above it, so the size of a listing grows with the square of its depth. Only earlier releases
- * could create folders that are deeper than this.
+ * The maximum depth of a listing. Every href repeats the path of its parent folders, so the size of a listing grows
+ * with the square of its depth. Only earlier releases of Holdfast could create folders that are nested more deeply.
  */
 const levelsMax = 300;
 

@@ -45,7 +45,8 @@ export async function proppatch(request: DavRequest, place: Place): Promise<void
   const isOfWindows = instructions.every(({ element }) => element.namespace === windowsNamespace);
   const statusOfFailure = (thrown: unknown): number => {
     if (isHoldfastError(thrown, "quotaExceeded")) return 507;
-    // Windows cannot open a file after any answer other than 207.
+    // Report the refusal as a 403 inside the multistatus response, because Windows cannot open the file if the response
+    // itself has any status other than 207.
     if (isOfWindows && isHoldfastError(thrown, "denied", "locked")) return 403;
     throw thrown;
   };

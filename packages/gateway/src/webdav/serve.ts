@@ -70,7 +70,10 @@ export async function serveFiles(request: DavRequest): Promise<void> {
   }
 }
 
-/** Answers OPTIONS. Office opens files for editing only with `MS-Author-Via`. */
+/**
+ * Answers OPTIONS. The response includes `MS-Author-Via`, because Office opens files for editing only if that header is
+ * present.
+ */
 export function sendOptions(response: ServerResponse, methods = davMethods): void {
   response.writeHead(200, { DAV: "1, 2, 3", "MS-Author-Via": "DAV", Allow: methods.join(", "), "Content-Length": 0 });
   response.end();

@@ -45,7 +45,10 @@ function accept(state: RaftState, entries: readonly Entry[]): readonly Entry[] {
   return entries;
 }
 
-/** Hands fetched entries to the state machine, if they are still the next ones. */
+/**
+ * Passes entries that were fetched from the log store to the state machine, if they are still the next entries to
+ * apply.
+ */
 export function applyFetched(state: RaftState, entries: readonly Entry[] | "compacted"): void {
   // A snapshot has replaced the log meanwhile.
   if (state.log.pendingSnapshot !== undefined) return;

@@ -24,7 +24,10 @@ export interface Switches {
   readonly validateChanges: boolean;
   /** Apply committed entries before they are durable on this node. Default false. */
   readonly applyUndurable: boolean;
-  /** Vote messages contain the commit index, so that both sides can learn from it. Default true. */
+  /**
+   * If true (the default), vote messages contain the sender's commit index, so that candidates and voters can advance
+   * their own commit indexes.
+   */
   readonly commitByVote: boolean;
   /** Heartbeats contain the actual commit index instead of one limited to the follower's match index. Default true. */
   readonly commitInHeartbeats: boolean;
@@ -63,7 +66,7 @@ export interface Config {
   readonly windowBytesMax: number;
   /** Maximum number of reads that wait for a heartbeat round. */
   readonly waitingReadsMax: number;
-  /** A write that takes longer than this means that the disk hangs. 0 = no limit. */
+  /** The disk is considered stalled if a write takes longer than this many ticks. 0 means no limit. */
   readonly persistStallTicks: number;
   /** How long a former leader waits for the outcome of its proposals before it answers `unknown`. */
   readonly resolveTicks: number;
@@ -71,8 +74,9 @@ export interface Config {
 }
 
 /**
- * The node's state on disk at the start. A founding node has all indexes 0 and the founding membership. A node that
- * will join has an empty membership and needs a snapshot before any entries.
+ * The node's state on disk at startup. For a founding node, all indexes are 0 and the membership is the founding
+ * membership. A node that will join an existing group has an empty membership, and needs a snapshot before it can
+ * accept entries.
  */
 export interface DurableState {
   readonly hardState: HardState;
@@ -93,8 +97,8 @@ export interface DurableState {
 }
 
 /**
- * Entries that were lost because of a damaged disk. Their number and the last term are known; the leader sends them
- * again.
+ * Describes log entries that were lost because of disk damage. The node still knows how many entries were lost and the
+ * term of its last entry, and the leader sends the lost entries again.
  */
 export interface MissingEntries {
   readonly ranges: IndexRanges;

@@ -99,8 +99,9 @@ function isTermDurable(state: RaftState): boolean {
 }
 
 /**
- * Learns the commit index from vote messages. Otherwise the only node with the longest log might not know that a
- * configuration change in it is committed, and nobody could win (raft-rs `maybe_commit_by_vote`, etcd #12359).
+ * Advances the commit index using the commit index in a vote message. Without this, the only node with the longest log
+ * might not know that a configuration change in that log is committed, and no candidate could win an election (raft-rs
+ * `maybe_commit_by_vote`, etcd #12359).
  */
 function learnCommit(state: RaftState, commit: EntryId): void {
   const { log } = state;
@@ -127,7 +128,10 @@ export function isLeaderAlive(state: RaftState): boolean {
   return switches.checkQuorum && state.leader !== nobody && isRecent;
 }
 
-/** Whether a quorum was active since the last check, or within the extension before it. Starts the next period. */
+/**
+ * Returns whether a quorum of members has responded since the last check, or within the timeout extension before that
+ * check. It also starts the next check period.
+ */
 export function checkQuorum(state: RaftState): boolean {
   const own = state.config.id;
   const isActive = (id: PeerId): boolean => id === own || (state.progress.get(id)?.isActive ?? false);

@@ -95,7 +95,10 @@ export class EntryWindow {
     if (this.count === 0 && this.#emptyNext <= index) this.restart((index + 1) as LogIndex);
   }
 
-  /** Removes the oldest entries up to `droppableThrough` until at most `bytesMax` are left. */
+  /**
+   * Removes the oldest entries until the window holds at most `bytesMax` bytes. Entries after `droppableThrough` are
+   * never removed.
+   */
   shrink(bytesMax: number, droppableThrough: LogIndex): void {
     while (this.#bytes > bytesMax && this.count > 0 && this.firstIndex <= droppableThrough) this.#dropFirst();
   }

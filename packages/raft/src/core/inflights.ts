@@ -24,7 +24,7 @@ export class Inflights {
     return this.#bytes;
   }
 
-  /** The last append may exceed the size limit. */
+  /** True if the number or size limit has been reached. The last append that was added may exceed the size limit. */
   get isFull(): boolean {
     return this.#queue.length >= this.#countMax || this.#bytes >= this.#bytesMax;
   }
@@ -57,7 +57,7 @@ export class Inflights {
     return copy;
   }
 
-  /** Oldest first. */
+  /** Returns the unacknowledged appends, oldest first. */
   list(): readonly Inflight[] {
     return this.#queue;
   }

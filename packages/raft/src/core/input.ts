@@ -26,8 +26,8 @@ export type Input =
   /** A message from a peer. Invalid ones are dropped with an event. */
   | { readonly kind: "receive"; readonly message: Message }
   /**
-   * Appends proposals if this node leads. A batch causes only one round of messages. They are committed in the given
-   * order.
+   * Appends proposals if this node is the leader. The whole batch causes only one round of messages, and its proposals
+   * are committed in the given order.
    */
   | { readonly kind: "propose"; readonly proposals: readonly Proposal[] }
   /** Appends a configuration change if this node leads and no other change is in progress. */
@@ -54,7 +54,10 @@ export type Input =
    * latest.
    */
   | { readonly kind: "applied"; readonly index: LogIndex }
-  /** Optional: the state machine has reached this configuration entry, which takes effect before `applied` is sent. */
+  /**
+   * Optionally reports that the state machine has reached this configuration entry, so that the configuration takes
+   * effect before the `applied` input arrives.
+   */
   | { readonly kind: "configurationReached"; readonly index: LogIndex }
   /**
    * Optionally tells the core that a snapshot at this index is available, before the `applied` input reports the index.

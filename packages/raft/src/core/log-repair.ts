@@ -9,10 +9,11 @@ import type { LogIndex, PeerId } from "./types.ts";
 
 /*
  * Repairs a follower's log that has lost entries because of a damaged disk (protocol-aware recovery, FAST '18). Until
- * then the follower votes by its actual last entry, but does not acknowledge entries after a gap, apply anything, or
- * start elections. The leader sends the lost entries again in ordinary appends. They are accepted once the leader's log
- * also agrees at the first entry after the gap, because then, by Log Matching, they are the lost entries. If it differs
- * there, the following entries were never committed and are removed like any conflicting ones (§3.5).
+ * the log is repaired, the follower still votes according to its actual last entry, but it does not acknowledge entries
+ * after a gap, apply entries, or start elections. The leader resends the lost entries in ordinary appends. The follower
+ * accepts them once the two logs also agree at the first entry after the gap, because Log Matching then guarantees that
+ * they are the lost entries. If the logs differ at that entry, the entries from there on were never committed, and are
+ * removed like any other conflicting entries (§3.5).
  */
 
 /**
@@ -55,8 +56,9 @@ function regainedOf(state: RaftState): readonly Entry[] {
 }
 
 /**
- * Compares an entry from the leader, in or directly after the first gap, with the remaining information in this log.
- * Matching entries are collected, and fill the gap once the leader has sent everything up to the first known entry.
+ * Compares an entry from the leader with the information that survives in this log. The entry lies in the first gap or
+ * directly after it. Matching entries are collected, and they fill the gap once the leader has sent everything up to
+ * the first intact entry after the gap.
  */
 function repairGap(state: RaftState, gap: IndexRange, entry: Entry): "agrees" | "conflicts" {
   const { log } = state;

@@ -89,7 +89,10 @@ export class LogView {
     return this.durable < this.lastIndex;
   }
 
-  /** Term of an entry or of the log's start; undefined if compacted, missing or beyond the end. */
+  /**
+   * Returns the term at an index, which may be the log's start. Returns undefined if the entry has been compacted, is
+   * missing, or lies beyond the end of the log.
+   */
   termAt(index: LogIndex): Term | undefined {
     if (index === this.start.index) return this.start.term;
     if (index < this.start.index || index > this.lastIndex) return undefined;

@@ -15,8 +15,8 @@ export interface Header {
 }
 
 /**
- * RequestVote (§3.4). `isTransfer`: the leader has requested this election (§3.10), so it must not be ignored because
- * of an active leader.
+ * The RequestVote message (§3.4). If `isTransfer` is set, the leader itself has requested this election (§3.10), so a
+ * voter must not ignore the request even though it has an active leader.
  */
 export interface VoteRequest extends Header {
   readonly kind: "voteRequest";
@@ -31,7 +31,10 @@ export interface VoteRequest extends Header {
   readonly commit: EntryId;
 }
 
-/** Sent when the vote is durable. Candidates handle their own vote in the same way. */
+/**
+ * The response to a vote request, which is sent once the vote is durable. A candidate's vote for itself is handled in
+ * the same way.
+ */
 export interface VoteResponse extends Header {
   readonly kind: "voteResponse";
   readonly isPreVote: boolean;
@@ -41,8 +44,8 @@ export interface VoteResponse extends Header {
 }
 
 /**
- * AppendEntries (§3.5). The entries follow `previous` without gaps. Without entries it is a probe or an update of the
- * commit index.
+ * The AppendEntries message (§3.5). Its entries follow `previous` without gaps. A message without entries is either a
+ * probe or an update of the commit index.
  */
 export interface AppendRequest extends Header {
   readonly kind: "appendRequest";
@@ -99,7 +102,7 @@ export interface TimeoutNow extends Header {
   readonly kind: "timeoutNow";
 }
 
-/** A proposal that a follower forwards to the leader. Only with `switches.forwardProposals`. */
+/** A proposal that a follower forwards to the leader. It is sent only if `switches.forwardProposals` is on. */
 export interface ForwardedProposal extends Header {
   readonly kind: "forwardedProposal";
   readonly entries: readonly Entry[];
@@ -111,7 +114,10 @@ export interface ForwardedTransfer extends Header {
   readonly target: PeerId;
 }
 
-/** A follower requests a read index. Only with `switches.forwardReads`. `request` is the follower's own number. */
+/**
+ * A follower's request for a read index, which is sent only if `switches.forwardReads` is on. `request` is a number
+ * that the follower chooses to identify the request.
+ */
 export interface ReadIndexRequest extends Header {
   readonly kind: "readIndexRequest";
   readonly request: number;

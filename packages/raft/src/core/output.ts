@@ -12,12 +12,15 @@ export interface PersistRequest {
   readonly token: number;
   /** Replaces the whole log and the state machine. */
   readonly snapshot?: SnapshotMeta;
-  /** Existing entries from the first index on must be removed. */
+  /** The entries to append. Any existing entries at or after the first new index must be removed. */
   readonly append: readonly Entry[];
   /** Restored entries for gaps in the log; written before `append`, without removing others. */
   readonly repair?: readonly Entry[];
   readonly hardState?: HardState;
-  /** Requires an fsync before `persisted`. Otherwise it is enough to write in order. */
+  /**
+   * If true, the caller must fsync the write before it sends `persisted`. Otherwise, it only has to keep the writes in
+   * order.
+   */
   readonly mustSync: boolean;
   /** For replaying scripts: the entry whose durability this write acknowledges, and the term of the write. */
   readonly acknowledges?: { readonly term: Term; readonly last?: EntryId };
@@ -31,7 +34,10 @@ export type Reply =
   | { readonly ref: number; readonly kind: "readable"; readonly index: LogIndex }
   /** The transfer succeeded: there is another leader. */
   | { readonly ref: number; readonly kind: "transferred" }
-  /** Nothing was done. Ask `leader`; undefined = unknown. */
+  /**
+   * The request had no effect because this node is not the leader. Send it to `leader` instead, which is undefined if
+   * the leader is unknown.
+   */
   | { readonly ref: number; readonly kind: "notLeader"; readonly leader: PeerId | undefined }
   /** Nothing was done: too many uncommitted entries or waiting reads, or a leadership transfer is in progress. */
   | { readonly ref: number; readonly kind: "overloaded" }
@@ -87,13 +93,13 @@ export interface Output {
   readonly persist?: PersistRequest;
   /** Messages that can be sent immediately. They must stay in order for each peer, but may be lost. */
   readonly send: readonly Message[];
-  /** Must be sent, in order, after the write with `token` is durable. */
+  /** Messages that must be sent, in order, once the write with the given `token` is durable. */
   readonly sendAfter: readonly { readonly token: number; readonly message: Message }[];
   /** The next entries for the state machine, without gaps. Answered by `applied`. */
   readonly apply: readonly Entry[];
   readonly fetch: readonly FetchRequest[];
   readonly replies: readonly Reply[];
-  /** The log up to this entry may be deleted after this value is stored as the log's start. */
+  /** The new start of the log. Once the caller has stored it, the entries up to this position may be deleted. */
   readonly compact?: SnapshotMeta;
   readonly events: readonly CoreEvent[];
 }

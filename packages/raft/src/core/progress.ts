@@ -28,7 +28,7 @@ export class Progress {
   isActive = false;
   /** No append may be sent until the next response. */
   isPausedForAnswer = false;
-  /** Reference of a fetch from the log store for this member; 0 = none. */
+  /** The reference of the pending log store fetch for this member, or 0 if there is none. */
   fetchRef = 0;
   /** Highest heartbeat round that the member has answered. */
   ackedRound = 0;

@@ -22,7 +22,10 @@ export function majorityReached(voters: readonly PeerId[], reachedBy: (id: PeerI
   return sorted[sorted.length - majoritySize(voters.length)] ?? 0;
 }
 
-/** The highest number that majorities of both halves have reached (dissertation §4.3). */
+/**
+ * Returns the highest value that a majority of the voters has reached. In a joint configuration, majorities of both the
+ * old and the new voters must have reached it (dissertation §4.3).
+ */
 export function quorumReached(members: Voters, reachedBy: (id: PeerId) => number): number {
   const incoming = majorityReached(members.voters, reachedBy);
   if (members.votersOutgoing.length === 0) return incoming;
@@ -47,7 +50,10 @@ export function majorityVote(voters: readonly PeerId[], voteOf: (id: PeerId) => 
   return granted + missing >= needed ? "pending" : "lost";
 }
 
-/** The result in a joint configuration: won if both halves are won, lost if one is lost. */
+/**
+ * Returns the result of a vote. In a joint configuration, the vote is won if it is won among both the old and the new
+ * voters, and lost if it is lost among either.
+ */
 export function quorumVote(members: Voters, voteOf: (id: PeerId) => boolean | undefined): VoteOutcome {
   const incoming = majorityVote(members.voters, voteOf);
   const outgoing = majorityVote(members.votersOutgoing, voteOf);

@@ -43,8 +43,8 @@ export interface RaftView {
   /** The node leads and has applied the first entry of its term. */
   readonly isReadyLeader: boolean;
   /**
-   * True if the node is still the leader only because timeouts are extended. A quorum had not answered by its last
-   * check.
+   * True if a quorum had not responded by the leader's last check, so that the node is still the leader only because
+   * its timeouts are extended.
    */
   readonly isQuorumOverdue: boolean;
   readonly hasFailed: boolean;

@@ -47,8 +47,9 @@ function learnCommit(state: RaftState, commit: LogIndex): void {
 }
 
 /**
- * Whether this node has no configuration yet. The founding configuration precedes the first entry, so a new member only
- * gets it with a snapshot. If it accepted entries without it, it would form a group of its own.
+ * Whether this node has no configuration yet. The founding configuration precedes the first log entry, so a new member
+ * can receive it only in a snapshot. If the member accepted entries without that configuration, it would form a group
+ * of its own.
  */
 function lacksConfiguration(state: RaftState): boolean {
   const founding = state.membershipHistory[0];
@@ -61,7 +62,7 @@ function hintFor(state: RaftState, refused: EntryId): EntryId {
   return state.log.findAgreement(from, refused.term);
 }
 
-/** Handles a response to AppendEntries on the leader, including those of its own log. */
+/** Handles a response to AppendEntries on the leader. The leader's own log acknowledges its writes in the same way. */
 export function onAppendResponse(state: RaftState, response: AppendResponse): void {
   const progress = state.progress.get(response.from);
   if (progress === undefined) return;

@@ -26,7 +26,7 @@ function restore(state: RaftState, meta: SnapshotMeta): boolean {
     becomeFollower(state, (state.term + 1) as Term, nobody);
     return false;
   }
-  // An old snapshot from before this node was added. Its configuration does not include this node.
+  // Ignore an old snapshot from before this node was added, because its configuration does not include this node.
   if (!membersOf(meta.membership).includes(state.config.id)) return false;
   if (!hasGaps && log.holds(meta)) {
     log.committed = meta.index;

@@ -11,7 +11,10 @@ import { nobody, type LogIndex, type PeerId, type Random, type Term } from "./ty
 /** A write that is not durable yet. */
 export interface OpenPersist {
   readonly token: number;
-  /** Term when it was issued. Its entries only count as durable in the same term. */
+  /**
+   * The term in which the write was issued. The write's entries count as durable only if the term is still the same
+   * when it completes.
+   */
   readonly term: Term;
   /** Last entry of the log at that time; undefined if all entries were durable. */
   readonly last: EntryId | undefined;
@@ -46,7 +49,10 @@ export interface WaitingRead {
   readonly round: number;
 }
 
-/** Reads of a leader (§6.4) and reads that a follower has forwarded. Only read-index.ts changes it in place. */
+/**
+ * The state of a leader's pending reads (§6.4), and of the reads that a follower has forwarded. Only read-index.ts
+ * modifies this state in place.
+ */
 export interface ReadState {
   /** Number of the latest heartbeat round; never reset. */
   round: number;
@@ -86,7 +92,10 @@ export interface RaftState {
   leader: PeerId;
   readonly log: LogView;
   membership: Membership;
-  /** Ascending. The first is the configuration at the log's start, the last one is active. */
+  /**
+   * The memberships in ascending order of index. The first is the membership at the start of the log, and the last is
+   * the active membership.
+   */
   membershipHistory: MembershipAt[];
   /** Configuration entries up to this index are active. */
   activatedIndex: LogIndex;
@@ -111,7 +120,10 @@ export interface RaftState {
   uncommittedBytes: number;
   reads: ReadState;
   openProposals: OpenProposal[];
-  /** Tick at which open proposals of a former leader become `unknown`; undefined = none. */
+  /**
+   * The tick at which a former leader answers its open proposals with `unknown`, or undefined if no such deadline is
+   * set.
+   */
   resolveAtTick: number | undefined;
   openPersists: OpenPersist[];
   nextToken: number;

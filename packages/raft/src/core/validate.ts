@@ -47,7 +47,10 @@ function isRecord(value: unknown): value is Fields {
   return typeof value === "object" && value !== null;
 }
 
-/** Low enough that the sum of two values is still a safe integer. */
+/**
+ * The largest number that a message may contain. It is low enough that the sum of two such numbers is still a safe
+ * integer.
+ */
 const naturalMax = 2 ** 52;
 
 function isNatural(value: unknown): value is number {

@@ -36,7 +36,7 @@ const flagBits = {
   promises: 64,
 } as const;
 
-/** All known flags together. A higher bit was set by a newer version. */
+/** All known flags combined. A larger value means that a newer version of Holdfast wrote the record. */
 const flagsMax = 127;
 /** The usual size of a change without its entries, for the first allocation. */
 const otherFieldsBytes = 128;

@@ -194,8 +194,8 @@ export class FileLogStore implements LogStore {
     let hardState = this.#hardState;
     let tip = this.#tip;
     for (const change of [...opening, ...changes].flatMap(splitChange)) {
-      // Every record contains the complete hard state and the last position. If earlier records are damaged, this shows
-      // what was lost.
+      // Every record contains the complete hard state and the position of the log's last entry. If earlier records are
+      // damaged later, recovery can use these values to work out what was lost.
       hardState = change.hardState ?? hardState;
       tip = tipAfter(tip, change);
       const { record, bodyBytes } = encodeChange({ ...change, hardState });
@@ -314,8 +314,8 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Writes a last record that states that everything before it was synced. Otherwise later damage at the end could look
-   * like a torn write.
+   * Closes the log with a final record that confirms that all earlier records were synced. Without that record, later
+   * damage at the end of the log could be mistaken for a torn write.
    */
   async #close(): Promise<void> {
     await this.#running;

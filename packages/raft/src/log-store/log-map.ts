@@ -3,7 +3,7 @@ import { assert } from "@holdfast/base";
 /** Consecutive entries in one record. */
 export interface LogRun {
   readonly firstIndex: number;
-  /** Last valid entry of the record; later ones were replaced. */
+  /** The index of the record's last valid entry. Any later entries in the record have been replaced. */
   readonly lastIndex: number;
   readonly segment: number;
   /** Start of the record in the segment. */

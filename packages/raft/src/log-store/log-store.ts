@@ -27,8 +27,8 @@ export interface LogStore {
   /** The content when it was opened. */
   readonly boot: LogBoot;
   /**
-   * A snapshot whose installation had begun, and which is not the start of the log yet. The state machine knows whether
-   * it was installed.
+   * A snapshot whose installation had begun before the log was opened, but which is not yet the start of the log. Only
+   * the state machine knows whether the installation completed.
    */
   readonly intent: SnapshotMeta | undefined;
   /** The stored promises of the other members, as opaque bytes. */
@@ -36,8 +36,9 @@ export interface LogStore {
   /** The approximate size of the log on disk. */
   readonly sizeBytes: number;
   /**
-   * With `mustSync`, resolves when this change and all earlier ones are durable. Otherwise it resolves when all earlier
-   * ones are durable. Errors: `diskFailed`, `noSpace`, `precondition` after `close`.
+   * Writes a change. If `mustSync` is set, the promise resolves when this change and all earlier changes are durable.
+   * Otherwise it resolves when the earlier changes are durable. Throws `diskFailed` or `noSpace`, or `precondition` if
+   * the log is closed.
    */
   append(change: LogChange): Promise<void>;
   /**

@@ -34,8 +34,8 @@ export interface OpenedLog {
   /** The folder was created by this call. */
   readonly isNew: boolean;
   /**
-   * Whether the node already knows whether it founds a group or joins one. A node with a new folder must first ask the
-   * other members.
+   * True if the node has already decided whether to found a group or join one. A node with a new folder must ask the
+   * other members before it can decide.
    */
   readonly isDecided: boolean;
 }
@@ -80,8 +80,8 @@ async function createLog(options: FileLogStoreOptions): Promise<LogIdentity> {
 }
 
 /**
- * A crash during the creation of a log leaves at most a first segment without records. If there is more, the identity
- * file was lost.
+ * Removes the remains of a log whose creation was interrupted. Such a crash leaves at most a first segment without
+ * records, so any other content means that a real log has lost its identity file.
  */
 async function removeUnfinishedLog(options: FileLogStoreOptions): Promise<void> {
   const { disk, directory } = options;

@@ -6,7 +6,10 @@ import { assert, equalBytes } from "@holdfast/base";
 export const recordHeaderBytes = 64;
 /** Records begin at multiples of this, which speeds up the search for the next record after damage. */
 export const recordAlignmentBytes = 8;
-/** Longer bodies are never written, so a larger length means damage. */
+/**
+ * The maximum length of a record's body. Longer bodies are never written, so a header that states a larger length is
+ * damaged.
+ */
 export const recordBodyBytesMax = 64 * 1024 * 1024;
 /** The size of a hash chain value, which is a truncated SHA-256. */
 export const chainBytes = 16;
@@ -26,7 +29,7 @@ const offsets = {
   place: 56,
   headerCrc32: 60,
 } as const;
-/** Larger terms are not stored in the header. */
+/** The largest term that fits into a record's header. Larger terms are not stored there. */
 const lastTermMax = 0xffff_ffff;
 /** 2^32 divided by the golden ratio; distributes segment numbers evenly. */
 const placeFactor = 2_654_435_761;
@@ -45,13 +48,13 @@ export interface RecordHeader {
   readonly firstIndex: number;
   readonly entryCount: number;
   /**
-   * The term of the log's last entry after this record. It is 0 if the log is empty or an earlier version wrote the
-   * record.
+   * The term of the log's last entry once this record has been applied. It is 0 if the log is empty, or if an earlier
+   * version of Holdfast wrote the record.
    */
   readonly lastTerm: number;
   /**
    * A number derived from the segment and the offset, so that a record is rejected if it was copied to another
-   * position. It is 0 in records written by earlier versions.
+   * position. It is 0 in records that earlier versions of Holdfast wrote.
    */
   readonly place: number;
   /** How much of the segment had been synced when this record was written. Damage in that part is not a torn write. */

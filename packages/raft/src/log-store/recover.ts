@@ -38,7 +38,7 @@ export interface RecoveredLog {
   readonly intent: SnapshotMeta | undefined;
   /** See `LogStore.promises`. */
   readonly promises: Uint8Array | undefined;
-  /** Whether the node already knows if it founds a group or joins one. */
+  /** True if the node has already decided whether to found a group or join one. */
   readonly isDecided: boolean;
 }
 
@@ -54,9 +54,10 @@ export interface RecoveryOptions {
 }
 
 /**
- * Reads all segments in order. An unfinished write at the end is removed and logged. Other damage is reported as
- * missing entries, if other members can send them again and the surrounding records show how many were lost. Otherwise
- * it fails with `dataLoss` and changes nothing. Intact data of a newer version fails with `invalidArgument`.
+ * Reads all segments in order. An unfinished write at the end of the log is removed and logged. Other damage is
+ * reported as missing entries, if other members can send those entries again and the surrounding records show how many
+ * were lost. Otherwise the function throws `dataLoss` and changes nothing. It throws `invalidArgument` if the data is
+ * intact but was written by a newer version of Holdfast.
  */
 export async function recoverLog(options: RecoveryOptions): Promise<RecoveredLog> {
   const segments = await listFinishedSegments(options);

@@ -14,7 +14,7 @@ export type RecordPlace = Pick<LogRun, "segment" | "offset" | "bytes">;
 export interface RecordOutline {
   /** Index of its first entry, or of the next entry if it has none. */
   readonly firstIndex: number;
-  /** Term of the log's last entry after this record. */
+  /** The term of the log's last entry once this record has been applied. */
   readonly lastTerm: number;
 }
 
@@ -52,7 +52,10 @@ export class Replay {
     return this.#promises;
   }
 
-  /** Whether the node already knows if it founds a group or joins one. False for a log that was only created. */
+  /**
+   * True if the node has already decided whether to found a group or join one. It is false for a log that was created
+   * but never written to.
+   */
   get isDecided(): boolean {
     return this.#isDecided || this.#hardState.term > 0 || this.#lastIndex > 0;
   }
@@ -73,8 +76,8 @@ export class Replay {
   }
 
   /**
-   * Applies the first record after damaged ones. All entries that the lost records may have replaced count as missing.
-   * Returns the reason if this can't be determined.
+   * Applies the first intact record after damaged records. Every entry that the damaged records may have replaced is
+   * treated as missing. If those entries cannot be determined, the method returns the reason.
    */
   resume(change: RecordedChange, outline: RecordOutline): string | undefined {
     if (change.hardState === undefined) return "the vote after the damage is unknown";

@@ -28,8 +28,9 @@ export interface SegmentDamage {
 /** Why the scan ended before the end of the segment. */
 export interface SegmentProblem extends SegmentDamage {
   /**
-   * `unused`: only preallocated zeros follow. `torn`: the bytes after `offset` were never synced, so nothing depends on
-   * them and they may be removed. `corrupt`: they were synced once and are damaged now, and no valid record follows.
+   * The reason why the scan ended. `unused` means that only preallocated zeros follow. `torn` means that the bytes
+   * after `offset` were never synced, so nothing depends on them and they may be removed. `corrupt` means that those
+   * bytes were synced but have since been damaged, and that no valid record follows.
    */
   readonly kind: "unused" | "torn" | "corrupt";
 }

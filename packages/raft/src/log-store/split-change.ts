@@ -5,8 +5,9 @@ import type { RecordedChange } from "./change-codec.ts";
 const recordEntriesBytesMax = 16 * 1024 * 1024;
 
 /**
- * Splits a change into records of limited size with consecutive entries. Everything except the entries is in the first
- * record. So a crash may leave a term without its entries, which is safe, but never entries without their term.
+ * Splits a change into records of limited size, each with consecutive entries. The first record holds everything except
+ * the remaining entries. A crash may therefore store a new term without its entries, which is safe, but never entries
+ * without their term.
  */
 export function splitChange(change: RecordedChange): readonly RecordedChange[] {
   const pieces: Entry[][] = [];

@@ -17,7 +17,10 @@ export interface ApplierOptions {
   readonly delayMsMax: number;
   readonly timers: Timers;
   readonly random: Random;
-  /** Receives `applied` after every batch, or `failed`, after which nothing more is applied. */
+  /**
+   * Receives an `applied` input after every batch, or a `failed` input if a batch fails. Nothing is applied after a
+   * failure.
+   */
   readonly post: Post;
 }
 

@@ -3,8 +3,8 @@ import type { LogIndex } from "../core/types.ts";
 import type { RaftSettings } from "./settings.ts";
 
 /**
- * While a member is receiving a snapshot, the log keeps this multiple of the usual maximum lag, because the member will
- * need the entries that follow the snapshot.
+ * While a member is receiving a snapshot, the number of entries that the log keeps for lagging members is multiplied by
+ * this factor, because the member will need the entries that follow the snapshot.
  */
 const sendingFactor = 4;
 
@@ -25,8 +25,9 @@ export interface CompactionSituation {
 }
 
 /**
- * Returns the index up to which the log can be deleted (dissertation §5.1). Returns undefined if the entries to delete
- * number less than half of the retained entries, and none of them is obsolete.
+ * Returns the index up to which the log can be deleted (dissertation §5.1). Returns undefined if compaction is not
+ * worthwhile, which is the case if it would delete less than half as many entries as the log retains and none of them
+ * is obsolete.
  */
 export function compactableIndex(situation: CompactionSituation): LogIndex | undefined {
   const { view, settings, obsoleteThroughIndex } = situation;

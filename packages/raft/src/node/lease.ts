@@ -42,7 +42,7 @@ export class Lease {
    */
   #promisedMs: number;
   #view: RaftView | undefined;
-  /** The term in which this node leads, to which the fields below belong. */
+  /** The term in which this node is the leader. The fields below are valid only for that term. */
   #term: Term | undefined;
   /** The latest heartbeat rounds, oldest first, each with a time just before it was sent. */
   #rounds: { readonly round: number; readonly start: Moment }[] = [];
@@ -82,7 +82,10 @@ export class Lease {
     return isInTime ? view.commitIndex : undefined;
   }
 
-  /** If more time remains than was ever promised, the wall clock has been set back, which could hide a suspension. */
+  /**
+   * Checks the lease against the wall clock. If the lease appears to have more time left than any member ever promised,
+   * the wall clock must have been set back, which could hide the fact that the machine was suspended.
+   */
   #isInTimeByWallClock(): boolean {
     const leftMs = this.#end.wallMs - this.#options.clock.wallMs();
     return leftMs === Infinity || (leftMs > 0 && leftMs <= Math.ceil(this.#reliedMsMax));
@@ -145,7 +148,8 @@ export class Lease {
   }
 
   /**
-   * Returns the time until which a majority of the current voters is bound. This node is bound for as long as it leads.
+   * Returns the time until which a majority of the current voters has promised not to vote. This node counts towards
+   * that majority for as long as it is the leader.
    */
   #endOfMajority({ membership }: RaftView, clock: keyof Moment): number {
     const { self } = this.#options;

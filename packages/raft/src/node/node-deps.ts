@@ -166,7 +166,8 @@ function createTransport(
 }
 
 /**
- * The state machine's applied index. If the log was lost, the state is ignored (0), because a snapshot will replace it.
+ * Returns the state machine's applied index. Returns 0 if the log was lost, because a snapshot will then replace the
+ * state.
  */
 export function appliedIndexOf({ joinState, stateMachine }: Pick<OpenedNode, "joinState" | "stateMachine">): LogIndex {
   return joinState === "member" ? stateMachine.appliedIndex() : (0 as LogIndex);

@@ -17,13 +17,16 @@ export interface ReadyLog {
 
 export interface OpenOrRenewOptions {
   readonly log: FileLogStoreOptions;
-  /** There are no other members, or they can't send snapshots, so lost data can't be recovered. */
+  /** True if lost data cannot be recovered, because there are no other members or they cannot send snapshots. */
   readonly isIrreplaceable: boolean;
   /** Returns why the log does not match the state machine; undefined if it does. */
   readonly findMismatch: (log: LogStore) => string | undefined;
   /** The state machine's applied index. */
   readonly appliedIndex: LogIndex;
-  /** Resolves when the other members have a leader, or wait for this one to found the group. */
+  /**
+   * Resolves when the other members have a leader, or when they turn out to be waiting for this node to found the
+   * group.
+   */
   readonly untilOthersLead: () => Promise<"led" | "unfounded">;
 }
 

@@ -115,7 +115,7 @@ function findMismatch(config: RaftConfig, appliedIndex: LogIndex, { boot, promis
   refuseNewer(config.directory, boot, promises);
   const { voters } = boot.logStart.membership;
   const wanted = foundingOf(config).membership.voters;
-  // If the log contains membership changes, the list is used only for addresses.
+  // If the log contains membership changes, the configured peer list only provides addresses.
   const isFounded = boot.configurationEntries.length === 0 && boot.logStart.index === 0 && voters.length > 0;
   if (isFounded && voters.join() !== wanted.join()) {
     throw new HoldfastError(
@@ -127,7 +127,10 @@ function findMismatch(config: RaftConfig, appliedIndex: LogIndex, { boot, promis
   return `The state (applied up to ${appliedIndex}) does not match the log (entries ${boot.logStart.index + 1} to ${boot.lastIndex}). One of them was lost, or was restored without the other.`;
 }
 
-/** Promises and member info have their own format versions inside the log. */
+/**
+ * Refuses a log whose promises or member info were written by a newer version of Holdfast. They are checked separately,
+ * because they have their own format versions.
+ */
 function refuseNewer(directory: string, boot: LogBoot, promises: Uint8Array | undefined): void {
   if (promises !== undefined && arePromisesNewer(promises))
     throw writtenByNewerVersion(directory, "members' promises in a newer format");

@@ -48,7 +48,8 @@ export class PeerListener implements TransportListener {
       if (isOfLeader(message)) bootstrap.heardLeader();
       return;
     }
-    // A snapshot arrives over its own stream. This message without its content would be useless.
+    // Ignore snapshot requests here. A snapshot arrives over its own stream, and the message would be useless without
+    // the snapshot's content.
     if (message.kind === "snapshotRequest") return;
     if (message.kind === "voteRequest" && !bootstrap.mayVote) return;
     members.note(message, incarnation);

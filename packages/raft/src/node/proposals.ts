@@ -13,7 +13,7 @@ type Settle = (outcome: ProposeOutcome) => void;
 export class Proposals {
   readonly #replies = new Map<number, Settle>();
   #unsubmitted: Proposal[] = [];
-  /** Committed and not applied here yet, in ascending order. */
+  /** The proposals that are committed but that this node has not applied yet, in log order. */
   #committed: { readonly id: EntryId; readonly settle: Settle }[] = [];
 
   /** Number of proposals without an outcome. */

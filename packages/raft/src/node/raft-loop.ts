@@ -307,7 +307,7 @@ export class RaftLoop {
     return this.#state === "running";
   }
 
-  /** Whether the node is running or not started yet. */
+  /** True while the node is running, and also before it has started. */
   get isTakingPart(): boolean {
     return this.#state === "running" || this.#state === "opened";
   }
@@ -329,7 +329,7 @@ export class RaftLoop {
     this.#owner.onEvent(event);
   }
 
-  /** Stops the node permanently after a failure, because memory and disk may differ now. */
+  /** Stops the node permanently after a failure, because its state in memory may no longer match its state on disk. */
   fail(what: string, error: unknown): void {
     if (this.#state !== "running") return;
     this.#end("failed");

@@ -178,7 +178,10 @@ export class LocalRaftNode implements RaftNode {
     this.#timekeeper.planIdleWrite();
   }
 
-  /** Flushes the state machine first, because the deleted entries can no longer be replayed after a crash. */
+  /**
+   * Compacts the log. The state machine is flushed first, because deleted entries can no longer be replayed after a
+   * crash.
+   */
   async #compact(throughIndex: LogIndex): Promise<void> {
     const { stateMachine } = this.#opened;
     try {

@@ -6,7 +6,7 @@ export interface TickerOptions {
   readonly tickMs: number;
   /** Called when the planned time has come. */
   readonly onDue: () => void;
-  /** Called when the process ran later than planned, by a tick or more. */
+  /** Called when the timer fires at least one tick later than planned. */
   readonly onLate: (lateMs: number) => void;
 }
 

@@ -7,7 +7,10 @@ import type { RaftSettings } from "./settings.ts";
 const delayFactor = 3;
 /** How long a delay is remembered. */
 const delayRetentionMs = 120_000;
-/** After a start, or after the connection to the leader broke, the extension is suspended for this many election timeouts. */
+/**
+ * After startup, or after the connection to the leader has broken, timeouts are not extended for this many election
+ * timeouts.
+ */
 const quickElections = 4;
 
 /**

@@ -20,8 +20,9 @@ import type { PeerAnswer, PeerHello } from "./transport.ts";
 const frameBytesMax = 1024 * 1024;
 
 /**
- * How long a new commit index is held back, so that it can be sent together with the next entries. This costs little,
- * because a follower gathers committed entries for longer before it applies them (`followerApplyDelayMsMax`).
+ * How long a new commit index is held back, so that it can be sent together with the next entries. The delay costs
+ * little, because a follower waits even longer than this before it applies committed entries
+ * (`followerApplyDelayMsMax`).
  */
 const commitLingerMs = 20;
 

@@ -14,7 +14,7 @@ export interface PeerHello {
   readonly durableIndex: LogIndex;
   /** True while the member does not know yet whether there is a group to join. */
   readonly isUndecided: boolean;
-  /** While undecided: see `Admission.round`. */
+  /** The member's admission round, which matters only while the member is undecided. See `Admission.round`. */
   readonly round: number;
 }
 

@@ -49,7 +49,8 @@ export const furtherBugs: readonly Defect[] = [
         "this.#unheard.size === 0 || this.#ticks >= this.#options.confirmationTicksMax",
         "true",
       ),
-      // The lease's wait after startup lasts nearly as long, and would hide this bug.
+      // Also remove the lease's wait after startup, because that wait lasts nearly as long as the one under test and
+      // would hide this bug.
       ...noWaitAfterStart,
     ],
   },

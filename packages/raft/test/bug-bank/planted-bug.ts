@@ -7,7 +7,10 @@ export interface PlantedBug extends Defect {
   readonly about: string;
   /** The implementation that had the bug. */
   readonly seenIn: string;
-  /** The finder that `npm test` uses: random runs, unless they need many seeds. */
+  /**
+   * The finder that `npm test` uses to detect the bug. This is the random finder, unless that finder would need many
+   * seeds.
+   */
   readonly finder: FinderName;
   /** A second finder that can also detect the bug. */
   readonly also?: FinderName;

@@ -2,7 +2,10 @@ import { productSwitches, type Config } from "../../src/core/config.ts";
 import { defaultConfig } from "../../src/testing/default-config.ts";
 import type { PeerId } from "../../src/core/types.ts";
 
-/** Maximum number of each action in a run, at most 15 each. Other actions are unlimited. */
+/**
+ * The maximum number of times that each action may occur in a run. No limit may exceed 15. Actions that are not listed
+ * here are unlimited.
+ */
 export interface ExploreBounds {
   /** Election timeouts. They also limit the number of terms. */
   readonly timeouts: number;
@@ -11,7 +14,7 @@ export interface ExploreBounds {
   readonly crashes: number;
   /** A leader sends heartbeats. */
   readonly heartbeats: number;
-  /** A message arrives and will arrive again. */
+  /** The number of times that a message may be delivered while a duplicate of it stays in transit. */
   readonly duplicates: number;
   /** A leader is told to transfer leadership to the next member. */
   readonly transfers: number;

@@ -66,7 +66,7 @@ type ActionKind = (typeof kinds)[number];
 const budgets = { timeout: 0, propose: 1, crash: 2, tornCrash: 2, heartbeat: 3, transfer: 4 } as const;
 const duplicateBudget = 5;
 
-/** Smaller numbers are inputs that are not messages. */
+/** The first input number that stands for a message. Smaller numbers stand for other kinds of input. */
 const firstMessageInput = 64;
 const inputsMax = 1 << 22;
 
@@ -351,7 +351,10 @@ function isLeft(counters: number, budget: number, max: number): boolean {
   return ((counters >>> (4 * budget)) & 15) < max;
 }
 
-/** Proposals need their exact number to be distinguished. Other actions only need their limit. */
+/**
+ * Returns the number of proposals made so far, which distinguishes one proposal from the next. Returns 0 for other
+ * kinds of action, because their counts only serve to enforce their limits.
+ */
 function used(counters: number, kind: ActionKind): number {
   return kind === "propose" ? (counters >>> (4 * budgets.propose)) & 7 : 0;
 }

@@ -38,7 +38,9 @@ export interface LocalStep {
   readonly replies: readonly Reply[];
 }
 
-/** Constant, because election timeouts are actions of the explorer. */
+/**
+ * A constant source of random numbers. No randomness is needed, because the explorer itself triggers election timeouts.
+ */
 const noRandom = (): number => 0;
 
 /** A founding member after its start. */

@@ -22,9 +22,10 @@ export interface FuzzReport {
 const messagesPerGroup = 400;
 
 /**
- * Passes malformed messages to members in every role: real messages with replaced fields, and encoded messages with
- * flipped bits, truncated or combined. There must be no exception and no violated invariant, and every decoded message
- * must be encodable again. Throws with the message's number.
+ * Passes malformed messages to members in every role. Some are real messages with replaced fields, and others are
+ * encoded messages that have been truncated, combined or given flipped bits. No message may cause an exception or
+ * violate an invariant, and every decoded message must be encodable again. On a failure, the function throws an error
+ * with the number of the message.
  */
 export function fuzz(options: { readonly seed: number; readonly messages: number }): FuzzReport {
   const run = new FuzzRun(options.seed);

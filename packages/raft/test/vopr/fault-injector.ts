@@ -62,7 +62,9 @@ export class FaultInjector {
     return this.#isOver || this.#world.nowMs() >= this.#writesHeldUntilMs;
   }
 
-  /** Whether membership changes were requested. The majority is then unknown to the test. */
+  /**
+   * Whether any membership change has been requested. If so, the test no longer knows which members form a majority.
+   */
   get hasChurned(): boolean {
     return this.#hasChurned;
   }

@@ -76,7 +76,9 @@ export type BrokenKind = "dead" | "stalledDisk" | "deaf" | "mute" | "paused";
 
 const brokenKinds: readonly BrokenKind[] = ["dead", "stalledDisk", "deaf", "mute", "paused"];
 
-/** After these faults a member must be readmitted by the group. At most a minority may have them in a run. */
+/**
+ * The faults after which the group must readmit the member. In one run, they may affect only a minority of the members.
+ */
 export const damagingKinds: ReadonlySet<FaultKind> = new Set([
   "syncError",
   "bitRot",
@@ -98,7 +100,8 @@ export function drawPlan(random: SeededRandom, seed: number, kinds: readonly Fau
   const size = random.chance(0.3) ? 5 : 3;
   const troubleMs = random.between(4000, 12_000);
   const faults: Omit<Fault, "number">[] = [];
-  // A group that was reduced may not survive a lost folder, so a run has either damage or membership changes.
+  // A run has either disk damage or membership changes but never both, because a group that has lost members may not
+  // survive a lost folder.
   const excluded = random.chance(0.5) ? damagingKinds : churningKinds;
   for (const kind of kinds) {
     const meanMs = random.chance(0.5) || excluded.has(kind) ? 0 : random.between(400, 6000);

@@ -10,7 +10,7 @@ export interface LeaseTarget {
   readonly network: SimNetwork;
   /** Runs `act` later, unless the fault phase has ended by then. */
   readonly after: (delayMs: number, act: () => void) => void;
-  /** Whether no member may fail now, because a disk has forgotten something. */
+  /** Whether all members must stay healthy for now, because one member's disk has lost data. */
   readonly isQuiet: () => boolean;
   /** Makes the clients only read during the fault. */
   readonly holdWrites: () => void;
@@ -51,7 +51,7 @@ export function injectLeaseFault(kind: LeaseKind, fault: Fault, target: LeaseTar
       const delay = (range: readonly [number, number]): void => {
         for (const { name } of followers) network.setQuality(name, leader.name, { delayMs: range });
       };
-      // In two steps, because a longer gap would make the leader step down.
+      // Increase the delay in two steps, because one long gap between answers would make the leader step down.
       delay([delayMs / 2, delayMs / 2]);
       after(300, () => delay([delayMs, delayMs]));
       after(600 + fault.forMs, () => delay([0.05, 0.5]));
@@ -73,7 +73,10 @@ export function injectLeaseFault(kind: LeaseKind, fault: Fault, target: LeaseTar
   }
 }
 
-/** Restarts a follower. The leader answers its hello, so that it may vote, and then does not reach it for a while. */
+/**
+ * Restarts a follower. The leader answers the follower's hello, so that the follower may vote. The leader's messages to
+ * the follower are then blocked for a while.
+ */
 function restartUnheard(member: VoprMember, fault: Fault, target: LeaseTarget): void {
   const { leader, network, after, isQuiet } = target;
   if (isQuiet() || member.node === undefined) return;

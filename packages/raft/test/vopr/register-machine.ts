@@ -37,7 +37,10 @@ export function encodeCommand(command: RegisterCommand): Uint8Array {
 export class RegisterMachine implements StateMachine {
   #applied: AppliedCommand[] = [];
   #appliedIndex = 0 as LogIndex;
-  /** Possible points after a crash: the last flush, and every later batch. */
+  /**
+   * The states to which a crash can reset the machine: the state at the last flush, and the state after each later
+   * batch.
+   */
   #points: { readonly index: LogIndex; readonly count: number }[] = [{ index: 0 as LogIndex, count: 0 }];
   readonly #values = new Map<string, string | undefined>();
   readonly #outputs = new Map<number, RegisterOutput>();
@@ -140,7 +143,9 @@ export class RegisterMachine implements StateMachine {
   }
 }
 
-/** Small pieces, so that a transfer can be interrupted in many places. */
+/**
+ * The number of commands in each snapshot piece. Pieces are small so that a transfer can be interrupted in many places.
+ */
 const pieceCommands = 8;
 
 function snapshotOf(applied: readonly AppliedCommand[], index: LogIndex): StateSnapshot {

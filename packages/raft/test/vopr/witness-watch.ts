@@ -29,10 +29,10 @@ interface Seen {
 const slackMs = 50;
 
 /**
- * Decides whether another member can notice that a disk lost data. The others remember a member's acknowledgements, and
- * store them at most `promisesKeptMs` later (DESIGN.md, "Detecting a member that lost data"). If the only witness crashed before that, it may
- * know no more than the old copy. Then more than a minority has failed (VOPR seed 4781), so the test must not inject
- * this fault.
+ * Decides whether another member could notice that a member's disk has lost data. The other members remember each
+ * acknowledgement, and store it at most `promisesKeptMs` later (DESIGN.md, "Detecting a member that lost data"). If the
+ * only witness crashed before storing the acknowledgement, it may know no more than the damaged disk does. In that case
+ * more than a minority has failed (VOPR seed 4781), so the test must not inject the fault.
  */
 export class WitnessWatch {
   readonly #seen = new Map<VoprMember, Seen>();

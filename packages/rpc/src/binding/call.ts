@@ -2,7 +2,10 @@ import type { DescMessage, Message } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import type { CallContext } from "../service.ts";
 
-/** An encoded message as pieces that are sent one after another, so that large data is not copied. */
+/**
+ * An encoded message, held as a list of pieces that are sent one after another so that large data does not have to be
+ * copied.
+ */
 export type EncodedMessage = readonly Uint8Array[];
 
 /** Converts messages to and from the form in which a transport carries them. */
@@ -18,7 +21,7 @@ export interface Codec<Sent, Received> {
  * before you start the next, and do the same for `receive`.
  */
 export interface ClientCall<Sent = EncodedMessage, Received = Uint8Array> {
-  /** Settles when more can be sent. Rejects if the call has ended. */
+  /** Sends a message, and resolves when the transport can accept another. Rejects if the call has ended. */
   send(message: Sent): Promise<void>;
   /** Sends buffered messages immediately, instead of at the end of this turn of the event loop. */
   flush?(): void;
@@ -36,7 +39,10 @@ export interface ServerCall<Sent = EncodedMessage, Received = Uint8Array> extend
    * Returns the next message, or undefined after the client's last one. Rejects with `cancelled` if the call has ended.
    */
   receive(): Promise<Received | undefined>;
-  /** Settles when more can be sent. Rejects with `cancelled` if the call has ended. */
+  /**
+   * Sends a message, and resolves when the transport can accept another. Rejects with `cancelled` if the call has
+   * ended.
+   */
   send(message: Sent): Promise<void>;
   /** Ends the call, successfully or with an error. Does nothing if the call has already ended. */
   end(error?: HoldfastError): void;
@@ -74,7 +80,7 @@ export const messageBytesMax = 16 * 1024 * 1024;
  * frame.
  */
 export const wireMessageBytesMax = messageBytesMax + 64 * 1024;
-/** The longest delay that a timer supports. Servers shorten longer timeouts to this. */
+/** The longest delay that a timer supports. A server reduces any longer call timeout to this value. */
 export const timeoutMsMax = 2 ** 31 - 1;
 
 /** Sum of the lengths of all pieces. */
@@ -99,7 +105,7 @@ export function deadlinePassed(): HoldfastError {
   return new HoldfastError("deadline", "The request's deadline has passed. It may or may not have been carried out.");
 }
 
-/** The error of `send` after the end of the call. */
+/** Returns the error with which `send` rejects after the call has ended. */
 export function callOver(): HoldfastError {
   return new HoldfastError("cancelled", "The call has already ended.");
 }

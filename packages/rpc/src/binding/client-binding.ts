@@ -23,7 +23,7 @@ export type WireTransport = Transport<EncodedMessage, Uint8Array>;
 /** Chooses the transport for one call. If it throws, the call fails with that error. See `CallOptions.dataBytes`. */
 export type ChooseTransport = (dataBytes: number | undefined) => Transport<unknown, unknown>;
 
-/** "/package.Service/Method". */
+/** Returns a method's gRPC path, in the form "/package.Service/Method". */
 export function pathOf(method: DescMethod): string {
   return `/${method.parent.typeName}/${method.name}`;
 }
@@ -48,7 +48,8 @@ export function bindClient<S extends DescService>(
       return callBy({ method, choose, dataBytes: options?.dataBytes, open }, input as never);
     };
   }
-  // There is one entry per method, with the type for its kind (`ClientMethod`).
+  // The cast is safe because `methods` has one entry for each method, and each entry has the `ClientMethod` type for
+  // that method's kind.
   return methods as unknown as ServiceClient<S>;
 }
 
@@ -162,7 +163,7 @@ function pump({ method, codec, call }: RunningCall, requests: AsyncIterable<Mess
   const stop = (): void => {
     if (isStopped) return;
     isStopped = true;
-    // Do not await this: the source may itself be waiting for its next item.
+    // Do not wait for the iterator to close, because the source may itself be waiting for its next item.
     void iterator.return?.(undefined).catch(handledElsewhere);
   };
   const run = async (): Promise<void> => {

@@ -21,7 +21,8 @@ export function encodeMessage<D extends DescMessage>(schema: D, message: Message
 /** Decodes a message. Throws `invalidArgument` if the bytes are malformed. */
 export function decodeMessage<D extends DescMessage>(schema: D, bytes: Uint8Array): MessageShape<D> {
   try {
-    // Decoded `bytes` fields share the memory and the class of the input, so it must not be a Buffer.
+    // Decoded `bytes` fields share the input's memory and have the same class. The input is converted to a plain
+    // `Uint8Array` so that those fields are not Buffers.
     return fromBinary(schema, plainBytes(bytes));
   } catch (cause) {
     throw new HoldfastError("invalidArgument", `The received data is not a valid ${schema.name}.`, { cause });

@@ -19,15 +19,15 @@ export interface ServerPorts extends IncidentPorts {
 /** How many calls a listener handles at a time, unless it is configured otherwise. */
 export const callsMaxDefault = 4096;
 
-/** The calls in progress of one listener. */
+/** The number of calls that one listener is currently handling, and the limit on that number. */
 interface CallLimit {
   readonly callsMax: number;
   callCount: number;
 }
 
 /**
- * Returns the methods of the services by path ("/package.Service/Method"). Together they handle `callsMax` calls at a
- * time; more are refused with `tooBusy`.
+ * Returns the services' methods by path ("/package.Service/Method"). Together, the methods handle at most `callsMax`
+ * calls at a time. Additional calls are refused with `tooBusy`.
  */
 export function bindServices(
   services: readonly ServedService[],
@@ -98,7 +98,10 @@ export class ServedMethod {
     }
   }
 
-  /** Counts a call as in progress, and refuses it if there are too many. `#leave` must follow in either case. */
+  /**
+   * Counts a call as in progress, and refuses it if there are too many calls. The caller must call `#leave` afterwards,
+   * even if the call was refused.
+   */
   #enter(): void {
     if (++this.#limit.callCount <= this.#limit.callsMax) return;
     const message = `The server is handling too many requests and did not run ${this.path}. Try again in a moment.`;

@@ -28,14 +28,14 @@ export const grpcStatus = {
 export type RetryClass = "never" | "later" | "elsewhere";
 
 interface ErrorCode {
-  /** The gRPC status, for other gRPC clients. */
+  /** The gRPC status code, for clients other than Holdfast's own. */
   readonly status: number;
   /** Number in `holdfast.errors.v1.ErrorKind`. */
   readonly wireKind: number;
   readonly retry: RetryClass;
 }
 
-/** How each error kind is sent; a missing kind is a type error. */
+/** Describes how each error kind is sent over the network. Omitting a kind from this table is a type error. */
 export const codeByKind = {
   invalidArgument: { status: grpcStatus.invalidArgument, wireKind: 1, retry: "never" },
   notFound: { status: grpcStatus.notFound, wireKind: 2, retry: "never" },

@@ -12,8 +12,8 @@ export const errorTrailer = "holdfast-error-bin";
 /** Longer error messages are truncated, because HTTP/2 limits the size of trailers. */
 const messageLengthMax = 2048;
 /**
- * Longer translatable phrases are not sent, because HTTP/2 limits the size of trailers. The error is then shown in
- * English.
+ * The maximum length of an error's translatable phrase. A longer phrase is not sent, because HTTP/2 limits the size of
+ * trailers, and the error is then shown in English.
  */
 const phraseLengthMax = 2048;
 

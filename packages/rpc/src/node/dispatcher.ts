@@ -24,7 +24,10 @@ export interface DispatcherOptions extends ServerPorts {
 }
 
 const multiplexPath = pathOf(MultiplexService.method.multiplex);
-/** Each peer opens one shared stream. Peers beyond this limit use a separate stream for each call instead. */
+/**
+ * The maximum number of shared streams per listener. Each peer opens one shared stream, and peers beyond this limit use
+ * a separate stream for each call instead.
+ */
 const sharedStreamsMax = 4096;
 
 /** Passes incoming calls to the methods of a listener and checks permissions, for every transport. */

@@ -32,9 +32,9 @@ export interface GrpcNetworkOptions extends DispatcherOptions {
 
 /**
  * Creates the `Network` port for gRPC (HTTP/2) with mutual TLS. Without certificates, calls fail with `precondition`
- * unless the network is declared as trusted. This also applies to loopback, because every user of the machine can reach
- * it. Calls to a listener in the same process go directly to its handlers. `routes.ts` chooses the transport for all
- * other calls.
+ * unless the network is declared as trusted. That rule also applies to the loopback interface, because every user of
+ * the machine can reach it. Calls to a listener in the same process go directly to its handlers, and `routes.ts`
+ * chooses the transport for all other calls.
  */
 export function createGrpcNetwork(options: GrpcNetworkOptions): Network {
   return new GrpcNetwork(options);

@@ -4,13 +4,16 @@ import type { PeerIdentity } from "../peer-identity.ts";
 export interface TlsCredentials {
   /** Certificate of the cluster's authority; only certificates signed by it are accepted. */
   readonly authority: string;
-  /** Undefined until this process has a certificate; until then it can only request one. */
+  /**
+   * This process's own certificate and private key. While it is undefined, the process can do nothing except request a
+   * certificate.
+   */
   readonly own?: { readonly certificate: string; readonly privateKey: string };
 }
 
 /** Supplies certificates to the network and decides which peers are refused. */
 export interface NetworkSecurity {
-  /** Certificates of other clusters are refused. */
+  /** The id of this process's cluster. Certificates from other clusters are refused. */
   readonly clusterId: string;
   /**
    * The certificates for new connections, or undefined until they are known. Returns the same object until they change.

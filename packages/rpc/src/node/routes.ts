@@ -30,7 +30,10 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.machines.v1.MachineService/Report": steady,
 };
 
-/** Calls with up to this much file data use the shared stream. Larger ones would delay the other calls on it. */
+/**
+ * Calls with up to this much file data use the shared stream. Calls with more data do not, because they would delay the
+ * other calls on that stream.
+ */
 const hotDataBytesMax = 256 * 1024;
 
 /** Chooses the route for one call of a method. See `CallOptions.dataBytes`. */

@@ -100,7 +100,9 @@ export function describeChainError(code: string): string {
   return `The certificate was not issued by this cluster's authority (${code}).`;
 }
 
-/** Our certificates have exactly one name. */
+/**
+ * Parses the identity in a certificate's subject alternative name. Holdfast's certificates have exactly one such name.
+ */
 function identityIn(subjectAltName: string | undefined): PeerIdentity | undefined {
   return subjectAltName?.startsWith("URI:") === true ? identityOfUri(subjectAltName.slice("URI:".length)) : undefined;
 }

@@ -132,7 +132,7 @@ export class SimCall {
     this.#endServer(error);
   }
 
-  /** The connection is lost; both sides notice it, except for a dead process. */
+  /** Simulates the loss of the connection. Each side notices the loss unless its process is dead. */
   breakOff(): void {
     this.client.enter(() => this.#endClient(brokenConnection(this.targetMachine)));
     if (this.server === undefined) this.#endServer(callerGone());

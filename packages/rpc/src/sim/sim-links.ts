@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { Scheduler, SeededRandom } from "@holdfast/runtime/sim";
 
-/** Quality of one direction between two machines. */
+/** The quality of the network link from one machine to another. */
 export interface SimLinkQuality {
   /** Delay in ms, uniformly distributed. */
   readonly delayMs: readonly [min: number, max: number];
@@ -39,7 +39,7 @@ export class SimLinks {
   readonly #qualities = new Map<string, SimLinkQuality>();
   #default: SimLinkQuality = { delayMs: [0.05, 0.5], bytesPerMs: 1_000_000, breakProbability: 0 };
   readonly #lanes = new Set<SimLane>();
-  /** When a machine has finished sending, in ms. */
+  /** The time at which each machine will have finished sending its queued data, in ms. */
   readonly #lineFreeAtMs = new Map<string, number>();
   readonly #onBreak: (left: string, right: string) => void;
 

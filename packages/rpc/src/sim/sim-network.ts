@@ -25,7 +25,10 @@ export interface SimNetwork {
    * machine.
    */
   forProcess(process: SimProcess, ports?: SimNetworkPorts): Network;
-  /** Blocks messages from source to target. After `keepaliveMs` their calls fail. */
+  /**
+   * Blocks messages from `source` to `target`. Calls between the two machines fail once the block has lasted for
+   * `keepaliveMs`.
+   */
   block(source: string, target: string): void;
   unblock(source: string, target: string): void;
   /** Blocks both directions between the machines of two groups. */
@@ -42,7 +45,7 @@ export interface SimNetwork {
 
 /** A connection is closed after this time without messages, in ms. */
 const keepaliveMs = 5_000;
-/** First port for listeners with port 0. */
+/** The lowest port that is assigned to a listener that asks for port 0. */
 const freePortMin = 40_000;
 
 interface SimServer {
@@ -103,7 +106,7 @@ class Hub implements SimNetwork {
     this.#world.scheduler.schedule(keepaliveMs, `net keepalive ${source}>${target}`, () => {
       const sinceMs = this.#links.blockedSinceMs(source, target);
       const isLong = sinceMs !== undefined && sinceMs + keepaliveMs <= this.#world.nowMs();
-      // Calls that started later have their own timeout.
+      // Break only the calls that were open when the block began. Calls that started later have their own timeout.
       if (isLong) this.#breakCalls(source, target, (call) => call.openedAtMs <= sinceMs);
     });
   }

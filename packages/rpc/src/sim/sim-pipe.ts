@@ -8,7 +8,7 @@ export type PipeItem =
   | { readonly kind: "gone" }
   | { readonly kind: "error"; readonly error: HoldfastError };
 
-/** Limit for unread data in one direction of a call, as HTTP/2 flow control has. */
+/** The limit on unread data in one direction of a call. It imitates HTTP/2 flow control. */
 const windowBytes = 4 * 1024 * 1024;
 
 /**
@@ -36,7 +36,7 @@ export class SimPipe {
     this.#wakeReceiver();
   }
 
-  /** Waits for the next item. The last item is returned again by later calls. */
+  /** Waits for the next item. Once the item that ends the pipe has been returned, later calls return it again. */
   async next(): Promise<PipeItem> {
     for (;;) {
       const item = this.#queue[0];

@@ -72,7 +72,7 @@ export class Ballast {
       if (this.#heldBytes === sizeBytes) return;
       const { freeBytes } = await disk.space(folder);
       if (freeBytes < freeSpaceFactor * sizeBytes) return;
-      // Set before the write, so that an unfinished file is deleted too.
+      // Record the size before writing, so that the file is deleted later even if the write does not finish.
       this.#heldBytes = sizeBytes;
       try {
         await this.#write(sizeBytes);

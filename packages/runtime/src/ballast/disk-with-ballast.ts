@@ -3,8 +3,8 @@ import type { Disk, DiskFile } from "../ports/disk.ts";
 import type { Ballast } from "./ballast.ts";
 
 /**
- * Wraps a disk so that a write that fails for lack of space deletes the ballast and is then retried. A failed sync is
- * never retried, because the content of the disk is unknown after it.
+ * Wraps a disk so that, if a write fails for lack of space, the ballast is deleted and the write is retried. A failed
+ * sync is never retried, because the content of the disk is then unknown.
  */
 export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "release">): Disk {
   const retryIfFull = async <T>(write: () => Promise<T>): Promise<T> => {

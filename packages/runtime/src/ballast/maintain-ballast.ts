@@ -21,8 +21,9 @@ export interface MaintainedBallast {
 const checkIntervalMs = 5000;
 
 /**
- * Deletes the ballast of a previous process if the disk is full. Call it before other files are opened. Creates nothing
- * until `start`, because the folder may belong to somebody else. Never rejects.
+ * Prepares a folder's ballast. If the disk is full, any ballast that a previous process left behind is deleted, so call
+ * this function before opening other files. No ballast is created until `start` is called, because the folder may
+ * belong to another process. Never rejects.
  */
 export async function maintainBallast(
   options: BallastOptions & { readonly timers: Timers; readonly clock: Clock },

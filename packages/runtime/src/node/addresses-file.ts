@@ -20,7 +20,10 @@ const checkIntervalMs = 500;
  */
 const watchedCheckIntervalMs = 10_000;
 
-/** Returns undefined if the file is unreadable, damaged or names no master. Callers then keep the addresses they have. */
+/**
+ * Reads the addresses file. Returns undefined if the file is unreadable or damaged, or lists no master. In that case
+ * callers keep using the addresses that they already have.
+ */
 export async function readAddresses(file: string): Promise<ClusterAddresses | undefined> {
   const text = await readFile(file, "utf8").catch(ignoreSystemError);
   const { masters, gateways } = parseObject(text ?? "") ?? {};
@@ -28,8 +31,8 @@ export async function readAddresses(file: string): Promise<ClusterAddresses | un
 }
 
 /**
- * Calls `onChanged` with the file's content initially and after each change. An empty path disables it. Returns a
- * function that stops watching.
+ * Calls `onChanged` with the file's content, once at the beginning and again after each change. If the path is empty,
+ * nothing is watched. Returns a function that stops watching.
  */
 export function followAddresses(file: string, onChanged: (addresses: ClusterAddresses) => void): () => void {
   if (file === "") return () => undefined;
@@ -52,7 +55,10 @@ export function followAddresses(file: string, onChanged: (addresses: ClusterAddr
   };
 }
 
-/** Watches the file's folder, because the file is replaced by renaming. Returns undefined if the system refuses. */
+/**
+ * Watches the file's folder rather than the file, because the file is replaced by renaming. Returns undefined if the
+ * operating system cannot watch the folder.
+ */
 function watchFile(file: string, onChanged: () => void): FSWatcher | undefined {
   try {
     const watcher = watch(path.dirname(file), { persistent: false }, (_kind, name) => {

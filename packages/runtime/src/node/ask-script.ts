@@ -21,8 +21,8 @@ export async function askScript(script: string, parameters: readonly string[]): 
 }
 
 /**
- * Sends the result or error of `work` to the process that called `askScript`, then exits. It exits immediately if that
- * process ends first.
+ * Sends the result or error of `work` to the process that called `askScript`, and then exits. If that parent process
+ * ends first, this process exits immediately.
  */
 export async function answerParent(work: Promise<unknown>): Promise<void> {
   process.once("disconnect", () => process.exit(1));

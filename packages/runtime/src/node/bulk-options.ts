@@ -2,22 +2,27 @@ import { must } from "@holdfast/base";
 import options from "./bulk-options.json" with { type: "json" };
 
 /**
- * The Node flags and environment for a process that moves file data. This includes masters, whose log carries small files.
- * The values are stored as JSON because `tools/launch.mjs` reads it too.
+ * The Node flags and environment variables for a process that moves file data. This includes masters, because their log
+ * carries small files. The values are stored in a JSON file so that `tools/launch.mjs` can read them too.
  *
- * - File data is in buffers outside of V8's heap. By default V8 runs a full garbage collection after every few MB of them,
- *   which took a third of a chunkserver's CPU time. With the first two flags the buffers count towards a heap of this size
- *   (MiB) and are freed by cheap minor collections.
- * - The next two flags limit the young generation, and keep a heap from growing to four times its live data.
- * - Half a minute after a start, V8 would collect the whole heap twice, to give back about 25 MiB. With the fifth flag it
- *   shrinks only a heap that has been full.
- * - A request calls hundreds of functions, each only once. Two flags make V8 optimise them three to four times sooner.
- * - `node:ffi` (`system-calls.ts`) would warn that it may change. The version of Node is pinned.
- * - Disk operations use Node's thread pool. A master's log must not wait there behind the syncs of chunks.
- * - glibc would keep freed memory in up to eight arenas for each core, and raise its thresholds after the first password
- *   hash. Below these thresholds, buffers for chunks are still used again without page faults.
- * - Where the kernel gives transparent huge pages only on request, glibc (2.35 or newer) asks for them. A buffer is then
- *   contiguous for the disk, which made uploads of 3 MB a fifth faster.
+ * - File data is held in buffers outside V8's heap. By default, V8 runs a full garbage collection after every few MB of
+ *   these buffers, which took a third of a chunkserver's CPU time. The first two flags make the buffers count towards a
+ *   heap of the given size in MiB, so that cheap minor collections free them instead.
+ * - The next two flags limit the size of the young generation, and stop the heap from growing to four times its live
+ *   data.
+ * - By default, V8 collects the whole heap twice half a minute after startup, only to release about 25 MiB. With the
+ *   fifth flag, V8 shrinks the heap only if it has been full.
+ * - A request calls hundreds of functions, but each of them only once. The two `--invocation-count` flags make V8
+ *   optimise these functions three to four times sooner.
+ * - The last flag hides the warning that `node:ffi` (see `system-calls.ts`) is experimental, which does not matter
+ *   because the Node version is pinned.
+ * - `UV_THREADPOOL_SIZE` enlarges the thread pool that runs disk operations, so that a master's log writes do not have
+ *   to wait behind chunk syncs.
+ * - By default, glibc keeps freed memory in up to eight arenas for each core, and raises its allocation thresholds
+ *   after the first password hash. The `MALLOC_` variables prevent both. Chunk buffers are smaller than the chosen
+ *   thresholds, so they are still reused without page faults.
+ * - If the kernel provides transparent huge pages only on request, `GLIBC_TUNABLES` makes glibc (2.35 or newer) request
+ *   them. A buffer is then contiguous in physical memory for disk transfers, which made 3 MB uploads a fifth faster.
  */
 export const bulkOptions: {
   readonly nodeFlags: readonly string[];

@@ -3,9 +3,9 @@ import { hostname } from "node:os";
 import { ignoreSystemError } from "@holdfast/base";
 
 export interface MountInfo {
-  /** Absolute, with symbolic links resolved. */
+  /** The absolute path, with symbolic links resolved. */
   readonly path: string;
-  /** `dev` of `stat`. */
+  /** The path's device number, from the `dev` field of `stat`. */
   readonly device: number;
   /** Content of /proc/self/mountinfo (proc(5)); empty on other systems. */
   readonly mounts: string;

@@ -32,12 +32,15 @@ function maskedChecksum(bytes: Buffer): number {
 }
 
 const journalBlockBytes = 32 * 1024;
-/** Checksum (4), length (2) and type (1). */
+/** The size of a journal record's header: 4 bytes of checksum, 2 bytes of length and 1 byte of type. */
 const recordHeaderBytes = 7;
 const recordLengthOffset = 4;
 const recordTypeOffset = 6;
 
-/** Returns the offset of the first damaged record. An unfinished write is not damage if only zeros follow its block. */
+/**
+ * Returns the offset of the first damaged record in a journal. An incomplete record is treated as an unfinished write
+ * rather than damage if only zeros follow its block.
+ */
 function findInJournal(bytes: Buffer): number | undefined {
   for (let start = 0; start < bytes.length; start += journalBlockBytes) {
     const end = Math.min(bytes.length, start + journalBlockBytes);
@@ -54,7 +57,7 @@ function findInJournal(bytes: Buffer): number | undefined {
 
 const footerBytes = 48;
 const tableMagic = 0xdb4775248b80fb57n;
-/** Type (1) and checksum (4). */
+/** The size of a table block's trailer: 1 byte of type and 4 bytes of checksum. */
 const blockTrailerBytes = 5;
 const snappyType = 1;
 

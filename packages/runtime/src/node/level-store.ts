@@ -55,7 +55,7 @@ export async function probeLevelStore(path: string): Promise<void> {
   try {
     const store = await openLevelStore(path);
     await store.write([{ key: Uint8Array.of(1), value: Uint8Array.of(1) }]).finally(() => store.close());
-    // Opening turns the journal into a table.
+    // Reopen the store, because LevelDB converts its journal into a table when it is opened.
     await (await openLevelStore(path)).close();
   } finally {
     await removeLevelStore(path);
@@ -84,7 +84,10 @@ class LevelStore implements KeyValueStore {
   readonly #level: Level<Buffer, Buffer>;
   /** Values that are not in LevelDB yet, by key as latin1 text. */
   readonly #pending = new Map<string, PendingValue>();
-  /** Batches that are added to `#pending` lazily, at the next read. Most have reached LevelDB by then. */
+  /**
+   * The batches that have not been added to `#pending` yet. They are added only at the next read, because by then most
+   * of them have reached LevelDB and can be skipped.
+   */
   #unindexed: Pick<QueuedBatch, "sequence" | "changes">[] = [];
   #queue: QueuedBatch[] = [];
   #sequence = 0;
@@ -228,8 +231,9 @@ class LevelStore implements KeyValueStore {
 }
 
 /**
- * Makes all previous writes durable. The `sync` option is not enough: `level` 10 skips empty batches, and LevelDB syncs
- * only its newest journal. A journal that has disappeared was converted into a synced table.
+ * Makes all previous writes durable by syncing the journal files. LevelDB's `sync` option is not enough, because
+ * `level` 10 skips empty batches and LevelDB syncs only its newest journal. A journal that has disappeared can be
+ * ignored, because LevelDB has converted it into a synced table.
  */
 async function syncJournals(folder: string): Promise<void> {
   const journals = (await readdir(folder)).filter((name) => name.endsWith(".log"));
@@ -239,7 +243,7 @@ async function syncJournals(folder: string): Promise<void> {
   }
 }
 
-/** `level` does not declare this method of its LevelDB implementation. */
+/** Returns the approximate size of the store, using a LevelDB method that the types of `level` do not declare. */
 async function approximateBytes(level: Level<Buffer, Buffer>): Promise<number> {
   const sized = level as unknown as { readonly approximateSize?: (start: Buffer, end: Buffer) => Promise<number> };
   return (await sized.approximateSize?.(Buffer.alloc(0), Buffer.alloc(64, 0xff))) ?? 0;

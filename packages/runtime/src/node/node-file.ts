@@ -36,7 +36,10 @@ export function overwriteFileDurably(path: string, parts: readonly Uint8Array[])
   return diskCall(`write ${path}`, () => writeFileDurably(path, parts, constants.O_WRONLY));
 }
 
-/** Prefers O_DSYNC to `flush`, because Node then opens, writes and closes the file in one thread pool job. */
+/**
+ * Writes a whole file durably. O_DSYNC is preferred to the `flush` option, because it lets Node open, write and close
+ * the file in a single thread pool job.
+ */
 function writeFileDurably(path: string, parts: readonly Uint8Array[], flag: number): Promise<void> {
   const options = isWriteSyncKnown ? { flag: flag | constants.O_DSYNC } : { flag, flush: true };
   const lengthBytes = sumOf(parts, (part) => part.length);
@@ -82,9 +85,9 @@ class NodeFile implements DiskFile {
 
   writePartsDurably(parts: readonly Uint8Array[], positionBytes: number): Promise<void> {
     return this.#call("write", async () => {
-      // With more parts than one call can take, each call would be a separate sync.
+      // Use O_DSYNC only if the parts fit into one system call, because each additional call would cause another sync.
       if (isWriteSyncKnown && parts.length <= partsPerCallMax) {
-        // Open it by its descriptor, because another file may have the name by now.
+        // Reopen the file through its descriptor, because its name may belong to another file by now.
         this.#durable ??= open(`/proc/self/fd/${this.#handle.fd}`, constants.O_RDWR | constants.O_DSYNC);
         await writeAll(await this.#durable, parts, positionBytes);
       } else {
@@ -127,7 +130,8 @@ class NodeFile implements DiskFile {
 
   async #close(): Promise<void> {
     try {
-      // If this descriptor could not be opened, the write that needed it has failed.
+      // A failure to open the O_DSYNC handle can be ignored here, because the write that needed the handle has already
+      // reported it.
       const durable = await this.#durable?.catch(handledElsewhere);
       await durable?.close();
       await this.#direct?.close();
@@ -148,7 +152,10 @@ class NodeFile implements DiskFile {
   }
 }
 
-/** A larger synchronous read would block the event loop for longer than handing it to the thread pool does. */
+/**
+ * The size limit for synchronous reads from the page cache. A larger read would block the event loop for longer than it
+ * takes to hand the read to the thread pool.
+ */
 const cachedReadBytesMax = 256 * 1024;
 /** The number of running reads in this process that missed the page cache. */
 let missCount = 0;
@@ -176,8 +183,9 @@ class CachedFile extends NodeFile {
   }
 
   /**
-   * A cache miss can start the kernel's read-ahead, which blocks while the disk's queue is full. The cache is therefore
-   * not tried while an earlier miss is still waiting for a disk.
+   * Whether to try a synchronous read from the page cache. A cache miss can start the kernel's read-ahead, which blocks
+   * while the disk's queue is full. The cache is therefore not tried while an earlier read that missed it is still
+   * waiting for a disk.
    */
   #mayTryCache(lengthBytes: number): boolean {
     return missCount === 0 && lengthBytes <= cachedReadBytesMax && !this.isClosed;

@@ -2,8 +2,8 @@ import { randomBytes, randomFillSync } from "node:crypto";
 import type { Random } from "../ports/random.ts";
 
 /**
- * Small requests are served from a block of random bytes, because each system call costs about as much as filling the
- * block.
+ * Small requests for random bytes are served from a prefilled block of this size, because a system call for a few bytes
+ * costs about as much as filling the whole block.
  */
 const blockBytes = 4096;
 const smallBytesMax = 64;
@@ -19,7 +19,7 @@ export function createNodeRandom(): Random {
       usedBytes = 0;
     }
     const drawn = block.slice(usedBytes, usedBytes + count);
-    // The returned bytes may become a secret, so do not keep them here.
+    // The returned bytes may be used as a secret, so erase them from the block.
     block.fill(0, usedBytes, usedBytes + count);
     usedBytes += count;
     return drawn;

@@ -12,11 +12,17 @@ export interface ProcessToSpawn {
   readonly stdio: Exclude<StdioOptions, string>;
   /** Real environment variables, for Node and the C library. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Settings by the names of their environment variables. They are passed through a pipe instead. */
+  /**
+   * The settings, keyed by the names of their environment variables. They are passed through a pipe instead of the
+   * environment.
+   */
   readonly settings: EnvironmentSettings;
 }
 
-/** Environment variable with the number of the pipe; `tools/launch.mjs` uses it too. */
+/**
+ * The name of the environment variable that holds the file descriptor of the settings pipe. `tools/launch.mjs` uses the
+ * same variable.
+ */
 const descriptorName = "HOLDFAST_SETTINGS_FD";
 /** The first descriptor after standard input, output and error. */
 const descriptor = 3;
@@ -24,8 +30,8 @@ const isOurs = (name: string): boolean => /^(HOLDFAST|DFS)_/.test(name);
 
 /**
  * Starts a Holdfast process and passes its settings through a pipe, because environment variables, including passwords,
- * are visible in `/proc`. The child gets its own process group, so Ctrl+C reaches only the parent, which then stops it
- * in order. The child also exits if the parent dies (see `runMain`).
+ * are visible in `/proc`. The child gets its own process group, so Ctrl+C reaches only the parent, which can then stop
+ * the child cleanly. The child also exits if the parent dies (see `runMain`).
  */
 export function spawnWithSettings({ program, parameters, stdio, environment, settings }: ProcessToSpawn): ChildProcess {
   const inherited = Object.entries(process.env).filter(([name]) => !isOurs(name));
@@ -52,6 +58,6 @@ export function takeSettings(): EnvironmentSettings {
   if (source === undefined) return settings;
   const piped = readFileSync(Number(source), "utf8");
   closeSync(Number(source));
-  // Empty if the parent died before it sent the settings.
+  // The piped text is empty if the parent died before it sent the settings.
   return { ...settings, ...(piped === "" ? {} : (JSON.parse(piped) as EnvironmentSettings)) };
 }

@@ -45,7 +45,7 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
 const exitLasting = 2;
 const stopTimeoutMsDefault = 15_000;
 const parentCheckIntervalMs = 500;
-/** How long a start may continue after the process was asked to stop. */
+/** How long a program that is still starting may continue to start after it has been asked to stop. */
 const startGraceMs = 3000;
 
 /** Declares a program. The types of its settings and logger are inferred. */
@@ -147,7 +147,8 @@ export async function runProgram<T extends SettingsTable, L extends MainLogger>(
     const pidFile = program.pidFile?.(values);
     if (pidFile !== undefined) await writeFile(pidFile, `${process.pid}\n`);
     logger.info("process.started", { name: program.name });
-    // Node saves its compile cache only on a clean exit, but a restart after a crash needs it most.
+    // Save the compile cache now. Node saves it only on a clean exit, but the cache is most useful when restarting
+    // after a crash.
     flushCompileCache();
     await Promise.race([stopWanted, ...(running.failed === undefined ? [] : [running.failed])]);
     await stop();
@@ -165,8 +166,8 @@ function stopSignal(logger: MainLogger, environment: EnvironmentSettings): Promi
       process.on(signal, () => {
         logger.info("process.stop_asked", { signal });
         count++;
-        // With a parent process, ignore further signals: a service manager may signal all processes at once, and the
-        // supervisor then stops each one in order.
+        // A second signal forces an exit, unless this process has a supervisor. A service manager may signal all
+        // processes at once, and the supervisor then sends its own signal to stop each process in order.
         if (count > 1 && environment["HOLDFAST_PARENT_PID"] === undefined) process.exit(1);
         resolve();
       });
@@ -179,8 +180,8 @@ function stopSignal(logger: MainLogger, environment: EnvironmentSettings): Promi
 }
 
 /**
- * Calls `onGone` when the process that started this one has ended. Otherwise this process would keep ports and data
- * that the next start needs. Does nothing without such a parent.
+ * Calls `onGone` when the parent process that started this process has ended. Otherwise this process would keep holding
+ * the ports and data folders that are needed when Holdfast next starts. Does nothing if no such parent process is set.
  */
 export function followParent(environment: EnvironmentSettings, onGone: () => void): void {
   const parent = Number(environment["HOLDFAST_PARENT_PID"] ?? "0");
@@ -193,8 +194,8 @@ export function followParent(environment: EnvironmentSettings, onGone: () => voi
 }
 
 /**
- * Waits up to `startGraceMs` for the start, and returns undefined after that. Abandoning a start is safe, because the
- * next one can recover from a crash.
+ * Waits up to `startGraceMs` for the program to start, and returns undefined if it takes longer. Abandoning startup is
+ * safe, because the program can recover from a crash at any point.
  */
 async function startedInTime(starting: Promise<RunningProcess>): Promise<RunningProcess | undefined> {
   const timeout = new Promise<undefined>((resolve) => void setTimeout(() => resolve(undefined), startGraceMs).unref());

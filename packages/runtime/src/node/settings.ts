@@ -11,7 +11,7 @@ interface SettingBase {
    * HOST`.
    */
   readonly valueName?: string;
-  /** Name of the environment variable if it differs from the derived one. */
+  /** The name of the setting's environment variable, if it is not derived from the setting's key. */
   readonly environment?: string;
   /** Secrets are never printed. */
   readonly isSecret?: boolean;
@@ -63,7 +63,7 @@ export type ParsedSettings<T extends SettingsTable> =
 
 export interface Settings<T extends SettingsTable> {
   readonly table: T;
-  /** Reports all errors together. */
+  /** Parses the settings. If several of them are invalid, all the errors are reported together. */
   parse(source: SettingsSource): ParsedSettings<T>;
   /** The text for `--help`. */
   help(): string;

@@ -1,4 +1,5 @@
-// One of the threads of transfer-threads.ts. Plain JavaScript, because stripping types would double its memory.
+// The worker thread that transfer-threads.ts starts. It is written in plain JavaScript, because stripping TypeScript
+// types would double the thread's memory use.
 import { createHash } from "node:crypto";
 import { dlopen, toBuffer } from "node:ffi";
 import { parentPort } from "node:worker_threads";
@@ -10,7 +11,10 @@ const { preadv2 } = dlopen(null, {
 // From linux/fs.h.
 const rwfNowait = 8;
 
-/** A step of this size is still in the processor's cache when its checksum is computed. */
+/**
+ * Files are read in steps of this size, so that the data is still in the processor's cache when its checksum is
+ * computed.
+ */
 const stepBytes = 256 * 1024;
 
 const iovec = new BigUint64Array(2);

@@ -79,9 +79,12 @@ interface JobResults {
 }
 
 interface Job {
-  /** The thread only has the addresses of this memory, so the job keeps it from being garbage collected. */
+  /**
+   * The memory that the job works on. The thread knows only its addresses, so the job holds this reference to stop the
+   * memory from being garbage collected.
+   */
   readonly pieces: readonly Uint8Array[];
-  /** Gets undefined if the thread has failed. */
+  /** Receives the job's result, or undefined if the thread has failed. */
   readonly resolve: (result: unknown) => void;
 }
 

@@ -44,8 +44,9 @@ export interface Disk {
   /** Space on the file system that contains `path`. */
   space(path: string): Promise<DiskSpace>;
   /**
-   * Locks an existing folder against other processes on the machine. The lock ends with `release` or with the process.
-   * It may leave a folder `lock` inside. Throws `precondition` if it is locked.
+   * Locks an existing folder against other processes on the machine. The lock lasts until `release` is called or the
+   * process exits. Locking may leave a subfolder named `lock` behind. Throws `precondition` if the folder is already
+   * locked.
    */
   lockDirectory(path: string): Promise<DirectoryLock>;
 }
@@ -69,7 +70,7 @@ export interface DiskSpace {
   readonly fileSystemId: string;
 }
 
-/** Calls on one file may overlap, but not for the same range. */
+/** An open file. Calls on one file may overlap, as long as they do not access the same byte range. */
 export interface DiskFile {
   /** Writes all of `bytes`. The array must not change until the promise settles. */
   write(bytes: Uint8Array, positionBytes: number): Promise<void>;
@@ -96,6 +97,6 @@ export interface DiskFile {
   /** Cuts the file, or extends it with zeros. */
   truncate(sizeBytes: number): Promise<void>;
   size(): Promise<number>;
-  /** Further calls fail. Idempotent. */
+  /** Closes the file, after which other calls fail. Idempotent. */
   close(): Promise<void>;
 }

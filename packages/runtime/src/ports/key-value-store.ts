@@ -3,7 +3,10 @@
  * sorted as unsigned bytes. `get` is synchronous, because the domain logic that calls it is synchronous.
  */
 export interface KeyValueStore {
-  /** Includes every batch whose `write` was called, even if its promise has not settled. */
+  /**
+   * Returns the value of a key. The result reflects every batch that has been passed to `write`, even if the batch's
+   * promise has not settled yet.
+   */
   get(key: Uint8Array): Uint8Array | undefined;
   /**
    * Applies a batch atomically, in call order. `get` sees it immediately. With `isDurable`, this batch and all earlier
@@ -14,9 +17,12 @@ export interface KeyValueStore {
    * Entries with start <= key < end, in order or reversed. The view is consistent and includes every earlier `write`.
    */
   range(range: KeyValueRange): AsyncIterable<readonly [key: Uint8Array, value: Uint8Array]>;
-  /** A snapshot of the store that includes every earlier `write`. Close it, because it uses space. */
+  /**
+   * Takes a snapshot of the store that includes every earlier `write`. Close the snapshot when you no longer need it,
+   * because it uses disk space.
+   */
   snapshot(): Promise<KeyValueSnapshot>;
-  /** Further calls fail. */
+  /** Closes the store, after which other calls fail. */
   close(): Promise<void>;
 }
 
@@ -30,16 +36,16 @@ export interface KeyValueSnapshot {
   close(): Promise<void>;
 }
 
-/** An undefined value removes the key. */
+/** A change to one key. An undefined value removes the key. */
 export interface KeyValueChange {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
 }
 
 export interface KeyValueRange {
-  /** Inclusive; undefined = from the first key. */
+  /** The first key of the range, inclusive. If it is undefined, the range begins at the store's first key. */
   readonly start?: Uint8Array | undefined;
-  /** Exclusive; undefined = to the last key. */
+  /** The end of the range, exclusive. If it is undefined, the range continues to the store's last key. */
   readonly end?: Uint8Array | undefined;
   /** Starts with the last key. */
   readonly isReversed?: boolean;

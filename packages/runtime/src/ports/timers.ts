@@ -1,5 +1,5 @@
 export interface Timer {
-  /** The callback will not run afterwards. Idempotent. */
+  /** Cancels the timer, so that its callback does not run again. Idempotent. */
   cancel(): void;
 }
 

@@ -3,7 +3,7 @@ import { drainMicrotasks, microtaskRunner } from "../node/drain-microtasks.ts";
 import { hash32, mix32 } from "./seeded-random.ts";
 
 export interface Scheduled {
-  /** The item will not run afterwards. Idempotent. */
+  /** Cancels the item, so that it does not run. Idempotent. */
   cancel(): void;
 }
 
@@ -103,7 +103,8 @@ export class Scheduler {
       while (hasMore && !condition()) hasMore = await this.step(limitMs);
       return;
     }
-    // Waiting for the event loop after every item would take a third of the run's time.
+    // Run items in slices, because waiting for the event loop after every item would take a third of the simulation's
+    // running time.
     let isDone = false;
     while (!isDone) isDone = await this.#runSlice(runMicrotasks, condition, limitMs);
   }

@@ -49,7 +49,7 @@ export function createSeededRandom(seed: number | string): SeededRandom {
       return choice;
     },
     bytes: (count) => {
-      // Four bytes per draw, because whole files are filled this way.
+      // Use four bytes from each random number, because this function has to be fast enough to fill whole files.
       if (count <= smallBytesMax) return fewBytes(count, next);
       const words = new Uint32Array(Math.ceil(count / 4));
       for (let index = 0; index < words.length; index++) words[index] = next();

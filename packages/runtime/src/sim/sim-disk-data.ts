@@ -114,7 +114,7 @@ export class SimDiskData {
     this.#unsynced = this.#unsynced.filter((change) => change.parts.length > 0);
   }
 
-  /** Returns the file if it would survive a power cut completely under this name. */
+  /** Returns the file at a path, but only if both its name and all of its content would survive a power cut. */
   durableFile(path: string): SimInode | undefined {
     const named = this.#names.get(path);
     if (named === undefined || named === "directory" || this.#durableNames.get(path) !== named) return undefined;
@@ -156,7 +156,10 @@ export class SimDiskData {
     for (const inode of inodes) inode.powerCut(random);
   }
 
-  /** If only the removal of the old name was synced, the new name is kept as well. */
+  /**
+   * Handles a rename that was only partly synced. If the removal of the old name is durable, the new name is kept too,
+   * so that the file is not lost.
+   */
   #completeHalfSyncedRename(change: NameChange): void {
     const isRemovalUnsynced = change.parts.some((part) => part.named === undefined);
     if (!isRemovalUnsynced) for (const part of change.parts) this.#keep(part);

@@ -16,7 +16,7 @@ export interface SimDiskOptions {
   readonly perMiBMs?: number;
 }
 
-/** The process that uses a disk. A dead process gets no answers. */
+/** A process that uses the disk. Once the process is dead, it no longer receives the results of its operations. */
 export interface DiskUser {
   readonly name: string;
   readonly isAlive: boolean;
@@ -98,7 +98,10 @@ export class SimDisk {
     this.data.file(path).flipBit(positionBytes);
   }
 
-  /** Handles the death of a process. Each of its operations in progress randomly takes effect or not. */
+  /**
+   * Handles the death of a process. For each operation that the process had in progress, a random choice decides
+   * whether it takes effect.
+   */
   abandon(user: DiskUser): void {
     for (const operation of [...this.#inFlight]) {
       if (operation.user !== user) continue;
@@ -276,7 +279,7 @@ class SimFile implements DiskFile {
     });
   }
 
-  /** Two operations, so that a crash can happen in between. */
+  /** The write and the sync are separate operations, so that a simulated crash can happen between them. */
   async writePartsDurably(parts: readonly Uint8Array[], positionBytes: number): Promise<void> {
     await this.writeParts(parts, positionBytes);
     await this.syncData();

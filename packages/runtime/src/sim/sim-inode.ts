@@ -53,7 +53,10 @@ export class SimInode {
     this.#resize(sizeBytes);
   }
 
-  /** Makes all changes durable, unless a sync has failed before: Linux then believes that the data was written. */
+  /**
+   * Makes all changes durable, unless an earlier sync has failed. In that case nothing becomes durable, because Linux
+   * wrongly treats the data as already written.
+   */
   sync(): void {
     if (!this.#hasFailedSync) this.#unsynced = [];
   }

@@ -77,8 +77,8 @@ export class SimMachine {
   }
 
   /**
-   * Pauses all processes and stops the monotonic clock, as in a sleeping laptop. By that clock, timers may then fire
-   * early.
+   * Pauses all processes and stops the monotonic clock, as happens when a laptop sleeps. Afterwards, timers may appear
+   * to fire early when measured by that clock.
    */
   suspend(): void {
     this.#suspendedAtMs ??= this.#scheduler.nowMs;
@@ -177,7 +177,7 @@ export class SimProcess {
     else callback();
   }
 
-  /** Pauses the process like SIGSTOP. Its clock and its connections continue. */
+  /** Pauses the process like SIGSTOP. Its clock keeps running and its connections stay open. */
   pause(): void {
     this.#isPaused = true;
   }

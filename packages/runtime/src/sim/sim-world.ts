@@ -7,7 +7,7 @@ import { SimMachine } from "./sim-machine.ts";
 export interface SimWorld {
   readonly seed: number | string;
   readonly scheduler: Scheduler;
-  /** For the test itself; independent of the processes' random numbers. */
+  /** The random numbers for the test itself, which are independent of the simulated processes' random numbers. */
   readonly random: SeededRandom;
   /** Virtual ms since the start of the world. */
   nowMs(): number;
@@ -21,7 +21,7 @@ export interface SimWorld {
   runUntil(condition: () => boolean, limitMs: number): Promise<boolean>;
   /** Runs until the promise settles and returns its result. Fails after `limitMs`. */
   settle<T>(promise: Promise<T>, limitMs: number): Promise<T>;
-  /** Equal runs have equal hashes. */
+  /** Returns a hash of all events so far. Identical runs have the same hash. */
   traceHash(): string;
 }
 

@@ -10,8 +10,8 @@ import type { Reservation } from "../../http/request-usage.ts";
 /** The size limit of the request body, which is enough for the largest allowed selection. */
 const selectionBytesMax = 512 * 1024;
 /**
- * The memory that is reserved while the files of a zip are listed. It limits how many zips a client can prepare at
- * once.
+ * The memory that is reserved while the files for a zip are being listed. The reservation limits how many zips a client
+ * can prepare at the same time.
  */
 const preparing: Reservation = { resource: "zip_memory", bytes: 16 * 2 ** 20 };
 

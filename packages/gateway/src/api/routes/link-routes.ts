@@ -71,7 +71,8 @@ async function readVisitRequest(exchange: Exchange): Promise<VisitRequest> {
 }
 
 /**
- * Cleans a visitor's name. The owner sees it inside other text, so control and text direction characters are removed.
+ * Removes control characters and text direction characters from a visitor's name, because the link's owner sees the
+ * name inside other text.
  */
 function validSenderName(typed: string | undefined): string | undefined {
   if (typed === undefined) return undefined;

@@ -24,7 +24,8 @@ export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): 
   // An empty value deletes the cookie.
   const cookies = [info.journeyCookie("")];
   try {
-    // The provider compares this with the redirect URI, so it must be the public URL and not the one behind a proxy.
+    // The provider compares the callback URL with the redirect URI, so it must be the public URL rather than the
+    // internal URL behind a proxy.
     const callbackUrl = new URL(`${callbackAddress(info.address)}${url.search}`);
     const result = await singleSignOnOf(gateway).finish({ ...info, callbackUrl, journey: info.journey ?? "" }, scope);
     if (result.kind === "signedIn") {

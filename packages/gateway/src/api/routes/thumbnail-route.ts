@@ -55,7 +55,8 @@ async function answer(
   const versionId = requestedVersionId(url);
   const isVersionNamed = versionId !== currentVersionId;
   const file = await gateway.files(await caller(), scope).open({ id: idOf(entryId) }, versionId);
-  // The content of a URL with a version never changes, but access to another user's file can be revoked.
+  // The content at a URL that names a version never changes. It is still marked as immutable only for the owner,
+  // because anyone else's access can be revoked.
   const isImmutable = isVersionNamed && file.isOwn;
   const caching = isImmutable ? `private, max-age=${yearS}, immutable` : "private, no-cache";
   const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching });

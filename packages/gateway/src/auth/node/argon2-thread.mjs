@@ -11,7 +11,8 @@ const port = parentPort;
 if (port === null) throw new Error("This module is started as a worker thread.");
 
 /**
- * Linux sets priorities per thread. With this niceness, the thread gets a tenth of a busy core and all of an idle one.
+ * The niceness of this thread, which Linux can set per thread. With this value, the thread gets a tenth of a busy core
+ * but can use the whole of an idle core.
  */
 const niceness = 10;
 

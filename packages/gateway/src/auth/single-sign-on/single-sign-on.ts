@@ -149,7 +149,8 @@ export function createSingleSignOn(
           ...end,
           user,
           channel: "browser",
-          // A short session makes the provider confirm at least once a day that the person may still sign in.
+          // Keep the session short, so that the provider has to confirm at least once a day that the person may still
+          // sign in.
           keepSignedIn: false,
           attempts: [],
           providerSession: { issuer, sessionId },
@@ -225,7 +226,8 @@ async function admitUser(
   if (admission.kind === "refuse") return admission.reason;
   const { isAdmin } = admission;
   if (admission.kind === "create") {
-    // Nobody knows this password. The person can choose one with a password reset link.
+    // The new account gets a random password that nobody knows. Its owner can set a password later with a password
+    // reset link.
     const passwordHash = await deps.hasher.hash(newToken(deps.random), systemClient);
     const value = create(CreateUserSchema, { email, passwordHash, isAdmin });
     const { outcome } = await execute(deps, { case: "createUser", value }, scope);

@@ -8,7 +8,10 @@ const nameBytesMax = 255;
 const extensionBytesMax = 32;
 /** The zip format stores the length of a path in 16 bits. */
 const pathBytesMax = 0xffff;
-/** Every path repeats the folders above it, so a deep tree could otherwise fill the gateway's memory. */
+/**
+ * The limit on the total length of all paths in a zip. Every path repeats its parent folders, so without a limit a deep
+ * tree could fill the gateway's memory.
+ */
 const allPathsBytesMax = 64 * 2 ** 20;
 /** Matches the short (8.3) aliases that Windows gives to files, such as "PROGRA~1" for "Program Files". */
 const shortAlias = /^(?=[^.]{3,8}(?:\.|$))[^.]+~\d+(?:\.[^.]{1,3})?$/;

@@ -133,7 +133,8 @@ export function createArchives(deps: FileSystemDeps): Archives {
         throw new HoldfastError("notFound", phrase("This download is no longer available. Start the download again."));
       const requester = new Requester(deps.masters, caller, scope);
       const { entries, guestEntryIds } = archive.manifest;
-      // A viewer must not get versions that were replaced after the zip was prepared.
+      // Check the file versions too, because a viewer must not receive a version that was replaced after the zip was
+      // prepared.
       const versionIds = guestEntryIds.length === 0 ? [] : entries.map(({ versionId }) => versionId).filter(Boolean);
       if (versionIds.length > 0) await requester.query("getTree", { versionIds, isCheck: true });
       return openArchive(deps, requester, archive);

@@ -3,7 +3,10 @@ import { collect, exactly } from "../incoming-bytes.ts";
 import type { ByteRange, RequestScope } from "../ports.ts";
 import type { ZipLayout, ZipPiece } from "./zip-layout.ts";
 
-/** This many pieces are prepared in advance. Otherwise many small files would be read one after another. */
+/**
+ * The number of zip pieces that are opened in advance. Without reading ahead, a zip of many small files would have to
+ * wait for each file in turn.
+ */
 const piecesAheadMax = 24;
 const readAheadBytesMax = 128 * 1024;
 /** Small pieces are merged until they reach at least this size. */
@@ -69,7 +72,10 @@ async function prepare(
   return piece.range.lengthBytes <= readAheadBytesMax ? collect(content) : content;
 }
 
-/** The zip's layout is already fixed, so a file with a different length would corrupt everything after it. */
+/**
+ * Returns the error for a file with an unexpected length. The zip's layout is already fixed, so sending such a file
+ * would corrupt the rest of the zip.
+ */
 function wrongLength(): HoldfastError {
   return new HoldfastError(
     "dataLoss",

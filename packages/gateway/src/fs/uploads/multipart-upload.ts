@@ -113,7 +113,7 @@ export class MultipartUpload {
    */
   async storePart(number: number, body: PartBody): Promise<void> {
     const deps = this.#deps;
-    // Only a first part can be the whole object, and only a whole file can be inline.
+    // Only a whole file can be stored inline, and only part 1 can turn out to be the whole file.
     const mayBeInline = number === 1 && (body.lengthBytes ?? 0) <= deps.inlineBytesMax;
     const peeked = mayBeInline ? await peekBytes(body.source, deps.inlineBytesMax) : undefined;
     const { whole, source = body.source } = peeked ?? {};
@@ -205,8 +205,8 @@ export class MultipartUpload {
       .catch((thrown: unknown) => {
         if (!(thrown instanceof HoldfastError) || thrown.reason !== "NoSuchUpload") throw thrown;
       });
-    // If the upload no longer exists, the command is sent anyway. It succeeds if it is a retry and the masters still
-    // have the first outcome.
+    // If the upload no longer exists, send the command anyway. It succeeds if this request is a retry and the masters
+    // still have the outcome of the first attempt.
     if (found?.object === undefined) return { object: create(ObjectWriteSchema, { bucket, key }) };
     const metadata = fromBinary(ObjectMetadataSchema, found.object.metadata);
     const { parts, etag, checksum } = await join({ metadata, parts: found.parts });

@@ -56,7 +56,8 @@ export class ReceivedChanges {
    */
   shown({ change }: Change, atMs: bigint): Change | undefined {
     if (this.#shares.size === 0) return undefined;
-    // Replayed changes can be older than a share, and the account must not see those.
+    // A replayed change can be older than the share that covers it, and the account must not see changes from before it
+    // received the share.
     const held = (ids: readonly bigint[]) =>
       ids.flatMap((id) => this.#shares.get(id) ?? []).filter(({ sinceMs }) => sinceMs <= atMs);
     if (change.case === "entryGone")

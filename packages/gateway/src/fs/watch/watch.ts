@@ -79,8 +79,8 @@ async function* watchFrom(
 }
 
 /**
- * Returns the caller's part of a message. Changes from before an app password was created become a reset, because they
- * may name files that have since been deleted.
+ * Returns the part of a feed message that concerns the caller. Changes that happened before the caller's app password
+ * was created are replaced with a reset, because they may name files that have since been deleted.
  */
 function partFor(caller: Caller, received: ReceivedChanges, message: WatchResponse): FeedMessage {
   const { index, atMs } = message;

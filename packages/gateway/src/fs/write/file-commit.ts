@@ -41,8 +41,8 @@ export interface StoredFile {
 }
 
 /**
- * Builds the result from a commit and its outcome. This is also correct for a retry, because the masters return an
- * earlier outcome only for the same file.
+ * Builds the result from a commit command and its outcome. The result is also correct for a retried request, because
+ * the masters return a stored outcome only if the retry commits the same file.
  */
 export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredFile {
   const outcome = must(done.outcome, "a committed file has an outcome");

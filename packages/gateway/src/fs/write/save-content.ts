@@ -20,7 +20,10 @@ import { onBehalfOf, type CommandFields, type CommandKind, type Requester } from
 const comparisonMsMax = 12_000;
 const questionsMax = 3;
 
-/** An empty comparison tells the masters that this gateway can compare content for them. */
+/**
+ * An empty comparison result. Sending it with a command tells the masters that this gateway can compare content if they
+ * ask it to.
+ */
 const noAnswerYet = create(ContentComparisonSchema);
 
 /**
@@ -71,7 +74,7 @@ async function isEqual(deps: FileSystemDeps, requester: Requester, question: Con
     const file = await openFile(deps, inner, { entryId: question.entryId, versionId: question.versionId });
     return await hasPieces(file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, inner.scope), question.pieces);
   } catch (thrown) {
-    // An unreadable version counts as different, so that the new bytes are stored.
+    // If the existing version cannot be read, treat its content as different, so that the new bytes are stored.
     if (requester.scope.signal.aborted || !isHoldfastError(thrown)) throw thrown;
     return false;
   } finally {

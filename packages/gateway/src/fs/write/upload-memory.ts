@@ -52,7 +52,8 @@ export class UploadMemory {
         yield step.value;
       }
     } finally {
-      // Closing a stream waits for its pending read, which a stalled client never completes.
+      // Close the stream only if no read is pending. Closing waits for a pending read, and a stalled client would never
+      // complete that read.
       if (this.#waiting === undefined) await pieces.return?.();
     }
   }

@@ -35,7 +35,8 @@ acme.axios.defaults.timeout = timeoutMs;
  * gateway after that kind of error, which matters because authorities limit the number of failed orders.
  */
 export function createAcmeSource(options: AcmeOptions, { clock, logger }: CertificatePorts): CertificateSource {
-  // Each authority has its own folder, so that a staging certificate is not kept for production.
+  // Each certificate authority has its own folder, so that a certificate from a staging authority is not reused after
+  // switching to the production authority.
   const directory = join(options.directory, new URL(options.url).hostname);
   const file = join(directory, "certificate.pem");
   const obtain = (): Promise<string> => order({ ...options, directory });
@@ -48,8 +49,8 @@ export function createAcmeSource(options: AcmeOptions, { clock, logger }: Certif
         if (checkCertificate(stored) === undefined) return stored;
       } else if (!isRenewalDue(current, clock.wallMs())) return current;
       const text = await obtain();
-      // On a full disk the certificate is still served. Ordering again every hour would exhaust the authority's rate
-      // limit.
+      // If the disk is full and the certificate cannot be saved, it is still served from memory, because ordering
+      // another certificate every hour would exhaust the authority's rate limit.
       await writeFileDurably(file, text).catch(({ message }: Error) =>
         logger.warn("gateway.certificate_not_stored", { reason: message }),
       );
@@ -83,7 +84,8 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
       csr,
       termsOfServiceAgreed: true,
       challengePriority: ["http-01"],
-      // Many home routers cannot reach their own public address from the inside.
+      // Do not check the challenge from this machine first, because many home routers do not let a machine on the local
+      // network reach the router's public address.
       skipChallengeVerification: true,
       challengeCreateFn: async (_authorization, challenge, answer) => challenges.set(pathOf(challenge), answer),
       challengeRemoveFn: async (_authorization, challenge) => challenges.delete(pathOf(challenge)),

@@ -29,7 +29,8 @@ export async function openPrivateSource(
     new X509Certificate(current.certificate).validFromDate.getTime() <= nowMs && !isRenewalDue(current, nowMs);
   return {
     authority,
-    // The certificate is checked often, because machines without a hardware clock learn the time only after booting.
+    // Check the certificate every minute, because a machine without a hardware clock learns the correct time only after
+    // it has booted.
     intervalMs: minuteMs,
     async next(current) {
       if (current !== undefined && isUsable(current, clock.wallMs())) return current;

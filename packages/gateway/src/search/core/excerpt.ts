@@ -12,7 +12,10 @@ interface Match extends Pick<Word, "start" | "end"> {
 }
 
 const excerptLength = 200;
-/** The context before the first match is short, so that the match is visible on a phone. */
+/**
+ * The length of the text that is shown before the first match. It is short so that the match is visible on a phone's
+ * screen.
+ */
 const leadLength = 24;
 /** A later match is included in the excerpt if it ends within this distance of where the first match starts. */
 const nearLength = excerptLength - leadLength;

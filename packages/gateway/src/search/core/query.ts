@@ -16,7 +16,7 @@ export interface TextQuery {
   readonly nameText: string;
 }
 
-/** A shorter prefix would match a large share of all words. */
+/** The minimum length of a prefix in a search. A shorter prefix would match a large share of all words. */
 const prefixLengthMin = 3;
 
 /**

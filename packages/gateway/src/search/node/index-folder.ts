@@ -65,8 +65,8 @@ async function removeIndexes(directory: string, keptName?: string): Promise<void
 }
 
 /**
- * Stores the index in a folder named `search-RECIPE-CLUSTER`, with one SQLite file for each owner. A file is deleted
- * after any failure.
+ * Stores the index in a folder named `search-RECIPE-CLUSTER`, with one SQLite file for each owner. An owner's file is
+ * deleted if any operation on it fails.
  */
 class IndexFolder implements SearchIndex {
   readonly #options: IndexFolderOptions;

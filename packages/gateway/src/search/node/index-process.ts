@@ -22,7 +22,10 @@ interface PendingCall extends PromiseWithResolvers<IndexAnswer> {
   readonly call: IndexCall;
 }
 
-/** The limits are high, because one search makes a call for each owner who shares something with the caller. */
+/**
+ * The limits on waiting calls. They are high because a single search makes one call for each owner who shares something
+ * with the user.
+ */
 const waitingLimits = { perClientMax: 4096, totalMax: 16_384 };
 /**
  * The process handles one call at a time. A second call is sent ahead, so that the process does not idle between calls.

@@ -33,7 +33,7 @@ function answer({ file, isNew, name, request, isChange }: IndexCall): IndexAnswe
     if (isNew) mkdirSync(path.dirname(file), { recursive: true });
     else if (!existsSync(file)) throw new Error("the file has vanished");
     if (!isChange) return { result: openForQueries(file)[name](request as never) };
-    // The gateway may delete the file after a change, and create it anew.
+    // Close any cached connection to the file, because the gateway may delete and recreate the file after a change.
     close(file);
     using index = new OwnerFile(file, { isNew });
     index[name](request as never);

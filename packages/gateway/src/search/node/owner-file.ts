@@ -134,7 +134,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
         const { tokens } = this.#scrubbed;
         const checked = tokens.slice(tokenOffset, tokenOffset + leftCount);
         this.#requireFound(entryId, checked);
-        // Even a short text has a fixed cost.
+        // Charge a minimum amount for each text, because checking even a short text has a fixed cost.
         leftCount -= Math.max(checked.length, scrubPhraseTokens / 10);
         tokenOffset += checked.length;
         if (tokenOffset >= tokens.length) [entryId, tokenOffset] = [entryId + 1, 0];
@@ -158,7 +158,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   store(readings: Request<"store">): void {
     const update = "UPDATE files SET step = ?, due_at_ms = ? WHERE entry_id = ? AND version_id = ?";
     this.#atomically(() => {
-      // FTS5 begins a new segment whenever a rowid is lower than the one before.
+      // Sort the rows by entry id, because FTS5 begins a new segment whenever a rowid is lower than the previous rowid.
       const sorted = readings.toSorted((one, other) => one.entryId - other.entryId);
       for (const { entryId, versionId, text, isAdded, isGone, next } of sorted) {
         const isWanted = this.#run(update, next?.step ?? null, next?.dueAtMs ?? null, entryId, versionId) > 0;

@@ -36,7 +36,10 @@ export class Admission {
     this.#others = others;
   }
 
-  /** Number of folder ids learned so far. Questions contain it, and answers repeat it. */
+  /**
+   * The number of other members' folder ids that this node has learned so far. Each hello carries this number, and the
+   * answer repeats it.
+   */
   get round(): number {
     return this.#round;
   }
@@ -49,8 +52,8 @@ export class Admission {
   }
 
   /**
-   * Decides what to do now. `isLed` is true if there is a leader and the other members have had time to confirm this
-   * folder.
+   * Decides whether this node founds a group, joins one or keeps waiting. `isLed` is true if the group has a leader and
+   * the other members have had time to confirm that this node's folder was new at the founding.
    */
   decide(isLed: boolean): AdmissionDecision {
     const answers = [...this.#answers.values()];
@@ -58,8 +61,8 @@ export class Admission {
     const confirmedFounders = this.#confirmedFounders;
     if (confirmedFounders !== undefined) return { kind: "found", cofounders: confirmedFounders };
     const isGroup = isLed || answers.some(({ hasHistory }) => hasHistory);
-    // A member that does not answer may be the one that can confirm this folder. Without a leader, joining earlier
-    // would gain nothing.
+    // Keep waiting, because a member that has not answered may be the only one that can confirm this node's folder.
+    // While the group has no leader, joining sooner would gain nothing.
     if (!this.#haveAllAnswered && !(isGroup && isLed)) return { kind: "wait", cofounders: nobodyKnown };
     const heard = new Map([...this.#answers].map(([peer, { incarnation }]) => [peer, incarnation]));
     return isGroup ? { kind: "join", cofounders: nobodyKnown } : { kind: "found", cofounders: heard };
@@ -78,7 +81,7 @@ export class Admission {
     return new Map([...others, [peer, answer.incarnation]]);
   }
 
-  /** Whether all members answered after this node knew all folder ids. */
+  /** Whether every member has answered a hello that this node sent after it had learned all their folder ids. */
   get #haveAllAnswered(): boolean {
     const answers = [...this.#answers.values()];
     return answers.length === this.#others.length && answers.every(({ round }) => round === this.#round);

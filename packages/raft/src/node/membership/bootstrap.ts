@@ -34,7 +34,10 @@ export interface NewLog {
 
 /** Interval in ticks at which a node without a group asks the others. */
 const helloTicks = 8;
-/** Ticks that a node with a new folder waits for a confirmation before it joins a group with a leader. */
+/**
+ * The number of ticks that a node with a new folder waits for another member to confirm it as a founder. After that, it
+ * joins the group as a new member if the group has a leader.
+ */
 const confirmationTicks = 40;
 
 /** Asks the other members at startup, to decide whether this node founds a group or joins one, and when it may vote. */

@@ -90,8 +90,8 @@ export class ConfChanges {
   }
 
   /**
-   * A member uses a folder that the group does not know. Its former votes and acknowledgements are lost, so it must
-   * join again.
+   * Returns the change that readmits a member whose log folder the group does not know. That member has lost its
+   * earlier votes and acknowledgements, so it must join again.
    */
   #readmission(view: RaftView, seen: ReadonlyMap<PeerId, string>): ConfigurationChange | undefined {
     const { memberInfo } = this.#members;

@@ -20,7 +20,7 @@ export interface MemberInfo {
 export type MemberInfoMap = ReadonlyMap<PeerId, MemberInfo>;
 
 const formatVersion = 1;
-/** Peer, address, incarnation, flag and replaced peer take at least one byte each. */
+/** The minimum encoded size of one member's info. Each of its five fields takes at least one byte. */
 const infoBytesMin = 5;
 
 /** Encodes info for a configuration entry or the start of the log. */
@@ -62,7 +62,10 @@ export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
 export class MemberInfoHistory {
   /** In ascending order. The first element belongs to the start of the log. */
   #history: { readonly index: LogIndex; readonly memberInfo: MemberInfoMap }[] = [];
-  /** The info of the last element. It is cached because every read needs it, and V8 14 kept deoptimising the lookup. */
+  /**
+   * The latest member info, from the last element of `#history`. It is cached because every read needs it, and V8 14
+   * kept deoptimising the lookup.
+   */
   #current: MemberInfoMap = new Map();
 
   constructor(start: SnapshotMeta) {

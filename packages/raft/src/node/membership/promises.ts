@@ -18,7 +18,10 @@ interface Promises {
 }
 
 const formatVersion = 2;
-/** Peer, length of the folder id, two terms and an index take at least one byte each. Version 2 added a flag. */
+/**
+ * The minimum encoded size of one member's promises. The peer id, the length of the folder id, two terms and an index
+ * each take at least one byte. Format version 2 added a flag.
+ */
 const promisesBytesMin = 5;
 /** How many processes are remembered for each member. Messages from older processes are no longer in transit. */
 const processesMax = 16;
@@ -37,7 +40,10 @@ const writeIntervalMsMin = 50;
 export class PromiseMemory {
   readonly #self: PeerId;
   readonly #promises = new Map<PeerId, Promises>();
-  /** Whether each process of each member had lost promises. Each process is checked once. */
+  /**
+   * For each member, records whether each of its processes was found to have lost promises, so that a process is
+   * checked only once.
+   */
   readonly #verdicts = new Map<PeerId, Map<string, boolean>>();
   #isChanged = false;
   /**

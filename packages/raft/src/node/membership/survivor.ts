@@ -126,7 +126,10 @@ async function replaceLog(options: FileLogStoreOptions): Promise<LogStore> {
   return (await openFileLogStore(options)).store;
 }
 
-/** With pre-vote, no group holds this many elections without appending an entry. A recovery skips far more terms. */
+/**
+ * The term jump that indicates a recovery. With pre-vote, a group never holds this many elections without appending an
+ * entry, whereas a recovery skips far more terms.
+ */
 const skippedTermsMin = 10_000;
 
 /**

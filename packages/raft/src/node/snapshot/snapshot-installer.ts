@@ -64,8 +64,9 @@ export class SnapshotInstaller {
   }
 
   /**
-   * Installs the snapshot in the state machine; `persist` then updates the log. The intent is recorded first, so that
-   * after a crash between the two steps the log can still be updated.
+   * Installs the snapshot in the state machine, and then calls `persist` to update the log. The intent to install is
+   * recorded in the log first, so that the next start can finish updating the log if the process crashes between the
+   * two steps.
    */
   async install(meta: SnapshotMeta, persist: () => Promise<void>): Promise<void> {
     const { snapshot, resolve } = must(this.#staged, "the core only takes what was announced");

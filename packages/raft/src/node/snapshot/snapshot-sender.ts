@@ -55,8 +55,8 @@ export class SnapshotSender {
   }
 
   /**
-   * Executes the core's request. An interrupted transfer continues if the log still contains the entries after it;
-   * otherwise a new snapshot is sent.
+   * Sends the snapshot that the core has requested. An interrupted transfer is resumed if the log still contains the
+   * entries that follow its snapshot. Otherwise a new snapshot is sent.
    */
   send(request: SnapshotRequest): void {
     const { peer } = request;

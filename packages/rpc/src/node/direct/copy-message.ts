@@ -116,7 +116,7 @@ const int64: Copier = (value, tally) =>
 const uint64: Copier = (value, tally) =>
   typeof value === "bigint" && BigInt.asUintN(64, value) === value ? value : forceEncoding(value, tally);
 
-/** The types that our protocols use. Enums are `INT32`. */
+/** The copy functions for the scalar types that Holdfast's protocols use. Enums are treated as `INT32`. */
 const scalarCopiers: Partial<Record<ScalarType, Copier>> = {
   [ScalarType.BOOL]: (value, tally) => (typeof value === "boolean" ? value : forceEncoding(value, tally)),
   [ScalarType.DOUBLE]: (value, tally) => (typeof value === "number" ? value : forceEncoding(value, tally)),
@@ -127,7 +127,7 @@ const scalarCopiers: Partial<Record<ScalarType, Copier>> = {
   [ScalarType.SINT64]: int64,
   [ScalarType.UINT64]: uint64,
   [ScalarType.STRING]: (value, tally) => {
-    // Decoding drops a byte order mark at the start.
+    // A string that starts with a byte order mark counts as unusual, because decoding would drop the mark.
     if (typeof value !== "string" || !value.isWellFormed() || value.startsWith("\uFEFF"))
       return forceEncoding(value, tally);
     tally.sizeBytes += 3 * value.length;

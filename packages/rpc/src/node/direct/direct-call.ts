@@ -27,7 +27,9 @@ export interface DirectLink {
 /** Limit for unread data in one direction of a call. */
 const windowBytes = 2 * 1024 * 1024;
 
-/** A call within a process. It is the context of its handler, and watches the caller's signal and deadline. */
+/**
+ * A call within one process. The object serves as the handler's context, and watches the caller's signal and deadline.
+ */
 export abstract class DirectCall {
   readonly requestId: string;
   readonly peer = "";
@@ -178,7 +180,7 @@ class Pipe {
     this.#turn = turn;
   }
 
-  /** Settles when more can be sent. Rejects with `cancelled` if the call has ended. */
+  /** Sends a message, and resolves when the pipe can accept another. Rejects with `cancelled` if the call has ended. */
   send(message: CopiedMessage): Promise<void> {
     if (this.#isClosed) return Promise.reject(callOver());
     this.#unreadBytes += message.sizeBytes;

@@ -56,7 +56,10 @@ export class LocalListener {
     ending.cancel();
   }
 
-  /** Host names are not resolved, so a call to another name of this machine uses gRPC. */
+  /**
+   * Whether a connection to this host would reach the listener. Host names are not resolved, so a call that uses
+   * another name for this machine goes through gRPC.
+   */
   #isReachedAt(host: string): boolean {
     if (host === this.#host) return true;
     if (this.#host !== "0.0.0.0" && this.#host !== "::") return false;

@@ -18,8 +18,9 @@ export interface GrpcJsConnectionOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   /**
-   * Resolves if the server is reachable and its certificate is trusted, and rejects with the reason otherwise. Checking
-   * this first avoids loading grpc-js only to call a role of the same process that is not listening yet.
+   * Resolves if the server is reachable and its certificate is trusted, and otherwise rejects with the reason. This is
+   * checked first, so that grpc-js is not loaded needlessly when the server is a role in this process that has not
+   * started listening yet.
    */
   readonly reach: () => Promise<void>;
 }
@@ -41,7 +42,10 @@ export class GrpcJsConnection implements WireTransport {
     this.#options = options;
   }
 
-  /** All methods use the streaming interface, which is the same on the wire. */
+  /**
+   * Starts a call. Unary methods use the streaming interface of grpc-js too, because both kinds of call look the same
+   * on the wire.
+   */
   open(open: OpenCall): ClientCall {
     const { clock, timers } = this.#options;
     const startMs = clock.monotonicMs();
@@ -64,13 +68,13 @@ export class GrpcJsConnection implements WireTransport {
   close(): void {
     this.#isClosed = true;
     for (const call of this.#calls) call.cancel(clientStopping());
-    // If the connection failed, its calls have received the error.
+    // A connection failure can be ignored here, because the calls on that connection have already received the error.
     this.#client?.then((client) => client.close()).catch(handledElsewhere);
   }
 
   async #connect(): Promise<Client> {
     let client: Client | undefined;
-    // Calls in progress continue on a closed client.
+    // Closing the grpc-js client is safe, because its calls in progress continue.
     const retire = (): void => {
       this.#client = undefined;
       client?.close();

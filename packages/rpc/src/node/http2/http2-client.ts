@@ -182,7 +182,10 @@ function readStatus(headers: IncomingHttpHeaders): HoldfastError | "ok" | undefi
   return fromWireError(Number(status), message, typeof detail === "string" ? Buffer.from(detail, "base64") : undefined);
 }
 
-/** OpenSSL's error codes for certificates that our authority did not sign or that are not valid now. */
+/**
+ * Matches OpenSSL's error codes for certificates that the cluster's authority did not sign, or that are not currently
+ * valid.
+ */
 const chainCode = /^(CERT_|SELF_SIGNED|DEPTH_ZERO|UNABLE_TO_)/;
 
 /** Explains why the server's certificate was refused; undefined for other errors. */

@@ -95,7 +95,7 @@ class Http2ServerCall implements RemoteCall {
       },
     });
     stream.on("wantTrailers", () => stream.sendTrailers(this.#trailers));
-    // The close event follows and is handled below.
+    // Ignore the error, because a close event always follows it and is handled below.
     stream.on("error", () => undefined);
     stream.on("close", () => {
       this.#deadline?.cancel();

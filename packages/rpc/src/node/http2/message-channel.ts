@@ -13,7 +13,7 @@ export interface MessageChannelOptions {
   readonly timers: Timers;
   /** Called if the received data is malformed. */
   readonly onBroken: (error: HoldfastError) => void;
-  /** Called before messages are handed to the stream. A server sends its headers then. */
+  /** Called before messages are written to the stream. A server uses this callback to send its response headers. */
   readonly beforeWrite?: () => void;
 }
 
@@ -46,7 +46,7 @@ export class MessageChannel {
     stream.on("close", () => this.close());
   }
 
-  /** Settles when more can be sent or the stream is closed. */
+  /** Sends a message, and resolves when the channel can accept another or the stream has closed. */
   async send(message: EncodedMessage): Promise<void> {
     if (this.#isClosed) return;
     for (const piece of frameMessage(message)) {

@@ -9,7 +9,10 @@ import { messageBytesMax, sizeOf, wireMessageBytesMax, type EncodedMessage } fro
  */
 const prefixBytes = 5;
 
-/** Adds the prefix to a message. Small first pieces are joined with it; larger data is not copied. */
+/**
+ * Adds gRPC's length prefix to a message. If the message's first piece is small, it is copied into the same buffer as
+ * the prefix. Larger data is never copied.
+ */
 export function frameMessage(message: EncodedMessage): readonly Uint8Array[] {
   const [first, ...rest] = message;
   const isFirstSmall = first !== undefined && first.length <= bulkBytesMin;
@@ -39,7 +42,7 @@ export class MessageParser {
   #message: Buffer | undefined;
   #messageLength = 0;
 
-  /** False in the middle of a message, where the stream must not end. */
+  /** True if the parser is between two messages, which is the only point at which the stream may end. */
   get isBetweenMessages(): boolean {
     return this.#prefixLength === 0 && this.#message === undefined;
   }

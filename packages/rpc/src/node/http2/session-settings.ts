@@ -1,15 +1,20 @@
 import type { Http2Session, Settings } from "node:http2";
 import type { Timer, Timers } from "@holdfast/runtime";
 
-/** HTTP/2 settings of both sides. The window limits unread data per stream. */
+/**
+ * The HTTP/2 settings for both clients and servers. The window size limits the amount of unread data on each stream.
+ */
 export const http2Settings: Settings = {
   initialWindowSize: 4 * 1024 * 1024,
   maxFrameSize: 256 * 1024,
   enablePush: false,
 };
-/** Limit for all streams of a connection. */
+/** The limit on unread data across all streams of a connection. */
 const sessionWindowBytes = 32 * 1024 * 1024;
-/** Memory limit of a session in MB; Node's default of 10 is less than our windows. */
+/**
+ * The memory limit of an HTTP/2 session, in MB. Node's default of 10 MB is smaller than the flow-control windows that
+ * are set here.
+ */
 export const sessionMemoryMb = 512;
 
 const keepaliveIntervalMs = 10_000;

@@ -33,7 +33,7 @@ export class CallFlow {
     this.#writer = writer;
   }
 
-  /** Settles when more can be sent. Rejects with `cancelled` after `close`. */
+  /** Sends a message, and resolves when there is credit for another. Rejects with `cancelled` after `close`. */
   send(message: EncodedMessage): Promise<void> {
     if (this.#isClosed) return Promise.reject(callOver());
     this.#writer.add(this.#callId, message);
@@ -74,7 +74,7 @@ export class CallFlow {
 
   #noteTaken(message: Uint8Array): void {
     this.#takenBytes += frameOverheadBytes + message.length;
-    // Credit is granted only after half a window, so short calls never send any.
+    // Credit is granted only once half a window has been read, so short calls never have to send credit.
     if (this.#takenBytes <= windowBytes / 2 || this.#isClosed) return;
     this.#writer.add(this.#callId).creditBytes += this.#takenBytes;
     this.#receivedBytes -= this.#takenBytes;

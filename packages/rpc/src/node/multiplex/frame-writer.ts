@@ -17,7 +17,7 @@ interface Carrier {
 export const frameOverheadBytes = 64;
 /** The size limit of a batch. A single frame that is larger is sent as a batch of its own. */
 const batchBytesMax = 256 * 1024;
-/** While more than this is unsent, the stream is congested. */
+/** The stream counts as congested while more than this many bytes are waiting to be sent. */
 const backlogBytesMax = 4 * 1024 * 1024;
 
 /** Collects the frames of all calls during one turn of the event loop, and sends them as one message. */
@@ -40,8 +40,8 @@ export class FrameWriter {
   }
 
   /**
-   * Queues a frame for a call, or reuses the last one if possible. The caller may set its other fields during this
-   * turn.
+   * Queues a new frame for a call, or reuses the last queued frame if possible. The caller may set the frame's other
+   * fields until the end of this turn of the event loop.
    */
   add(callId: number, message?: EncodedMessage): Frame {
     let last = this.#frames.at(-1);

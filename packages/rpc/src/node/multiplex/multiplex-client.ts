@@ -65,7 +65,10 @@ class SharedStream implements WireTransport {
     void this.#read(carrier);
   }
 
-  /** A congested stream accepts no calls, because the frames of cancelled calls would pile up in its buffer. */
+  /**
+   * Whether the stream accepts new calls. It accepts none while it is congested, because the frames of cancelled calls
+   * would pile up in its buffer.
+   */
   get acceptsCalls(): boolean {
     return this.#isReady && !this.#writer.isCongested;
   }

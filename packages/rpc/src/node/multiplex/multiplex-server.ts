@@ -50,7 +50,7 @@ export class MultiplexServer {
     for (const call of this.#calls.values()) call.abort(callerGone());
   }
 
-  /** Refuses new calls, and ends the stream after the last one. */
+  /** Refuses new calls, and ends the stream once the calls in progress have finished. */
   drain(): void {
     this.#isClosing = true;
     this.writer.add(controlCallId).isClosing = true;
