@@ -1,5 +1,5 @@
 /** An inventory is divided into buckets by chunk id. */
-const bucketCount = 256;
+export const bucketCount = 256;
 
 /** Digests are below 2^48. */
 const digestBytes = 6;

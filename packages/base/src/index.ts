@@ -27,9 +27,10 @@ export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";
 export { backOffMs } from "./back-off.ts";
 export type { BackOff } from "./back-off.ts";
-export { decodeBucketDigests, encodeBucketDigests } from "./bucket-digests.ts";
+export { bucketCount, decodeBucketDigests, encodeBucketDigests } from "./bucket-digests.ts";
 export { ByteReader } from "./byte-reader.ts";
 export { ByteWriter } from "./byte-writer.ts";
+export { mebibyte } from "./byte-units.ts";
 export { compareBytes, concatBytes, equalBytes, fromHex, joinBytes, plainBytes, toHex } from "./bytes.ts";
 export {
   accountClient,
@@ -116,7 +117,9 @@ export { checkName, checkPath, invalidNameMessage, nameBytesMax, normaliseGrante
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { describeCheck, describeReplicas, type ReplicaState } from "./replica-words.ts";
 export { ok, refused } from "./result.ts";
+export { granteesAtOnceMax, hitsAtOnceMax, listedPartBytes, membersAtOnceMax } from "./request-limits.ts";
 export { retentionDaysMax } from "./retention-days.ts";
+export { isRetentionMode, retentionModes } from "./retention-mode.ts";
 export type { Result } from "./result.ts";
 export { parseSearch, searchForm, searchTerms } from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";

@@ -1,4 +1,4 @@
-import { dayMs, minuteMs, secondMs } from "@holdfast/base";
+import { dayMs, mebibyte, minuteMs, secondMs } from "@holdfast/base";
 import type { ReporterIntervals } from "./heartbeat/reporter.ts";
 import type { ReplicateLimits } from "./replicate/replicator.ts";
 import type { ScrubPolicy } from "./scrub/plan.ts";
@@ -40,7 +40,6 @@ export interface ChunkserverConfig {
   readonly stopGraceMs: number;
 }
 
-const mebibyte = 1024 * 1024;
 const openFilesShare = 1 / 32;
 
 /** The default limits and intervals of a node. The settings in `main.ts` override some of them. */

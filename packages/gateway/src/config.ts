@@ -1,9 +1,7 @@
-import { presetChoices } from "@holdfast/base";
+import { mebibyte, presetChoices } from "@holdfast/base";
 import { defineSettings, type SettingsOf } from "@holdfast/runtime/node";
 import { defaultGatewayConfig } from "./gateway-config.ts";
 import { defaultHttpConfig } from "./http/http-config.ts";
-
-const mebibyte = 1024 * 1024;
 
 /** Describes a text setting that is empty unless it is set. */
 function optionalText(help: string) {

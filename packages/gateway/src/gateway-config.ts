@@ -1,4 +1,4 @@
-import { inlineContentBytesMax } from "@holdfast/base";
+import { inlineContentBytesMax, mebibyte } from "@holdfast/base";
 import type { FirstAccounts } from "./auth/first-accounts.ts";
 import type { SessionCacheLimits } from "./auth/session-cache.ts";
 import type { SignInPaceLimits } from "./auth/sign-in-pace.ts";
@@ -50,8 +50,6 @@ export interface GatewayConfig {
   /** Version of Holdfast, shown by `WhoAmI`. */
   readonly version: string;
 }
-
-const mebibyte = 1024 * 1024;
 
 /** Default values. */
 export const defaultGatewayConfig = {

@@ -12,6 +12,7 @@ import { StateAuditor } from "./audit/state-auditor.ts";
 import { TableUpkeep } from "./audit/table-upkeep.ts";
 import { ClockComparison } from "./clocks/clock-comparison.ts";
 import { ClusterClock } from "./clocks/cluster-clock.ts";
+import { writeCopiesMinDefault } from "./config.ts";
 import { ControllerRunner, type Controller } from "./controllers/controller.ts";
 import { createControllers } from "./controllers/create-controllers.ts";
 import { FleetProgress } from "./controllers/fleet-progress.ts";
@@ -37,25 +38,29 @@ import { createBackupService } from "./services/backup-service.ts";
 import { ClientScheduler } from "./services/client-scheduler.ts";
 import { createCommandService } from "./services/command-service.ts";
 import { createFleetControlService } from "./services/fleet-control-service.ts";
-import { createFleet } from "./services/fleet-service.ts";
-import { createJoinGate } from "./services/fleet/join-gate.ts";
+import { createFleet, type Fleet } from "./services/fleet-service.ts";
+import { createJoinGate, type JoinGate } from "./services/fleet/join-gate.ts";
 import { createFsckService } from "./services/fsck-service.ts";
 import { createJoinService } from "./services/join-service.ts";
 import { ListingSnapshots } from "./services/listing-snapshots.ts";
 import { createMachineService } from "./services/machine-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 
-/** Creates the components and connects them. Starts nothing. */
+/**
+ * Creates the components and connects them. Starts nothing.
+ *
+ * A master has three clocks: `ports.clock` is the machine's own, `clusterClock` corrects it by comparison with the other
+ * masters, and `common.clock` is the `LogClock`, which stamps log entries. Never spread both `ports` and `common` into
+ * one object, because the order would then decide which `clock` a component gets.
+ */
 export function assemble(core: Core): MasterDeps {
-  const { config, ports, store, digests, stateMachine, raft } = core;
+  const { config, ports, store, digests, stateMachine } = core;
   const { timers, logger, metrics } = ports;
   const common = createCommon(core);
-  const { clusterClock, clock, leadership, observer, submitter, gate } = common;
+  const { clusterClock, clock, leadership, observer, machines, staging, rollbackGuard } = common;
   const joinGate = createJoinGate(config.joinSecret);
-  const members = () => listMembers(config, raft);
-  const masterAddresses = () => members().map(({ address }) => address);
+  const masterAddresses = () => listMembers(config, core.raft).map(({ address }) => address);
   const fleet = createFleet({ ...common, store, digests, joinGate, masterAddresses, timers, logger });
-  const sendCommand: typeof fleet.sendCommand = (nodeId, command) => fleet.sendCommand(nodeId, command);
   const feed = new ChangeFeed(stateMachine.appliedIndex());
   const refuseNodes = (reasons: ReadonlyMap<string, string>): void => ports.certificates?.refuseNodes(reasons);
   feedApplied({ stateMachine, store, metrics, feed, fleet, observer, leadership, refuseNodes });
@@ -66,47 +71,105 @@ export function assemble(core: Core): MasterDeps {
   const guard = new DiskGuard({ ...ports, path: config.data, reserveBytes });
   const { auditor, upkeep } = checkTables(core, guard, common);
   const views = viewMasters(core, { clock, clocks, guard, auditor });
-  const isDiskLow = (): boolean => guard.isLow();
-  const shared = { ...ports, ...core, ...common, ...views, progress, fleetProgress };
-  const controllers = createControllers({ ...shared, isDiskLow, sendCommand });
-  const search = new ReplicaSearch(shared);
+  const sendCommand: Fleet["sendCommand"] = (nodeId, command) => fleet.sendCommand(nodeId, command);
+  const parts: Parts = { joinGate, fleet, sendCommand, feed, progress, fleetProgress, clocks, guard, views };
+  const { controllers, search } = assembleControllers(core, common, parts);
+  const { services, history, listings } = assembleServices(core, common, parts, search);
+  return {
+    services,
+    controllers: createRunner(core, { ...common, progress, guard }, [...controllers, search, staging]),
+    staging,
+    fleet,
+    feed,
+    listings,
+    observer,
+    machines,
+    guard,
+    history,
+    auditor,
+    rollbackGuard,
+    upkeep,
+    clocks,
+    health: {},
+    logger,
+  };
+}
+
+/** The components that `assemble` creates for the controllers and the services, in addition to `Common`. */
+interface Parts extends Pick<MasterDeps, "fleet" | "feed" | "clocks" | "guard"> {
+  readonly joinGate: JoinGate;
+  readonly sendCommand: Fleet["sendCommand"];
+  readonly progress: RepairProgress;
+  readonly fleetProgress: FleetProgress;
+  readonly views: ReturnType<typeof viewMasters>;
+}
+
+function assembleControllers({ config, ports, store, copySets, raft }: Core, common: Common, parts: Parts) {
+  const { network, timers, logger, metrics } = ports;
+  const { clock, preset, leadership, observer, machines, submitter } = common;
+  const { sendCommand, progress, fleetProgress, guard, views } = parts;
+  const controllers = createControllers({
+    config,
+    preset,
+    raft,
+    leadership,
+    store,
+    copySets,
+    submitter,
+    observer,
+    machines,
+    masters: views.masters,
+    isDiskLow: () => guard.isLow(),
+    sendCommand,
+    progress,
+    fleetProgress,
+    clock,
+    timers,
+    logger,
+    metrics,
+  });
+  const search = new ReplicaSearch({ store, copySets, submitter, observer, network, timers, logger });
+  return { controllers, search };
+}
+
+function assembleServices(core: Core, common: Common, parts: Parts, search: ReplicaSearch) {
+  const { config, ports, store, copySets, stateMachine, raft } = core;
+  const { timers, random, logger } = ports;
+  const { clusterClock, clock, preset, leadership, machines, submitter, gate, staging, revocations } = common;
+  const { joinGate, fleet, sendCommand, feed, progress, fleetProgress, clocks, guard, views } = parts;
   const { history, service: historyService } = recordHistory(core, { ...common, ...views, progress, guard });
   const freedSpace = new FreedSpace(ports.clock);
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
   const issuer = ports.certificates?.issuer;
+  const members = () => listMembers(config, raft);
   const backups = { backup: ports.backup, snapshots: stateMachine.snapshots, gate, members, clock: clusterClock };
   const listings = new ListingSnapshots({ ...ports, store });
   const services = [
     createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
     createWatchService(feed),
-    createFleetControlService({ ...views, raft, store, leadership, sendCommand }),
-    createFsckService({ ...shared, search }),
+    createFleetControlService({ masters: views.masters, raft, store, leadership, sendCommand }),
+    createFsckService({ store, copySets, search, machines, submitter, leadership, gate, timers }),
     createBackupService(backups),
-    createMachineService({ ...ports, ...common, ...backups, store, joinGate }),
+    createMachineService({
+      ...backups,
+      store,
+      preset,
+      submitter,
+      leadership,
+      joinGate,
+      machines,
+      staging,
+      revocations,
+      timers,
+      random,
+    }),
     historyService,
     fleet.service,
     common.rollbackGuard.service,
     createJoinService({ clusterId: config.clusterId, issuer, store, leadership, joinGate, clock, logger }),
   ];
-  return {
-    services,
-    controllers: createRunner(core, { ...common, progress, guard }, [...controllers, search, common.staging]),
-    staging: common.staging,
-    fleet,
-    feed,
-    listings,
-    observer,
-    machines: common.machines,
-    guard,
-    history,
-    auditor,
-    rollbackGuard: common.rollbackGuard,
-    upkeep,
-    clocks,
-    health: {},
-    logger,
-  };
+  return { services, history, listings };
 }
 
 function createCommon({ config, ports, store, packs, stateMachine, raft }: Core): Common {
@@ -118,7 +181,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   stateMachine.onReplaced(() => clock.note(readProgress(tables).atMs));
   const preset = (state = tables): PresetInForce => presetInForce(config, state);
   const observer = new FleetObserver(clock, preset(), dateMs);
-  const writeCopiesMin = config.writeCopiesMin ?? 2;
+  const writeCopiesMin = config.writeCopiesMin ?? writeCopiesMinDefault;
   const commitTimes = new CommitTimes();
   // The guard and the command handler need each other, so the guard reaches the handler through this function.
   const submit: Submitter["submit"] = (submission) => submitter.submit(submission);
@@ -203,7 +266,10 @@ function checkTables(core: Core, guard: DiskGuard, { rollbackGuard }: Common) {
 function compareClocks({ config, ports, raft }: Core, clusterClock: ClusterClock): ClockComparison {
   const { self, peers: others } = masterNames(config, raft);
   // A master that leads alone must not depend on its standby to know the time.
-  const isOnlyVoter = (): boolean => raft.status().voters.join() === String(self.id);
+  const isOnlyVoter = (): boolean => {
+    const { voters } = raft.status();
+    return voters.length === 1 && voters[0] === self.id;
+  };
   const peers = () => (isOnlyVoter() ? [] : others());
   return new ClockComparison({ ...ports, self: self.id, peers, machine: ports.clock, clusterClock });
 }

@@ -6,6 +6,9 @@ import type { PresetConfig } from "./controllers/preset-in-force.ts";
 import { presets } from "./controllers/presets.ts";
 import { replicationMax } from "./domain/cluster/setup/initialise.ts";
 
+/** By default, a write is acknowledged only when its data would survive the loss of one node. */
+export const writeCopiesMinDefault = 2;
+
 /** Settings of the master process. Only `main.ts` reads them. */
 export const masterSettings = {
   id: {

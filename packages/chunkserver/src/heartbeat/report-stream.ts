@@ -1,4 +1,4 @@
-import { AsyncQueue } from "@holdfast/base";
+import { AsyncQueue, bucketCount } from "@holdfast/base";
 import type { HeartbeatRequest } from "@holdfast/proto/master/v1/nodes";
 import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
 import type { Drills } from "../drills/drills.ts";
@@ -7,7 +7,6 @@ import type { NodeIdentity } from "../identity/node-identity.ts";
 import type { LatencyMeter } from "../measure/latency-meter.ts";
 import type { Replicator } from "../replicate/replicator.ts";
 import type { Scrubber } from "../scrub/scrubber.ts";
-import { bucketCount } from "../store/chunk-index.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
 import type { DeltaLog } from "./delta-log.ts";
 import { reportToWire, type ReportSender } from "./report.ts";

@@ -1,8 +1,7 @@
-import { isHoldfastError, parseObject } from "@holdfast/base";
+import { bucketCount, isHoldfastError, parseObject } from "@holdfast/base";
 import type { Counter, Logger, Metrics } from "@holdfast/observability";
 import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
 import type { DataDirectories } from "../identity/data-directories.ts";
-import { bucketCount } from "../store/chunk-index.ts";
 import type { ChunkStore, HeldChunk } from "../store/chunk-store.ts";
 import { planScrub, requestedBytesPerSecondMin, scrubProgress, scrubRestMs } from "./plan.ts";
 import type { ScrubPolicy, ScrubProgress, ScrubView } from "./plan.ts";

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import {
+  bucketCount,
   concatBytes,
   decodePackIndex,
   endsLikePackIndex,
@@ -17,7 +18,6 @@ import {
   type ReadPackIndexResponse,
 } from "@holdfast/proto/chunk/v1/chunk";
 import type { ServiceHandlers } from "@holdfast/rpc";
-import { bucketCount } from "../store/chunk-index.ts";
 import type { ChunkKey, ChunkStore } from "../store/chunk-store.ts";
 import { checkCluster, chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import { heldChunkToWire } from "../wire/held-chunk-to-wire.ts";

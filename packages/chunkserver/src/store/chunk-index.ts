@@ -1,9 +1,7 @@
 import { hash } from "node:crypto";
-import { assert } from "@holdfast/base";
+import { assert, bucketCount } from "@holdfast/base";
 import { generationMax, type ChunkKey, type HeldChunk } from "./chunk-store.ts";
 
-/** The number of buckets in a node's inventory. The node's inventory and the leader's are compared bucket by bucket. */
-export const bucketCount = 256;
 const digestModulus = 2 ** 48;
 /** A slot's value is `generation * generationUnit + length`; lengths stay below 64 MiB. */
 const generationUnit = 2 ** 27;

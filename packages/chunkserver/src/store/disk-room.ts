@@ -1,4 +1,4 @@
-const mebibyte = 1024 * 1024;
+import { mebibyte } from "@holdfast/base";
 
 export interface FileSystemRoom {
   readonly totalBytes: number;

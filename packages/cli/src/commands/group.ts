@@ -1,4 +1,4 @@
-import { counted, listWords } from "@holdfast/base";
+import { counted, listWords, membersAtOnceMax } from "@holdfast/base";
 import type { Group } from "@holdfast/proto/master/v1/teams";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable } from "../output.ts";
@@ -15,8 +15,6 @@ const membersArgument = {
   isRepeated: true,
   help: "the e-mail addresses of the users",
 } as const;
-/** The server accepts at most this many members in one change. */
-const changedAtOnceMax = 250;
 
 export const groupLs = defineCommand({
   name: "group ls",
@@ -75,7 +73,7 @@ export const groupCreate = defineCommand({
 export const groupRename = defineCommand({
   name: "group rename",
   summary: "rename a group without affecting its shares",
-  arguments: { group: groupArgument, name: { value: anyText("NAME"), help: "the name of a group" } },
+  arguments: { group: groupArgument, name: { value: anyText("NAME"), help: "the new name of the group" } },
   examples: ["holdfast group rename Board Directors"],
   async run({ group: formerName, name }, { output }) {
     const session = await openSession();
@@ -122,6 +120,7 @@ export const groupDelete = defineCommand({
     const { groupId, name, shareCount } = group;
     const question = `Delete the group ${name} and its ${counted(shareCount, "share")}?`;
     if (terminal.isInteractive && !given.yes) await confirm(terminal, question);
+    // This call is not retried. It has no request id, so a repeat after a lost response would fail with "not found".
     await session.teamAdmin.removeGroup({ groupId });
     output.document(groupDocument(group));
     output.line(`Deleted the group ${name}.`);
@@ -138,8 +137,8 @@ async function changeMembers(
   list: "addedIds" | "removedIds",
   userIds: readonly bigint[],
 ): Promise<void> {
-  for (let start = 0; start < userIds.length; start += changedAtOnceMax) {
-    const request = { groupId, [list]: userIds.slice(start, start + changedAtOnceMax) };
+  for (let start = 0; start < userIds.length; start += membersAtOnceMax) {
+    const request = { groupId, [list]: userIds.slice(start, start + membersAtOnceMax) };
     await withRetries(() => session.teamAdmin.changeGroupMembers(request));
   }
 }

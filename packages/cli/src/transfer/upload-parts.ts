@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { ignoreHoldfastError, ignoringKinds, isHoldfastError, toHex } from "@holdfast/base";
+import { ignoreHoldfastError, ignoringKinds, isHoldfastError, listedPartBytes, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Session } from "../session.ts";
 import type { ByteReader } from "./byte-reader.ts";
@@ -10,8 +10,6 @@ import { hashedRange, type HashedRange } from "./same-content.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 
 const partsInFlightMax = 4;
-/** An upper bound for the bytes that each part adds to the commit request, including a share of its other fields. */
-const listedPartBytes = 64;
 
 /** The protocol's values for what an upload does when its name is taken. */
 export const conflictPolicies = { replace: ConflictPolicy.REPLACE, fail: ConflictPolicy.FAIL } as const;

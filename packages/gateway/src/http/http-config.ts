@@ -1,3 +1,4 @@
+import { mebibyte } from "@holdfast/base";
 import type { PublicAddress } from "./public-address.ts";
 import type { HttpMemoryLimits } from "./request-usage.ts";
 import type { ServerCertificate } from "./tls/served-certificate.ts";
@@ -38,8 +39,6 @@ export interface HttpConfig {
   /** How long requests may continue after the gateway was told to stop. */
   readonly stopGraceMs: number;
 }
-
-const mebibyte = 1024 * 1024;
 
 /** Default values. */
 export const defaultHttpConfig = {

@@ -1,4 +1,5 @@
 /** Object Lock: a bucket's configuration, and the retention and legal hold of versions. The masters enforce them. */
+import { isRetentionMode } from "@holdfast/base";
 import type { DeleteOptions, ObjectLock, Versioning } from "../fs/bucket.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
@@ -48,11 +49,7 @@ export function bypassOf(headers: S3Headers): DeleteOptions {
 function parseRetention(retentionMode: string | undefined, date: string | undefined): ObjectLock | undefined {
   if (retentionMode === undefined && date === undefined) return {};
   const retainUntilMs = dateOf(date);
-  return isMode(retentionMode) && retainUntilMs !== undefined ? { retentionMode, retainUntilMs } : undefined;
-}
-
-function isMode(text: string | undefined): boolean {
-  return text === "GOVERNANCE" || text === "COMPLIANCE";
+  return isRetentionMode(retentionMode) && retainUntilMs !== undefined ? { retentionMode, retainUntilMs } : undefined;
 }
 
 /**
@@ -98,7 +95,7 @@ function defaultOf(rule: XmlElement): Versioning {
   const [retention] = childrenNamed(rule, "DefaultRetention");
   requireOnly(retention, "Mode", "Days", "Years");
   const [defaultMode, days, years] = ["Mode", "Days", "Years"].map((name) => textOf(retention, name));
-  if (!isMode(defaultMode) || (days === undefined) === (years === undefined))
+  if (!isRetentionMode(defaultMode) || (days === undefined) === (years === undefined))
     throw malformedXml("a default retention requires the mode GOVERNANCE or COMPLIANCE, and either Days or Years.");
   if (!/^[1-9]\d{0,4}$/.test(days ?? years ?? ""))
     throw new S3Error(

@@ -1,3 +1,4 @@
+import { hitsAtOnceMax } from "@holdfast/base";
 import { bestFirst, type Hit, type Rank } from "./core/ranking.ts";
 
 /** Asks one owner's index for its best hits after a rank. */
@@ -8,8 +9,6 @@ type AskIndex = (ownerId: number, after: Rank, limit: number) => Promise<readonl
  * results, but a guest may be allowed to see only a few of the hits.
  */
 const batch = { firstHits: 250, growth: 2 };
-/** The maximum number of hits that the masters check in one query. */
-const hitsMax = 20_000;
 
 /**
  * Merges several owners' hits after a rank into batches, best first. No hit is fetched twice, and an index is queried
@@ -24,7 +23,7 @@ export async function* hitBatches(
   /** The last fetched hit of each owner who may have more hits. */
   const lastOf = new Map([...ownerIds].map((ownerId) => [ownerId, after]));
   let fetched: Hit[] = [];
-  for (let limit = batch.firstHits; !signal.aborted; limit = Math.min(batch.growth * limit, hitsMax)) {
+  for (let limit = batch.firstHits; !signal.aborted; limit = Math.min(batch.growth * limit, hitsAtOnceMax)) {
     const end = fetched[limit - 1];
     // An owner whose last fetched hit ranks before the end of the batch may have more hits that belong in it.
     const ownersToAsk = [...lastOf].filter(([, last]) => end === undefined || bestFirst(last, end) < 0);

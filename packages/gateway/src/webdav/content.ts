@@ -7,7 +7,7 @@ import type { OpenFile } from "../fs/read-file.ts";
 import type { WriteRules } from "../fs/refs.ts";
 import type { FileBody } from "../fs/write/file-commit.ts";
 import { answerContent } from "../http/answer-content.ts";
-import { versionEtag } from "../http/conditional.ts";
+import { anyVersionId, versionEtag } from "../http/conditional.ts";
 import { contentTypeOf } from "../http/content-type.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import { bodyWhileSignedIn, contentLengthOf, header, type Exchange } from "../http/exchange.ts";
@@ -18,9 +18,6 @@ import { etagOf, isFolder } from "./properties.ts";
 import { explainMissingFolder } from "./tree.ts";
 
 const folderText = "This is a folder. Open this URL in a WebDAV client.\n";
-
-/** As `ifVersionId`, this value matches any version, so it requires only that the file exists. */
-const anyVersionId = 0n;
 
 /**
  * Answers GET and HEAD. A request for a folder also gets 200, because several applications request the folder before

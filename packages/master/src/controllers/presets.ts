@@ -1,4 +1,4 @@
-import type { PresetName } from "@holdfast/base";
+import { mebibyte, type PresetName } from "@holdfast/base";
 import type { WarningLimits } from "../observed/liveness/warnings.ts";
 import type { LivenessLimits } from "../observed/liveness/plan.ts";
 import type { BalancePace } from "./balance/balancer.ts";
@@ -24,8 +24,6 @@ export interface RepairPace {
   /** The maximum rate at which one node fetches replicas. */
   readonly bytesPerSecondMax: number;
 }
-
-const mebibyte = 1024 * 1024;
 
 /** The repair limits that all presets share. */
 const repairThrottle = { inPerTargetMax: 2, outPerSourceMax: 4, commandsPerPullMax: 8, vanishedShareMax: 0.3 } as const;

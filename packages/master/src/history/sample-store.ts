@@ -1,9 +1,6 @@
-import { must } from "@holdfast/base";
+import { hourMs, minuteMs, must } from "@holdfast/base";
 import type { HistorySample } from "@holdfast/proto/fleet/v1/fleet";
 import { isSameSituation, mergeSamples, troubledNodes } from "./merge-samples.ts";
-
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
 
 /** The interval between the samples that the leader takes. */
 export const sampleIntervalMs = 5000;

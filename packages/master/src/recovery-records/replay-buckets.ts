@@ -1,16 +1,11 @@
 /** Updates a backup's bucket settings, folder markers and delete markers to match the recovery records. */
 import { equalBytes, toHex } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
-import {
-  hiddenAfter,
-  hiddenKeyOf,
-  hiddenKind,
-  versioningTable,
-  type Hidden,
-} from "../domain/files/tree/bucket-versioning.ts";
+import { versioningTable } from "../domain/files/tree/bucket-versioning.ts";
 import { bucketSettingsTable } from "../domain/files/tree/buckets.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import { isTrashedItself } from "../domain/files/tree/entry-record.ts";
+import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden, type HiddenFile } from "../domain/files/tree/hidden-set.ts";
 import { lineageOf } from "../domain/files/tree/lookup.ts";
 import { ownerOf } from "../domain/files/tree/new-owners.ts";
 import { versionWithId } from "../domain/files/tree/versions.ts";
@@ -48,12 +43,14 @@ export function* replayMarkers(tables: TableReader, tree: RecoveryTree, recorded
     for (const { key, markerId, kind } of lackingIn(wanted, present))
       if (kind !== hiddenKind.file) yield [{ kind: "deleteMarkerRemoved", bucketId, key, markerId }];
     for (const hidden of lackingIn(present, wanted)) {
-      const { key, markerId, kind, value } = hidden;
-      // The `value` of a hidden item is the entry id of a file, or the time of a marker.
+      const { key, markerId, kind } = hidden;
       if (kind === hiddenKind.file) yield* hide(tables, tree, bucketId, hidden);
       else {
         const isNull = kind === hiddenKind.nullMarker;
-        yield { events: [{ kind: "deleteMarkerAdded", bucketId, key, markerId, isNull }], datedAtMs: value };
+        yield {
+          events: [{ kind: "deleteMarkerAdded", bucketId, key, markerId, isNull }],
+          datedAtMs: hidden.createdAtMs,
+        };
       }
     }
   }
@@ -66,8 +63,8 @@ function lackingIn(known: readonly Hidden[], candidates: readonly Hidden[]): rea
 }
 
 /** Moves a file from the trash to its place below a delete marker. */
-function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden: Hidden): Steps<void> {
-  const { key, markerId, value: entryId } = hidden;
+function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden: HiddenFile): Steps<void> {
+  const { key, markerId, entryId } = hidden;
   const [file] = lineageOf(tables, entryId);
   const [bucket] = lineageOf(tables, bucketId);
   const place = tree.placeOf(entryId);

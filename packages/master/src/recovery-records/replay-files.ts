@@ -1,7 +1,7 @@
 /**
  * Restores the files and versions that a backup lacks, and replays lock and metadata changes for the files that it has.
  */
-import { equalBytes } from "@holdfast/base";
+import { equalBytes, retentionModes } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { recordedFields } from "../domain/files/changes/evolve-versions.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
@@ -116,7 +116,7 @@ function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecor
   const isStricter =
     (protectionEndOf(wanted) ?? 0) >= (protectionEndOf(present) ?? 0) &&
     (retainUntilMs ?? 0) >= (present.retainUntilMs ?? 0) &&
-    (present.retentionMode !== "COMPLIANCE" || retentionMode === "COMPLIANCE");
+    (present.retentionMode !== retentionModes.compliance || retentionMode === retentionModes.compliance);
   const mayBeListed = wanted.listedAs !== undefined && (isCurrent || present.listedAs !== undefined);
   if (!hasSameLock(wanted, present) && mayBeListed && (tree.isComplete() || isStricter))
     yield [{ kind: "versionLockSet", ...ids, retentionMode, retainUntilMs, hasLegalHold }];

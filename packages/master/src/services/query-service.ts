@@ -33,8 +33,9 @@ import { readerOf, type ByteView, type TableReader } from "../domain/store/table
 import { incidentsOf } from "../projections/account-history.ts";
 import { listFileVersions } from "../projections/search/file-versions.ts";
 import { judgeHits } from "../projections/search/judge-hits.ts";
+import { searchAccess, type Asker } from "../projections/search/matches.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";
-import { search, searchAccess, type Asker } from "../projections/search/search.ts";
+import { search } from "../projections/search/search.ts";
 import { principalFromWire } from "../wire/principal.ts";
 import { clientOfPrincipal, type ClientScheduler, type ScheduledCall } from "./client-scheduler.ts";
 import { inSlices } from "./fleet-query/in-slices.ts";

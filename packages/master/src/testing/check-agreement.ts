@@ -2,7 +2,6 @@ import { expect } from "vitest";
 import { chunkTable, garbageTable, isHeld } from "../domain/cluster/chunks/tables.ts";
 import { sparsePacksSet } from "../domain/files/changes/content-tables.ts";
 import { holdersOf, isSparse } from "../domain/files/changes/holders.ts";
-import { hiddenSet } from "../domain/files/tree/bucket-versioning.ts";
 import { childrenByKeySet } from "../domain/files/tree/buckets.ts";
 import { childNamed } from "../domain/files/tree/children.ts";
 import { childSortKey } from "../domain/files/tree/collation.ts";
@@ -18,6 +17,7 @@ import {
 import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
 import { decideIndexVersions, evictableSet, olderVersionsOf } from "../domain/files/tree/eviction-index.ts";
 import { heightOf, heightTable } from "../domain/files/tree/heights.ts";
+import { hiddenSet } from "../domain/files/tree/hidden-set.ts";
 import { isGone } from "../domain/files/tree/lookup.ts";
 import { folderMetadataBytes } from "../domain/files/tree/metadata-bytes.ts";
 import { ownerOf } from "../domain/files/tree/new-owners.ts";

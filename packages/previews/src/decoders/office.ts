@@ -1,3 +1,4 @@
+import { mebibyte } from "@holdfast/base";
 import { createCanvas, loadImage, type Canvas } from "@napi-rs/canvas";
 import { openDocxDocument, openPptxPresentation, type NodeCanvasFactory } from "@silurus/ooxml/node";
 import { startOfPart } from "../core/office-start.ts";
@@ -5,7 +6,6 @@ import { storedZip } from "./stored-zip.ts";
 import { openRgba, toWebpUnlessBlank } from "./webp.ts";
 import type { ZipArchive, ZipEntry } from "./zip-archive.ts";
 
-const mebibyte = 1024 * 1024;
 const partsMax = 5000;
 const partBytesMax = 64 * mebibyte;
 /** No more images are added once the shortened copy has reached this size. */

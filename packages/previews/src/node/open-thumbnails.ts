@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { mebibyte } from "@holdfast/base";
 import type { Thumbnails } from "../thumbnails.ts";
 import { DiskCache } from "./disk-cache.ts";
 import { ThumbnailMaker, type MakerLimits, type MakerDeps } from "./thumbnail-maker.ts";
@@ -9,8 +10,6 @@ export interface ThumbnailsOptions extends Omit<MakerDeps, "cache" | "limits"> {
   readonly cacheBytesMax: number;
   readonly limits?: Partial<MakerLimits>;
 }
-
-const mebibyte = 1024 * 1024;
 
 const defaultLimits: MakerLimits = {
   addressBytesMax: 6144 * mebibyte,

@@ -1,15 +1,12 @@
 import PostalMime, { type Address } from "postal-mime";
 import type { TextCollector } from "../core/document-text.ts";
 import { writeMailHeaders } from "../core/mail-headers.ts";
-import { fileInMemory, type SourceFile } from "../decoders/source-file.ts";
+import { fileInMemory } from "../decoders/source-file.ts";
+import type { ReadEmbedded } from "./embedded.ts";
 import { readHtml } from "./markup.ts";
 
 /** Writes the text of an e-mail, or of all e-mails in an mbox file. `readEmbedded` is called for each attachment. */
-export async function readMail(
-  bytes: Uint8Array,
-  collector: TextCollector,
-  readEmbedded: (file: SourceFile) => Promise<void>,
-): Promise<void> {
+export async function readMail(bytes: Uint8Array, collector: TextCollector, readEmbedded: ReadEmbedded): Promise<void> {
   const whole = Buffer.from(bytes).toString("latin1");
   const messages = whole.startsWith("From ") ? whole.split(/^From \S+ .*\d{4}.*\r?\n/m) : [whole];
   for (const message of messages.filter((message) => message !== "")) {
@@ -24,7 +21,7 @@ export async function readMail(
     for (const { filename, content, related } of mail.attachments) {
       if (related === true || !collector.wantsMore()) continue;
       collector.beginSection("attachment", filename ?? "");
-      await readEmbedded(fileInMemory(filename ?? "", Buffer.from(content as ArrayBuffer)));
+      await readEmbedded(() => fileInMemory(filename ?? "", Buffer.from(content as ArrayBuffer)));
     }
   }
 }

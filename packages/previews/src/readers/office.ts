@@ -1,4 +1,5 @@
-import { DecodeFailure, fileInMemory, type SourceFile } from "../decoders/source-file.ts";
+import { DecodeFailure, fileInMemory } from "../decoders/source-file.ts";
+import type { ReadEmbedded } from "./embedded.ts";
 import { prefixed } from "./markup.ts";
 import { readAttachedParts, readPart, relationshipsOf } from "./office-parts.ts";
 import type { ZippedParts } from "./zipped-parts.ts";
@@ -6,17 +7,13 @@ import type { ZippedParts } from "./zipped-parts.ts";
 const embeddedBytesMax = 16 * 1024 * 1024;
 
 /** Writes the text of a Word file. `readEmbedded` is called for each HTML, RTF or Word file that is embedded in it. */
-export async function readWordDocument(
-  parts: ZippedParts,
-  main: string,
-  readEmbedded: (file: SourceFile) => Promise<void>,
-): Promise<void> {
+export async function readWordDocument(parts: ZippedParts, main: string, readEmbedded: ReadEmbedded): Promise<void> {
   await readPart(parts, main);
   for (const { type, path } of await relationshipsOf(parts, main)) {
     // "aFChunk" is an alternative format chunk: another file that Word shows inline.
     const entry = type === "aFChunk" ? parts.zip.find(path) : undefined;
     if (entry !== undefined && parts.collector.wantsMore())
-      await readEmbedded(fileInMemory(path, await parts.zip.read(entry, embeddedBytesMax)));
+      await readEmbedded(async () => fileInMemory(path, await parts.zip.read(entry, embeddedBytesMax)));
   }
   parts.collector.beginSection("notes");
   await readAttachedParts(parts, main, new Set());

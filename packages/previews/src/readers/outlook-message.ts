@@ -2,8 +2,9 @@
 import { createDecoder, decodeText, detectEncoding, encodings, type Encoding } from "@holdfast/text";
 import type { TextCollector } from "../core/document-text.ts";
 import { writeMailHeaders } from "../core/mail-headers.ts";
-import { fileInMemory, type SourceFile } from "../decoders/source-file.ts";
+import { fileInMemory } from "../decoders/source-file.ts";
 import type { Streams } from "./compound-file.ts";
+import type { ReadEmbedded } from "./embedded.ts";
 import { readHtml } from "./markup.ts";
 
 const textIds = {
@@ -41,7 +42,7 @@ const depthMax = 2;
 export async function readOutlookMessage(
   streams: Streams,
   collector: TextCollector,
-  readEmbedded: (file: SourceFile) => Promise<void>,
+  readEmbedded: ReadEmbedded,
   depth = 0,
 ): Promise<void> {
   const numbers = numbersOf(streams, propertyHeaderBytes[depth === 0 ? "message" : "embeddedMessage"]);
@@ -67,7 +68,7 @@ export async function readOutlookMessage(
     // Property 3701 is the attachment's data: either bytes (type 0102) or an embedded message (type 000d).
     const content = attachment.get("__substg1.0_37010102");
     const [message] = storagesOf(attachment, "__substg1.0_3701000d");
-    if (content !== undefined) await readEmbedded(fileInMemory(title, Buffer.from(content)));
+    if (content !== undefined) await readEmbedded(() => fileInMemory(title, Buffer.from(content)));
     else if (message !== undefined && depth < depthMax)
       await readOutlookMessage(message, collector, readEmbedded, depth + 1);
     else if (message !== undefined) collector.isTruncated = true;

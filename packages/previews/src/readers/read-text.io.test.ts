@@ -39,6 +39,14 @@ test("Word: reads the final text together with its surrounding parts", async () 
   expect(await sectionsOf(Buffer.concat([file, Buffer.from("\n")]))).toEqual(expected);
 });
 
+test("Word: an embedded file that is too large is skipped, and the rest of the text is kept", async () => {
+  const file = docxOf(`<w:p>${run("Kept")}</w:p>`, {
+    "word/_rels/document.xml.rels": relationships("aFChunk large.html"),
+    "word/large.html": " ".repeat(17 * 1024 * 1024),
+  });
+  expect(await read(file)).toMatchObject({ sections: [{ text: "Kept" }], isTruncated: true });
+});
+
 test.each([
   ["notes.txt", "%PDF-1.7 and 1 0 obj begin a PDF"],
   ["README", "%PDF-1.7 begins a PDF"],

@@ -3,6 +3,7 @@ import { decodeText } from "@holdfast/text";
 import { recogniseText } from "../core/document-kind.ts";
 import { TextCollector, textLengthMax, type DocumentText } from "../core/document-text.ts";
 import { readWhole, type SourceFile } from "../decoders/source-file.ts";
+import type { ReadEmbedded } from "./embedded.ts";
 import { readEpub } from "./epub.ts";
 import { createParser, readHtml } from "./markup.ts";
 import { readPresentation, readWordDocument } from "./office.ts";
@@ -28,7 +29,7 @@ export async function readText(file: SourceFile, isTimeUp: () => boolean): Promi
 
 /** Returns whether files of this kind have text. Large libraries are loaded when they are first needed. */
 async function collect(file: SourceFile, collector: TextCollector, depth: number): Promise<boolean> {
-  const readEmbedded = (embedded: SourceFile) => collectEmbedded(embedded, collector, depth + 1);
+  const readEmbedded: ReadEmbedded = (load) => collectEmbedded(load, collector, depth + 1);
   const document = await openDocument(file, collector);
   if (document.kind === "archive") return false;
   if (document.kind === "other") return collectPlain(file, collector, readEmbedded);
@@ -50,12 +51,16 @@ async function collect(file: SourceFile, collector: TextCollector, depth: number
   return true;
 }
 
-/** Adds the text of an attachment or another embedded file. */
-async function collectEmbedded(file: SourceFile, collector: TextCollector, depth: number): Promise<void> {
+/** Implements `ReadEmbedded` for a file that is nested `depth` levels deep. */
+async function collectEmbedded(
+  load: Parameters<ReadEmbedded>[0],
+  collector: TextCollector,
+  depth: number,
+): Promise<void> {
   const { needsOcr } = collector;
   collector.isInAttachment = true;
   try {
-    if (depth <= depthMax) await collect(file, collector, depth);
+    if (depth <= depthMax) await collect(await load(), collector, depth);
     else collector.isTruncated = true;
   } catch {
     // An unreadable attachment must not cause the rest of the text to be lost, so the result is only marked as
@@ -67,11 +72,7 @@ async function collectEmbedded(file: SourceFile, collector: TextCollector, depth
   collector.separate("paragraph");
 }
 
-async function collectPlain(
-  file: SourceFile,
-  collector: TextCollector,
-  readEmbedded: (file: SourceFile) => Promise<void>,
-): Promise<boolean> {
+async function collectPlain(file: SourceFile, collector: TextCollector, readEmbedded: ReadEmbedded): Promise<boolean> {
   const start = await decodeText(file.head);
   if (start === undefined) return false;
   const kind = recogniseText(start, file.name);

@@ -1,10 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must, nameCollisionKey, phrase, portableName, utf8Length } from "@holdfast/base";
+import { HoldfastError, must, nameBytesMax, nameCollisionKey, phrase, portableName, utf8Length } from "@holdfast/base";
 import { ArchiveEntrySchema, type ArchiveEntry } from "@holdfast/proto/drive/v1/drive";
 import type { TreeEntry } from "@holdfast/proto/master/v1/archives";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 
-const nameBytesMax = 255;
 const extensionBytesMax = 32;
 /** The zip format stores the length of a path in 16 bits. */
 const pathBytesMax = 0xffff;

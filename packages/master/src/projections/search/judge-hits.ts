@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, parseSearch } from "@holdfast/base";
+import { hitsAtOnceMax, HoldfastError, parseSearch } from "@holdfast/base";
 import {
   JudgeHitsResponseSchema,
   SearchRequestSchema,
@@ -12,11 +12,10 @@ import { entryWithFolderPath } from "../../domain/files/tree/shown.ts";
 import type { Slices } from "../../domain/kernel/feature.ts";
 import { pageLimit } from "../../domain/kernel/request.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
+import { matches, type Asker } from "./matches.ts";
 import { blockEntries, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
-import { describePage, matches, type Asker } from "./search.ts";
-
-const hitsMax = 20_000;
+import { describePage } from "./search.ts";
 
 /**
  * Filters the hits of a gateway's search index, and returns one page of them. A hit remains if the asker may read it,
@@ -30,10 +29,10 @@ export function* judgeHits(
   asker: Asker,
 ): Slices<JudgeHitsResponse> {
   const { entryIds, versionIds, order, orderCursor: cursor } = request;
-  if (entryIds.length > hitsMax || entryIds.length !== versionIds.length)
+  if (entryIds.length > hitsAtOnceMax || entryIds.length !== versionIds.length)
     throw new HoldfastError(
       "invalidArgument",
-      `A request can have at most ${hitsMax} hits, and needs a version for each.`,
+      `A request can have at most ${hitsAtOnceMax} hits, and needs a version for each.`,
     );
   const limit = pageLimit(request.limit, { whenZero: 50, max: 201 });
   const answer = create(JudgeHitsResponseSchema, { isIncomplete: !names.isComplete });

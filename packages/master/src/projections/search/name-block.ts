@@ -17,6 +17,9 @@ export function filterBitsOf(text: string): number[] {
   return bits;
 }
 
+/** The date of a slot whose modification time must be read from the tables. */
+export const unknownDateMs = 0;
+
 /**
  * Stores the names of consecutive entries as one text, with a Bloom filter that lets most searches skip the block. An
  * entry's slot is its id modulo `blockEntries`.
@@ -31,7 +34,7 @@ export class NameBlock {
   readonly parentIds = Array.from({ length: blockEntries }, () => 0);
   /** The kind of each slot, as a position in `fileKinds`. */
   readonly kinds = new Uint8Array(blockEntries);
-  /** The modification time of each slot, or 0 if it must be read from the tables. */
+  /** The modification time of each slot, or `unknownDateMs`. */
   readonly datesMs = new Float64Array(blockEntries);
   /** The size of each slot, which is 0 for a folder. */
   readonly sizesBytes = new Float64Array(blockEntries);

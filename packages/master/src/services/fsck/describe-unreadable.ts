@@ -8,9 +8,9 @@ import {
 } from "@holdfast/proto/fsck/v1/fsck";
 import { chunkAvailability, worstAvailability } from "../../domain/cluster/chunks/availability.ts";
 import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { parseHiddenKey } from "../../domain/files/tree/bucket-versioning.ts";
 import { unreadableToWire } from "../../domain/files/tree/entry-message.ts";
 import { isTrashedItself } from "../../domain/files/tree/entry-record.ts";
+import { parseHiddenKey } from "../../domain/files/tree/hidden-set.ts";
 import { lineageOf, type NumberedEntry } from "../../domain/files/tree/lookup.ts";
 import { ownerOf, resolveOwnerId } from "../../domain/files/tree/new-owners.ts";
 import { isCancelled, uploadTable } from "../../domain/files/tree/upload-tables.ts";

@@ -9,9 +9,38 @@ export const incidentShownMs = 7 * dayMs;
 /** The documentation page about lost machines, masters and data. */
 export const recoveryHelpPage = "administration/recover-from-a-failure";
 
+/** The kinds of problem. Scripts and the Admin pages rely on these names, so they must not change. */
+type FindingKind =
+  | "access_suspended"
+  | "backup_key"
+  | "backup_key_damaged"
+  | "backup_off"
+  | "backup_old"
+  | "certificate_ending"
+  | "chunks_missing"
+  | "clock_off"
+  | "copies_short"
+  | "disk_failed"
+  | "disk_filling"
+  | "files_staged"
+  | "gateways_differ"
+  | "keys_readable"
+  | "machine_away"
+  | "master_away"
+  | "master_behind"
+  | "master_repaired"
+  | "node_away"
+  | "one_disk"
+  | "process_failing"
+  | "reports_pending"
+  | "rolled_back"
+  | "supervisor_silent"
+  | "tables_differ"
+  | "versions_mixed";
+
 /** A problem before it is converted to a `Problem` message. machines.proto describes the fields. */
 export interface Finding extends Advice {
-  readonly kind: string;
+  readonly kind: FindingKind;
   readonly severity: (typeof severities)[number];
   /** Absent if the problem concerns the whole cluster. */
   readonly subject?: string;

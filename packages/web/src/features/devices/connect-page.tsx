@@ -1,4 +1,3 @@
-import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import { Link } from "@tanstack/react-router";
 import {
   AppWindow,
@@ -14,14 +13,15 @@ import {
 import { useState, type ReactNode } from "react";
 import { t, tRich } from "../../lib/i18n.ts";
 import { problemOf, useQuery } from "../../lib/query.ts";
+import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
-import { useAppPasswords } from "../security/security-queries.ts";
 import { devices } from "./device-client.ts";
 import { DeviceSteps, type CreatedPassword } from "./device-steps.tsx";
 import styles from "./devices.module.css";
 import { deviceKinds, isWaitingFor, type DeviceKindId } from "./model/device-kinds.ts";
 import { S3Steps, type CreatedS3Key } from "./s3-steps.tsx";
+import { useArrivals, type Arrivals } from "./use-arrivals.ts";
 
 const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
   phone: Smartphone,
@@ -44,24 +44,9 @@ export function ConnectPage(): ReactNode {
   // The server returns a new app password only once, so it is kept here while the user looks at another kind of device.
   const [created, setCreated] = useState<Partial<Record<DeviceKindId, CreatedPassword>>>({});
   const [s3Key, setS3Key] = useState<CreatedS3Key | undefined>(undefined);
-  const arrived = useArrivals();
-  const arrivals = (
-    <div role="status" className={styles["arrivals"]}>
-      {isWaitingFor(kindId, { ...created, ...(s3Key && { s3: s3Key }) }, arrived) && (
-        <p className={styles["waiting"]}>{t("Waiting for the device…")}</p>
-      )}
-      {arrived.map(({ appPasswordId, name, lastAddress }) => (
-        <p key={appPasswordId} className={styles["arrived"]}>
-          <CircleCheck size={18} aria-hidden />
-          <span>
-            {lastAddress === ""
-              ? tRich("<b>{name}</b> is connected", { name, b: bold })
-              : tRich("<b>{name}</b> is connected from {ip}", { name, ip: lastAddress, b: bold })}
-          </span>
-        </p>
-      ))}
-    </div>
-  );
+  const arrivals = useArrivals();
+  const isWaiting = isWaitingFor(kindId, { ...created, ...(s3Key && { s3: s3Key }) }, arrivals.arrived);
+  const status = <ArrivalStatus {...arrivals} isWaiting={isWaiting} />;
   return (
     <Sheet title={`${t("Connect a device")} · Holdfast`} lead={<SheetTitle>{t("Connect a device")}</SheetTitle>}>
       <div className={styles["page"]}>
@@ -82,7 +67,7 @@ export function ConnectPage(): ReactNode {
         {error !== null && <p role="alert">{problemOf(error)}</p>}
         {settings !== undefined && kindId === "s3" && (
           <S3Steps endpoint={settings.s3Endpoint} created={s3Key} onCreated={setS3Key}>
-            {arrivals}
+            {status}
           </S3Steps>
         )}
         {settings !== undefined && kindId !== "s3" && (
@@ -93,7 +78,7 @@ export function ConnectPage(): ReactNode {
             created={created[kindId]}
             onCreated={(password) => setCreated((known) => ({ ...known, [kindId]: password }))}
           >
-            {arrivals}
+            {status}
           </DeviceSteps>
         )}
         <p className={styles["note"]}>
@@ -110,10 +95,25 @@ export function ConnectPage(): ReactNode {
   );
 }
 
-/** The app passwords that were used for the first time since this page was opened. */
-function useArrivals(): readonly AppPasswordInfo[] {
-  const used = useAppPasswords().data?.appPasswords.filter(({ lastUsedAtMs }) => lastUsedAtMs !== 0n);
-  const [earlierIds, setEarlierIds] = useState<readonly string[] | undefined>(undefined);
-  if (earlierIds === undefined && used !== undefined) setEarlierIds(used.map(({ appPasswordId }) => appPasswordId));
-  return used?.filter(({ appPasswordId }) => earlierIds?.includes(appPasswordId) === false) ?? [];
+function ArrivalStatus({ arrived, error, retry, isWaiting }: Arrivals & { readonly isWaiting: boolean }): ReactNode {
+  return (
+    <div role="status" className={styles["arrivals"]}>
+      {error !== null && (
+        <p role="alert">
+          {problemOf(error)} <Button onClick={retry}>{t("Try again")}</Button>
+        </p>
+      )}
+      {error === null && isWaiting && <p className={styles["waiting"]}>{t("Waiting for the device…")}</p>}
+      {arrived.map(({ appPasswordId, name, lastAddress }) => (
+        <p key={appPasswordId} className={styles["arrived"]}>
+          <CircleCheck size={18} aria-hidden />
+          <span>
+            {lastAddress === ""
+              ? tRich("<b>{name}</b> is connected", { name, b: bold })
+              : tRich("<b>{name}</b> is connected from {ip}", { name, ip: lastAddress, b: bold })}
+          </span>
+        </p>
+      ))}
+    </div>
+  );
 }

@@ -8,7 +8,7 @@ import { ActionRow } from "./action-row.tsx";
 import { useDrive } from "./drive-store.ts";
 import { FileGrid } from "./grid/file-grid.tsx";
 import styles from "./file-list.module.css";
-import { ListFailure, ListSkeleton } from "./list-states.tsx";
+import { ListFailure, ListSkeleton, PartialFailure } from "./list-states.tsx";
 import { isTrashed } from "./model/entry.ts";
 import type { List, RowSource } from "./row-source.ts";
 import { resetSelection, startRename, toggleDetails, useSelection } from "./selection-store.ts";
@@ -65,6 +65,7 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
           )}
         </Suspense>
       </div>
+      {source.failure !== undefined && !hasFailed && <PartialFailure failure={source.failure} onRetry={source.retry} />}
     </>
   );
 }

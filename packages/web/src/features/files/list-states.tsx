@@ -1,7 +1,7 @@
 import { CloudAlert } from "lucide-react";
 import { useEffect, useState, useTransition, type ReactNode } from "react";
 import { basePath, isLinkPage } from "../../lib/base-path.ts";
-import type { Failure } from "../../lib/failure.ts";
+import { failureText, type Failure } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
@@ -33,18 +33,13 @@ interface ListFailureProps {
 /** Explains why a list or a file cannot be shown, and offers a retry if that could help. */
 export function ListFailure({ failure: given, onRetry }: ListFailureProps): ReactNode {
   const failure = given.kind === "notFound" && given !== accessLost ? absent : given;
-  const [isPending, start] = useTransition();
   return (
     <div className={styles["note"]} role="alert">
       <div className={styles["cell"]}>
         <CloudAlert size={40} strokeWidth={1.25} className={styles["icon"]} aria-hidden />
         <p className={styles["title"]}>{failure.title}</p>
         <p className={styles["text"]}>{failure.advice}</p>
-        {failure.kind !== "notFound" && (
-          <Button onClick={() => start(async () => void (await onRetry()))} disabled={isPending}>
-            {isPending ? t("Retrying…") : t("Try again")}
-          </Button>
-        )}
+        {failure.kind !== "notFound" && <RetryButton onRetry={onRetry} />}
         {failure.kind === "notFound" && isLinkPage && (
           <Button onClick={() => location.assign(basePath)}>{t("Back to the shared item")}</Button>
         )}
@@ -53,6 +48,25 @@ export function ListFailure({ failure: given, onRetry }: ListFailureProps): Reac
         )}
       </div>
     </div>
+  );
+}
+
+/** Explains, below a list that is partly loaded, why the other rows or the latest changes are missing. */
+export function PartialFailure({ failure, onRetry }: ListFailureProps): ReactNode {
+  return (
+    <div className={styles["partial"]} role="alert">
+      <p>{failureText(failure)}</p>
+      {failure.kind !== "notFound" && <RetryButton onRetry={onRetry} />}
+    </div>
+  );
+}
+
+function RetryButton({ onRetry }: Pick<ListFailureProps, "onRetry">): ReactNode {
+  const [isPending, start] = useTransition();
+  return (
+    <Button onClick={() => start(async () => void (await onRetry()))} disabled={isPending}>
+      {isPending ? t("Retrying…") : t("Try again")}
+    </Button>
   );
 }
 

@@ -12,7 +12,7 @@ const lengthBytes = 1200;
 const requestDelayMs = 250;
 const cachedMs = 300_000;
 
-/** Shows the start of a text file as a thumbnail. */
+/** Shows the start of a text file as a thumbnail. The thumbnail is decorative, so a failed request shows nothing. */
 export function TextPage({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { data: text } = useQuery({
     queryKey: ["textStart", entry.id, entry.versionId],

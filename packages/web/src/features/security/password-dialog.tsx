@@ -2,7 +2,7 @@ import { useLocation } from "@tanstack/react-router";
 import { useRef, type ReactNode } from "react";
 import { formText, submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
-import { failureOf, useMutation, useQuery } from "../../lib/query.ts";
+import { failureOf, problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { security } from "../../lib/security-client.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
@@ -18,7 +18,10 @@ export function PasswordDialog(): ReactNode {
   const answer = usePasswordQuestion((state) => state.answer);
   const email = useSession((state) => state.signedIn?.email ?? "");
   // Single sign-on users may have no password. They can confirm their identity by signing in at the provider again.
-  const { data: options } = useQuery({ queryKey: ["signInOptions"], queryFn: () => sessions.getSignInOptions({}) });
+  const { data: options, error: optionsError } = useQuery({
+    queryKey: ["signInOptions"],
+    queryFn: () => sessions.getSignInOptions({}),
+  });
   const { href } = useLocation();
   const input = useRef<HTMLInputElement>(null);
   const { mutate, error, isPending } = useMutation({
@@ -44,6 +47,7 @@ export function PasswordDialog(): ReactNode {
         </Field>
       </form>
       <ProviderSignIn name={options?.providerName ?? ""} next={href} />
+      {optionsError !== null && <p role="alert">{problemOf(optionsError)}</p>}
     </Modal>
   );
 }

@@ -98,7 +98,7 @@ function AccessMenu({ access, onChange }: AccessMenuProps): ReactNode {
   const { grantee, role, ownRole, inherited } = access;
   // The server omits the id of a parent folder that the user cannot see.
   const parentId = Number(inherited?.entryId ?? 0);
-  const inheritedRole: number = inherited?.role ?? noRole;
+  const inheritedRole = inherited?.role ?? noRole;
   const openParent = {
     label: t("Change the sharing of “{folder}”…", { folder: inherited?.entryName ?? "" }),
     onSelect: () => openDialog({ kind: "share", entryId: parentId }),

@@ -22,7 +22,7 @@ const rowsMax = 5;
 const placeholders = { private: t("Only you"), loading: "…", unknown: t("This list could not be loaded.") };
 interface Person {
   readonly profile: Profile;
-  readonly role: string;
+  readonly roleText: string;
 }
 
 /**
@@ -34,8 +34,8 @@ function usePeople(entryId: number): readonly Person[] | "private" | "loading" |
   if (isOnlyOwn) return "private";
   if (isError) return "unknown";
   if (data === undefined) return "loading";
-  const others = data.others.map(({ grantee, role }) => ({ profile: grantee, role: formatRole(role) }));
-  return data.owner === undefined ? others : [{ profile: data.owner, role: t("owner") }, ...others];
+  const others = data.others.map(({ grantee, role }) => ({ profile: grantee, roleText: formatRole(role) }));
+  return data.owner === undefined ? others : [{ profile: data.owner, roleText: t("owner") }, ...others];
 }
 
 /** The Share button above an open folder, with the avatars of the other people who have access. */
@@ -98,11 +98,11 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
         <p>{placeholders[people]}</p>
       ) : (
         <ul>
-          {people.slice(0, rowsMax).map(({ profile, role }) => (
+          {people.slice(0, rowsMax).map(({ profile, roleText }) => (
             <li key={profile.id}>
               <Avatar profile={profile} sizePx={28} />
               <span>{profile.email === email ? t("You") : nameOf(profile)}</span>
-              <small>{role}</small>
+              <small>{roleText}</small>
             </li>
           ))}
         </ul>

@@ -6,6 +6,7 @@ import type { ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { formatRole } from "../../lib/profile-words.ts";
 import overlay from "../../ui/overlay.module.css";
+import { noRole } from "./model/access.ts";
 import styles from "./share-dialog.module.css";
 
 const choices = [
@@ -17,16 +18,16 @@ const choices = [
 interface RoleMenuProps {
   /** The name that screen readers announce before the role, such as the person's name. */
   readonly label: string;
-  readonly role: number;
+  readonly role: Role;
   /** The lowest role that the user can choose. */
-  readonly roleMin?: number;
+  readonly roleMin?: Role;
   readonly onChange: (role: Role) => void;
   /** Additional menu items, shown below the roles. */
   readonly items?: readonly { readonly label: string; readonly isDangerous?: boolean; readonly onSelect: () => void }[];
 }
 
 /** A button that shows a role and opens a menu for changing it. */
-export function RoleMenu({ label, role, roleMin = 0, onChange, items = [] }: RoleMenuProps): ReactNode {
+export function RoleMenu({ label, role, roleMin = noRole, onChange, items = [] }: RoleMenuProps): ReactNode {
   return (
     <Menu.Root>
       <Menu.Trigger className={styles["roleButton"] ?? ""} aria-label={`${label}: ${formatRole(role)}`}>

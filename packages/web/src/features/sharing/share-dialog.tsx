@@ -1,5 +1,5 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { isHoldfastError, must, roleName, roles } from "@holdfast/base";
+import { granteesAtOnceMax, isHoldfastError, must, roleName, roles } from "@holdfast/base";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
 import { useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
@@ -27,8 +27,6 @@ import { Ownership } from "./team-folders.tsx";
 import { reloadAccess, useAccess } from "./use-access.ts";
 
 const namesShownMax = 3;
-/** The maximum number of grantees in one request. */
-const granteesAtOnceMax = 100;
 
 /** Shows who has access to a file or folder. The owner and managers can also change that access here. */
 export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {

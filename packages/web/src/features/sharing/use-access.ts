@@ -1,4 +1,4 @@
-import type { Profile } from "@holdfast/proto/model/v1/model";
+import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { queryClient, useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { shares } from "../../lib/share-client.ts";
 import { useThrottled } from "../../ui/use-throttled.ts";
@@ -10,7 +10,7 @@ export interface EntryAccess {
   readonly owner: Profile | undefined;
   readonly others: readonly Access[];
   /** The current user's role. */
-  readonly role: number;
+  readonly role: Role;
   /** Whether the user created links to the entry before moving it to its current owner. */
   readonly hasCarriedLinks: boolean;
 }

@@ -5,7 +5,7 @@ import { tRich } from "../../lib/i18n.ts";
 import styles from "./usage-note.module.css";
 import { useUsage } from "./usage.ts";
 
-/** Shows the used space at the bottom of the sidebar. */
+/** Shows the used space at the bottom of the sidebar. It is hidden if loading fails; the Storage page shows the error. */
 export function UsageNote(): ReactNode {
   const { data: usage } = useUsage();
   if (usage === undefined || usage.totalBytes === 0) return null;

@@ -1,4 +1,12 @@
-import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, must, toHex } from "@holdfast/base";
+import {
+  fromHex,
+  HoldfastError,
+  isHoldfastError,
+  keptModifiedAtMs,
+  listedPartBytes,
+  must,
+  toHex,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import { explainFailure, failureText, isRetryable } from "../../lib/failure.ts";
@@ -9,9 +17,6 @@ import type { UploadEffect, UploadFailure, UploadItem } from "./model/upload-ite
 import { partRange } from "./model/upload-parts.ts";
 import { putBytes } from "./put-bytes.ts";
 import { hashRange, hashRanges, type FileRange } from "./range-hashes.ts";
-
-/** An upper bound on the bytes that each part adds to a commit request, including its hash and all overhead. */
-const listedPartBytes = 64;
 
 export type ItemEffect = Exclude<UploadEffect, { kind: "makeFolder" | "abort" | "stop" }>;
 

@@ -1,4 +1,4 @@
-import { must, normaliseGranteeName, ok, type Phrase, type Result } from "@holdfast/base";
+import { membersAtOnceMax, must, normaliseGranteeName, ok, type Phrase, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -26,8 +26,6 @@ const membersMax = 5000;
  * reads one row for each of the caller's groups.
  */
 export const membershipsMax = 100;
-/** The maximum number of people who join or leave a group in one batch. */
-export const changedAtOnceMax = 250;
 const nameLengthMax = 100;
 
 const absentGroup = notFound("group");
@@ -62,8 +60,8 @@ export function decideChangeGroupMembers(tables: TableReader, command: CommandOf
   const { groupId } = command;
   const group = tables.get(groupTable, [groupId]);
   if (group === undefined) return absentGroup;
-  if (command.addedIds.length + command.removedIds.length > changedAtOnceMax)
-    return invalid(`You can add and remove at most ${changedAtOnceMax} people at a time.`);
+  if (command.addedIds.length + command.removedIds.length > membersAtOnceMax)
+    return invalid(`You can add and remove at most ${membersAtOnceMax} people at a time.`);
   if (command.addedIds.some((userId) => command.removedIds.includes(userId)))
     return invalid("A person can't be both added and removed in the same request.");
   const isMember = (userId: number) => orderedHas(tables, membersSet(groupId), idKey(userId));
@@ -89,7 +87,7 @@ export function decideChangeGroupMembers(tables: TableReader, command: CommandOf
 export function decideRemoveGroup(tables: TableReader, { groupId }: CommandOf<"removeGroup">): DecideResult {
   const group = tables.get(groupTable, [groupId]);
   if (group === undefined) return absentGroup;
-  const removedIds = orderedPage(tables, membersSet(groupId), { offset: 0, limit: changedAtOnceMax }).map(idAtEnd);
+  const removedIds = orderedPage(tables, membersSet(groupId), { offset: 0, limit: membersAtOnceMax }).map(idAtEnd);
   const events: DomainEvent[] = [];
   if (removedIds.length > 0) events.push({ kind: "groupMembersChanged", groupId, addedIds: [], removedIds });
   const isLast = removedIds.length === orderedCount(tables, membersSet(groupId));

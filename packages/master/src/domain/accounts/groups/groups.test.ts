@@ -1,10 +1,10 @@
-import { asAccount, roles } from "@holdfast/base";
+import { asAccount, membersAtOnceMax, roles } from "@holdfast/base";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { changesOfEvent } from "../../features.ts";
 import { decideRemoveOrphans } from "../../files/changes/sharing.ts";
-import { changedAtOnceMax, membershipsMax } from "./decide.ts";
+import { membershipsMax } from "./decide.ts";
 
 const [ann, bob] = [1, 2] as const;
 const cluster = { kind: "cluster" } as const;
@@ -85,11 +85,11 @@ test("a user can join a limited number of groups, and a deleted account leaves i
 });
 
 test("a large group is deleted in batches, together with its shares", () => {
-  const userIds = Array.from({ length: changedAtOnceMax }, (_, number) => world.user(`${number}@example.org`).userId);
+  const userIds = Array.from({ length: membersAtOnceMax }, (_, number) => world.user(`${number}@example.org`).userId);
   change(boardId, userIds);
   change(boardId, [bob]);
   const remove = () => world.run({ kind: "removeGroup", groupId: boardId });
-  expect([remove(), remove(), remove()]).toEqual([{ purgedCount: changedAtOnceMax }, { purgedCount: 0 }, "notFound"]);
+  expect([remove(), remove(), remove()]).toEqual([{ purgedCount: membersAtOnceMax }, { purgedCount: 0 }, "notFound"]);
   expect(world.apply(decideRemoveOrphans(world.tables, 10))).toBe(1);
   expect(world.ask(asAccount(ann), "listShares", { entryId: BigInt(tripsId) }).shares).toEqual([]);
 });

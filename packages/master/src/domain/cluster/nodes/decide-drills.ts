@@ -12,8 +12,10 @@ import { chunksText, findNode, namesOf } from "./refusals.ts";
 import { standingsIn } from "./standing.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
+type StoredDrillKind = "stop" | "partition" | "slow" | "corrupt";
+
 /** The stored name of each `holdfast.fleet.v1.DrillKind`. */
-const drillKinds = new Map<number, string>([
+const drillKinds = new Map<number, StoredDrillKind>([
   [DrillKind.STOP, "stop"],
   [DrillKind.PARTITION, "partition"],
   [DrillKind.SLOW, "slow"],
@@ -88,7 +90,7 @@ export function decideExpireDrills(tables: TableReader, atMs: number): Decision 
 
 function obstacleOf(
   tables: TableReader,
-  drill: { readonly nodeId: number; readonly name: string; readonly drillKind: string },
+  drill: { readonly nodeId: number; readonly name: string; readonly drillKind: StoredDrillKind },
   context: DecideContext,
 ): Refused | undefined {
   const { nodeId, name, drillKind } = drill;

@@ -1,11 +1,9 @@
-import { ok, phrase } from "@holdfast/base";
+import { mebibyte, ok, phrase } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { newestFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, type ClusterRecord } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-
-const mebibyte = 2 ** 20;
 
 /** The highest number of replicas that a cluster can keep of each chunk. */
 export const replicationMax = 9;

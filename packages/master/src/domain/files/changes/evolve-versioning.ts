@@ -4,20 +4,13 @@ import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { addToCounter, noteId } from "../../kernel/state.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
-import {
-  hiddenKeyOf,
-  hiddenKind,
-  hiddenSet,
-  markerPrefix,
-  versioningCounter,
-  versioningIn,
-  versioningTable,
-} from "../tree/bucket-versioning.ts";
+import { versioningCounter, versioningIn, versioningTable } from "../tree/bucket-versioning.ts";
 import { attach, changeHidden, detach } from "../tree/children.ts";
 import { entryTable } from "../tree/entries.ts";
 import { entryKind, listedAs, type ObjectLock } from "../tree/entry-record.ts";
 import { restoreMarkFor, touchFolders } from "../tree/etags.ts";
 import { entryOf, leavingEntry } from "../tree/evolve-entries.ts";
+import { hiddenKeyOf, hiddenKind, hiddenSet, markerPrefix } from "../tree/hidden-set.ts";
 import { markerBytes } from "../tree/metadata-bytes.ts";
 import { addMetadata, addToFolders, sumsOf } from "../tree/sums.ts";
 import { defaultRetention, noteProtection, protectionEndOf } from "../tree/version-protection.ts";
@@ -62,7 +55,7 @@ export function retainArrived(tables: Tables, entryId: number, sourceId: number,
 export function evolveMarkerAdded(tables: Tables, event: EventOf<"deleteMarkerAdded">, context: EvolveContext): void {
   noteId(tables, "version", event.markerId);
   const kind = event.isNull ? hiddenKind.nullMarker : hiddenKind.marker;
-  changeHidden(tables, event.bucketId, hiddenKeyOf({ ...event, kind, value: dateOf(context) }), 1);
+  changeHidden(tables, event.bucketId, hiddenKeyOf({ ...event, kind, createdAtMs: dateOf(context) }), 1);
   addMetadata(tables, event.bucketId, markerBytes(event.key));
 }
 
@@ -79,7 +72,7 @@ export function evolveFileHidden(tables: Tables, event: EventOf<"fileHidden">, c
   const { entryId, bucketId: parentId } = event;
   const { versionId } = entryOf(tables, entryId);
   setLock(tables, versionId, versionWithId(tables, versionId));
-  const hiddenKey = hiddenKeyOf({ ...event, kind: hiddenKind.file, value: entryId });
+  const hiddenKey = hiddenKeyOf({ ...event, kind: hiddenKind.file, entryId });
   relocate(tables, entryId, { parentId, hiddenKey }, context);
 }
 

@@ -10,9 +10,9 @@ import { refuse } from "../../kernel/refusals.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, mayReadHistory } from "../tree/access.ts";
-import { hiddenAfter, hiddenKind, hiddenSet, markerPrefix, parseHiddenKey } from "../tree/bucket-versioning.ts";
 import { entryTable } from "../tree/entries.ts";
 import { entryKind, listedAs, type EntryRecord } from "../tree/entry-record.ts";
+import { hiddenAfter, hiddenKind, hiddenSet, markerPrefix, parseHiddenKey } from "../tree/hidden-set.ts";
 import { hiddenIn, type LocatedEntry } from "../tree/locate.ts";
 import { objectFieldsInEntry, readVersion, versionBefore, versionWithId, type Version } from "../tree/versions.ts";
 import { bucketNamed, noSuchKey, objectAt, type Child } from "./object-access.ts";
@@ -103,12 +103,14 @@ function* hiddenItems(
   after: Uint8Array,
 ): Generator<Item, undefined> {
   if (bucket.entry.hiddenCount === undefined || checkKey(key) !== undefined) return;
-  for (const { key: found, markerId, kind, value } of hiddenAfter(tables, bucket.entryId, after)) {
+  for (const hidden of hiddenAfter(tables, bucket.entryId, after)) {
+    const { key: found, markerId, kind } = hidden;
     if (found !== key) return;
     if (kind === hiddenKind.file) {
-      const entry = must(tables.get(entryTable, [value]), "a hidden file exists");
-      yield* listedFrom(tables, { entryId: value, entry }, versionWithId(tables, entry.versionId));
-    } else yield { id: markerId, isNull: kind === hiddenKind.nullMarker, atMs: value };
+      const { entryId } = hidden;
+      const entry = must(tables.get(entryTable, [entryId]), "a hidden file exists");
+      yield* listedFrom(tables, { entryId, entry }, versionWithId(tables, entry.versionId));
+    } else yield { id: markerId, isNull: kind === hiddenKind.nullMarker, atMs: hidden.createdAtMs };
   }
 }
 

@@ -2,7 +2,16 @@
  * Decides changes to versioning, retention and legal holds. `s3/judge-object-lock.ts` enforces the resulting
  * protection.
  */
-import { minuteMs, phrase, roleOf, roles, type AccountPrincipal, type Phrase } from "@holdfast/base";
+import {
+  isRetentionMode,
+  minuteMs,
+  phrase,
+  retentionModes,
+  roleOf,
+  roles,
+  type AccountPrincipal,
+  type Phrase,
+} from "@holdfast/base";
 import { readRetentionLimitDays } from "../../cluster/setup/retention-limit.ts";
 import { dayMs } from "../../cluster/setup/trash-retention.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -22,7 +31,6 @@ import { defaultRetention } from "../tree/version-protection.ts";
 import { noObjectLock } from "./object-access.ts";
 import type { StoredItem } from "./object-history.ts";
 
-const modes: ReadonlySet<string | undefined> = new Set(["GOVERNANCE", "COMPLIANCE"]);
 /** Clients compute retention dates with their own clocks, which S3 allows to be off by this much. */
 const clockSkewMs = 15 * minuteMs;
 
@@ -107,7 +115,7 @@ function decideLockSettings(tables: TableReader, wanted: Versioning, { bucket, w
   const { entryId } = bucket;
   const { defaultMode, defaultDays, defaultYears } = wanted;
   const days = defaultDaysOf(wanted);
-  const isValid = defaultMode === undefined ? days === 0 : modes.has(defaultMode) && days >= 1;
+  const isValid = defaultMode === undefined ? days === 0 : isRetentionMode(defaultMode) && days >= 1;
   if (!isValid)
     return invalid(
       phrase("A default retention needs the mode GOVERNANCE or COMPLIANCE and a period of at least one day."),
@@ -159,12 +167,12 @@ export function checkStatedLock(
   const isNewHold = hasLegalHold === true && present.hasLegalHold !== true;
   const holdRefusal = isNewHold ? checkBeyondDefault("set a legal hold") : undefined;
   if (holdRefusal !== undefined || (retentionMode === undefined && retainUntilMs === undefined)) return holdRefusal;
-  if (!modes.has(retentionMode) || retainUntilMs === undefined)
+  if (!isRetentionMode(retentionMode) || retainUntilMs === undefined)
     return invalid("A retention needs the mode GOVERNANCE or COMPLIANCE and a date");
   if (retainUntilMs <= atMs) return invalid("The retention date must be in the future");
   const isWithin = (lock: ObjectLock) =>
     retainUntilMs <= (lock.retainUntilMs ?? 0) &&
-    (retentionMode === "GOVERNANCE" || lock.retentionMode === "COMPLIANCE");
+    (retentionMode === retentionModes.governance || lock.retentionMode === retentionModes.compliance);
   if (isWithin(present)) return undefined;
   const clientAtMs = atMs + clockSkewMs;
   const isConsented = isWithin(defaultRetention(versioning, clientAtMs));

@@ -8,7 +8,6 @@ import { takeFirst } from "../../kernel/sequences.ts";
 import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
-import { hiddenKind, hiddenSet, parseHiddenKey, type Hidden } from "../tree/bucket-versioning.ts";
 import {
   childrenSet,
   emptiedSet,
@@ -20,6 +19,7 @@ import {
   versionTable,
 } from "../tree/entries.ts";
 import { isTrashedItself, type EntryRecord } from "../tree/entry-record.ts";
+import { hiddenKind, hiddenSet, parseHiddenKey, type Hidden } from "../tree/hidden-set.ts";
 import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { ownerOf, resolveOwnerId } from "../tree/new-owners.ts";
@@ -138,8 +138,8 @@ function* unreachableEntries(tables: TableReader, limit: number): Generator<numb
   for (const folderKey of orderedPage(tables, purgingSet, { offset: 0, limit })) {
     for (const childKey of orderedPage(tables, childrenSet(idAtEnd(folderKey)), { offset: 0, limit }))
       yield idAtEnd(childKey);
-    for (const { kind, value } of firstHidden(tables, idAtEnd(folderKey), limit))
-      if (kind === hiddenKind.file) yield value;
+    for (const hidden of firstHidden(tables, idAtEnd(folderKey), limit))
+      if (hidden.kind === hiddenKind.file) yield hidden.entryId;
   }
   for (const ownerKey of orderedPage(tables, emptiedSet, { offset: 0, limit })) {
     const ownerId = idAtEnd(ownerKey);

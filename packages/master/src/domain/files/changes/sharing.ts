@@ -1,5 +1,13 @@
 /** The decisions that create, change, hide and remove shares. */
-import { normaliseGranteeName, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
+import {
+  granteesAtOnceMax,
+  normaliseGranteeName,
+  ok,
+  phrase,
+  roles,
+  type AccountPrincipal,
+  type Result,
+} from "@holdfast/base";
 import { ProfileKind, Role } from "@holdfast/proto/model/v1/model";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
@@ -27,7 +35,6 @@ import {
 import { confirmingShares } from "./carried-shares.ts";
 import { checkManagerLeft } from "./managers.ts";
 
-const granteesAtOnceMax = 100;
 /**
  * The maximum length of a grantee's name in a request. No e-mail address or group name is longer than this, so longer
  * input is truncated.

@@ -1,5 +1,5 @@
 /** The decisions that delete S3 objects, versions and buckets. */
-import { checkKey, must, ok, refused, type AccountPrincipal, type Result } from "@holdfast/base";
+import { checkKey, must, ok, refused, retentionModes, type AccountPrincipal, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
@@ -201,7 +201,7 @@ function removeItem(deletion: Deletion, key: string, item: Item): void {
   const { entryId, entry } = item;
   const version = must(item.version, "a folder has no versions to delete");
   const { versionId, retentionMode, hasLegalHold } = version;
-  if (deletion.isBypassing && retentionMode === "GOVERNANCE")
+  if (deletion.isBypassing && retentionMode === retentionModes.governance)
     draft.add([{ kind: "versionLockSet", entryId, versionId, hasLegalHold, isBypassed: true }]);
   const isLast = isLastListed(draft.tables, item);
   if (entry.versionCount > 1) draft.add([versionPurged(version)]);

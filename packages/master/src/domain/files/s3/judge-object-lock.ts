@@ -3,7 +3,7 @@
  * bypass it. `violationOf` covers every way to lose a version, because an entry is always trashed before it is deleted
  * permanently.
  */
-import { phrase, utcMinuteText, type Phrase } from "@holdfast/base";
+import { phrase, retentionModes, utcMinuteText, type Phrase } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -130,7 +130,11 @@ function checkArriving(
 function checkRetention(tables: TableReader, wanted: EventOf<"versionLockSet">, atMs: number): Refused | undefined {
   const { retentionMode, retainUntilMs = 0 } = readVersion(tables, wanted.versionId) ?? {};
   const isExtended = wanted.retentionMode === retentionMode && (wanted.retainUntilMs ?? 0) >= retainUntilMs;
-  if (retainUntilMs <= atMs || isExtended || (retentionMode === "GOVERNANCE" && wanted.isBypassed === true))
+  if (
+    retainUntilMs <= atMs ||
+    isExtended ||
+    (retentionMode === retentionModes.governance && wanted.isBypassed === true)
+  )
     return undefined;
   return refuseLocked(
     `This version is locked until ${utcMinuteText(retainUntilMs)} UTC (Object Lock), and its retention can only be extended.`,

@@ -11,7 +11,7 @@ import type { TableReader } from "../../store/tables.ts";
 import type { Child } from "../changes/object-access.ts";
 import { historyBelow, historyOf, idText, keyIn, summaryOfItem, type Item } from "../changes/object-history.ts";
 import { mayReadHistory, type View } from "../tree/access.ts";
-import { hiddenAfter } from "../tree/bucket-versioning.ts";
+import { hiddenAfter } from "../tree/hidden-set.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { KeyWalk } from "./key-order.ts";
 import { beyond, commonPrefixOf, startOf } from "./list-objects.ts";

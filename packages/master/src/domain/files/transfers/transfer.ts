@@ -21,11 +21,11 @@ import { chooseName } from "../changes/new-entries.ts";
 import { bytesOverQuota, fitsQuota } from "../changes/quota.ts";
 import { decideSetShares } from "../changes/sharing.ts";
 import { checkEntryLimit } from "../tree/account-limits.ts";
-import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden } from "../tree/bucket-versioning.ts";
 import { holdsAnything } from "../tree/children.ts";
 import { childrenSet, entryTable } from "../tree/entries.ts";
 import { entryKind } from "../tree/entry-record.ts";
 import { changeOwner, entryOf, evolveEntryMoved, followTransfer } from "../tree/evolve-entries.ts";
+import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden } from "../tree/hidden-set.ts";
 import { firstIds } from "../tree/ids.ts";
 import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
 import { beginFollowing, ownerOf, pendingFoldersSet, pendingFolderTable, unmarkPending } from "../tree/new-owners.ts";
@@ -164,6 +164,6 @@ function pendingChildren(tables: TableReader, folderId: number, limit: number): 
   const after = key[0] === afterChildren[0] ? key.subarray(1, -8) : new Uint8Array(0);
   const hidden = takeFirst(hiddenAfter(tables, folderId, after), limit - children.length);
   const keyOf = (one: Hidden) =>
-    concatBytes([afterChildren, hiddenKeyOf(one), idKey(one.kind === hiddenKind.file ? one.value : 0)]);
+    concatBytes([afterChildren, hiddenKeyOf(one), idKey(one.kind === hiddenKind.file ? one.entryId : 0)]);
   return [...children, ...hidden.map(keyOf)];
 }

@@ -1,11 +1,9 @@
-import { ByteWriter, concatBytes, decodeUtf8, encodeUtf8, must } from "@holdfast/base";
+import { must, retentionModes } from "@holdfast/base";
 import { readRetentionLimitDays } from "../../cluster/setup/retention-limit.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
-import { orderedFamily, orderedPageAfter, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { later, optionalFlag, optionalText, optionalUint, record } from "../../store/value-codec.ts";
 import { entryTable } from "./entries.ts";
 import { ownerOf, resolveOwnerId } from "./new-owners.ts";
@@ -14,6 +12,7 @@ import { ownerOf, resolveOwnerId } from "./new-owners.ts";
 export interface Versioning {
   readonly isSuspended?: boolean | undefined;
   readonly hasObjectLock?: boolean | undefined;
+  /** One of `retentionModes`. It is absent if there is no default retention. */
   readonly defaultMode?: string | undefined;
   readonly defaultDays?: number | undefined;
   readonly defaultYears?: number | undefined;
@@ -75,7 +74,8 @@ function strictestDefault(tables: TableReader, buckets: readonly PlacedVersionin
   const defaults = buckets.filter(({ defaultMode, entryId }) => defaultMode !== undefined && !isTransferred(entryId));
   const [longest] = defaults.toSorted((one, other) => defaultDaysOf(other) - defaultDaysOf(one));
   if (longest === undefined) return {};
-  const defaultMode = defaults.some((one) => one.defaultMode === "COMPLIANCE") ? "COMPLIANCE" : "GOVERNANCE";
+  const { compliance, governance } = retentionModes;
+  const defaultMode = defaults.some((one) => one.defaultMode === compliance) ? compliance : governance;
   const limitDays = readRetentionLimitDays(tables);
   const { defaultDays, defaultYears } = longest;
   return defaultDaysOf(longest) > limitDays
@@ -109,67 +109,4 @@ export function forgetDefaultRetention(tables: Tables, entryId: number): void {
 export function isVersioningEnabled(tables: TableReader, folderId: number): boolean {
   const versioning = versioningIn(tables, folderId);
   return versioning !== undefined && versioning.isSuspended !== true;
-}
-
-/**
- * A bucket's delete markers and the files that they hide, sorted by S3 key and then newest first; keys by
- * `hiddenKeyOf`.
- */
-export function hiddenSet(bucketId: number): OrderedSet {
-  return { family: orderedFamily.hidden, group: bucketId };
-}
-
-/** The kinds of member in `hiddenSet`. The numbers are stored in keys, so they must not change. */
-export const hiddenKind = { marker: 0, nullMarker: 1, file: 2 } as const;
-
-/** A member of `hiddenSet`: a delete marker, or the file that a marker hides. */
-export interface Hidden {
-  readonly key: string;
-  readonly markerId: number;
-  /** A value of `hiddenKind`. */
-  readonly kind: number;
-  /** For a marker, its creation time in ms since 1970. For a file, its entry id. */
-  readonly value: number;
-}
-
-/**
- * The size of each of the two field pairs in a key: the separator and the marker id, and the kind and the value. Each
- * pair takes one byte plus eight bytes.
- */
-const fieldPairBytes = 9;
-const pageKeys = 32;
-
-/** Returns the prefix that a marker and its hidden file share in `hiddenSet`. */
-export function markerPrefix(key: string, markerId: number): Uint8Array {
-  const writer = new ByteWriter(fieldPairBytes);
-  writer.byte(0);
-  writer.bigEndian(Number.MAX_SAFE_INTEGER - markerId, 8);
-  return concatBytes([encodeUtf8(key), writer.take()]);
-}
-
-/** Encodes a member of `hiddenSet` as its key. */
-export function hiddenKeyOf({ key, markerId, kind, value }: Hidden): Uint8Array {
-  const writer = new ByteWriter(fieldPairBytes);
-  writer.byte(kind);
-  writer.bigEndian(value, 8);
-  return concatBytes([markerPrefix(key, markerId), writer.take()]);
-}
-
-/** The inverse of `hiddenKeyOf`. */
-export function parseHiddenKey(bytes: Uint8Array): Hidden {
-  return {
-    key: decodeUtf8(bytes.subarray(0, -2 * fieldPairBytes)),
-    markerId: Number.MAX_SAFE_INTEGER - idAtEnd(bytes.subarray(0, -fieldPairBytes)),
-    kind: bytes.at(-fieldPairBytes) ?? 0,
-    value: idAtEnd(bytes),
-  };
-}
-
-/** Yields the members of a bucket's `hiddenSet` that sort after the key `after`. */
-export function* hiddenAfter(tables: TableReader, bucketId: number, after: Uint8Array): Generator<Hidden, undefined> {
-  for (let key: Uint8Array | undefined = after; key !== undefined;) {
-    const keys: readonly Uint8Array[] = orderedPageAfter(tables, hiddenSet(bucketId), { key, limit: pageKeys });
-    for (const one of keys) yield parseHiddenKey(one);
-    key = keys[pageKeys - 1];
-  }
 }

@@ -2,12 +2,12 @@ import { assert, must } from "@holdfast/base";
 import { orderedFirstWithPrefix, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { hiddenSet } from "./bucket-versioning.ts";
 import { childKey, childrenByKeySet } from "./buckets.ts";
 import { childSortKey, childSortPrefixes } from "./collation.ts";
 import { childrenSet, childTable, entryKind, entryTable } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { countFolder, uncountFolder } from "./heights.ts";
+import { hiddenSet } from "./hidden-set.ts";
 import { noteProtection } from "./version-protection.ts";
 
 interface Child {

@@ -16,8 +16,10 @@ export function isHexId(text: string): boolean {
 export function memoised<T>(lookUp: (id: number) => T): (id: number) => T {
   const results = new Map<number, { readonly value: T }>();
   return (id) => {
-    const result = results.get(id) ?? { value: lookUp(id) };
-    results.set(id, result);
-    return result.value;
+    const known = results.get(id);
+    if (known !== undefined) return known.value;
+    const value = lookUp(id);
+    results.set(id, { value });
+    return value;
   };
 }

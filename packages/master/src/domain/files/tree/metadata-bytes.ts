@@ -5,10 +5,10 @@
  */
 import { inlineContentBytesMax, utf8Length } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";
-import { hiddenAfter, hiddenKind } from "./bucket-versioning.ts";
 import { bucketSettingsTable } from "./buckets.ts";
 import { propertiesOf, propertyBytes } from "./dead-properties.ts";
 import { entryKind, type EntryRecord, type VersionRecord } from "./entry-record.ts";
+import { hiddenAfter, hiddenKind } from "./hidden-set.ts";
 
 /** The estimated size of one older version, delete marker or share, and of each chunk of a version after the first. */
 export const rowBytes = 250;

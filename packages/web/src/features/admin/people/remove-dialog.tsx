@@ -1,6 +1,8 @@
 import { formatBytes } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
+import { problemOf } from "../../../lib/query.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
+import { Problem } from "../actions/problem.tsx";
 import { admin } from "../admin-client.ts";
 import { Field, FormDialog } from "../parts/form-dialog.tsx";
 import { AccountShares } from "./account-shares.tsx";
@@ -9,7 +11,8 @@ import { shownName, type Person } from "./person.ts";
 
 /** Deletes an account, after asking who receives its files. */
 export function RemoveDialog({ person }: { readonly person: Person }): ReactNode {
-  const others = (usePeople().data ?? []).filter(({ userId }) => userId !== person.userId);
+  const { data: people = [], error } = usePeople();
+  const others = people.filter(({ userId }) => userId !== person.userId);
   const [newOwnerEmail, setNewOwnerEmail] = useState(useChrome.getState().email);
   const name = shownName(person);
   const needsNewOwner = person.standing !== "invited" || person.usedBytes > 0;
@@ -49,6 +52,7 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
           onChange={(event) => setNewOwnerEmail(event.target.value)}
         />
       )}
+      {error !== null && <Problem text={problemOf(error)} />}
       <AccountShares
         person={person}
         keeping="Shares keep working. Public links that this user created are paused until the new owner takes them over."

@@ -1,4 +1,5 @@
 /** Dialogs that edit the members of a group and the groups of a user. */
+import { membersAtOnceMax } from "@holdfast/base";
 import type { Group } from "@holdfast/proto/master/v1/teams";
 import { useState, type ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
@@ -11,8 +12,6 @@ import { folded, shownName, type Person } from "../people/person.ts";
 import { Field, FormDialog } from "../parts/form-dialog.tsx";
 import styles from "./teams.module.css";
 
-/** The server accepts at most this many members in one change. */
-const changedAtOnceMax = 250;
 const shownMax = 200;
 /** The search field is shown once there are this many choices. */
 const searchFromCount = 8;
@@ -35,8 +34,8 @@ export function MembersDialog({ group, onClose }: { readonly group: Group; reado
   });
   const save = async (changes: ReadonlyMap<bigint, boolean>) => {
     const all = [...changes];
-    for (let start = 0; start < all.length; start += changedAtOnceMax) {
-      const some = all.slice(start, start + changedAtOnceMax);
+    for (let start = 0; start < all.length; start += membersAtOnceMax) {
+      const some = all.slice(start, start + membersAtOnceMax);
       const idsOf = (isAdded: boolean) => some.flatMap(([id, isMember]) => (isMember === isAdded ? id : []));
       await teamAdmin.changeGroupMembers({ groupId, addedIds: idsOf(true), removedIds: idsOf(false) });
     }

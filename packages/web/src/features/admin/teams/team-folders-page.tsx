@@ -102,6 +102,7 @@ function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamD
   );
 }
 
+/** A failure to load the suggestions is not reported, because the administrator can still type a name. */
 function ManagerField({ hint }: { readonly hint: string }): ReactNode {
   const people = (usePeople().data ?? []).filter(({ standing }) => standing !== "disabled");
   const groups = (useGroups().data ?? []).map(({ name }) => ({ value: name, label: "Group" }));

@@ -11,7 +11,7 @@ interface NotDecodedProps {
 
 /**
  * Explains why the browser cannot decode a file. Browsers do not distinguish damage from an unknown format, so the
- * gateway is asked. If it reports no damage, `otherwise` is shown.
+ * gateway is asked. If it reports no damage or cannot be reached, `otherwise` is shown.
  */
 export function NotDecoded({ entry, otherwise }: NotDecodedProps): ReactNode {
   const url = thumbnailUrl(entry);

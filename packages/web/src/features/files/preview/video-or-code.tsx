@@ -23,5 +23,6 @@ export function VideoOrCode({ entry }: { readonly entry: DriveEntry }): ReactNod
     staleTime: Infinity,
   });
   if (isPending) return null;
+  // If the start of the file could not be read, the text view reads it again and reports the error.
   return isVideo === true ? <VideoView entry={entry} /> : <TextView entry={entry} />;
 }

@@ -10,7 +10,7 @@ export const noRole = 0;
 export interface Access {
   readonly grantee: Profile;
   /** The effective role, which is the higher of `ownRole` and the inherited role. */
-  readonly role: number;
+  readonly role: Role;
   /** The role from the entry's own share, or `noRole`. */
   readonly ownRole: Role;
   /** The share on a parent folder that grants the highest role. If several grant that role, this is the nearest. */
@@ -27,7 +27,7 @@ export function accessOf(shares: readonly Share[]): Access[] {
     const isStronger = known.inherited === undefined || share.role > known.inherited.role;
     all.set(grantee.id, {
       grantee,
-      role: Math.max(known.role, share.role),
+      role: share.role > known.role ? share.role : known.role,
       ownRole: isInherited ? known.ownRole : share.role,
       inherited: isInherited && isStronger ? share : known.inherited,
     });
@@ -41,7 +41,7 @@ export function explainAccess({ ownRole, inherited }: Access): string {
   if (inherited === undefined) return "";
   // The server omits the name of a parent folder that the user cannot see.
   const folder = inherited.entryName;
-  const inheritedRole: number = inherited.role;
+  const inheritedRole = inherited.role;
   if (ownRole > inheritedRole) {
     const role = formatRole(inheritedRole);
     return folder === ""

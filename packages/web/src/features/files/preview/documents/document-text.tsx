@@ -17,7 +17,9 @@ function headingOf({ kind, title }: TextSection): string {
       return t("Notes {title}", { title });
     case "attachment":
       return t("Attachment {title}", { title });
-    default:
+    case "body":
+    case "sheet":
+    case "chapter":
       return title;
   }
 }

@@ -13,7 +13,7 @@ interface Readings {
 }
 
 export interface TextSection {
-  readonly kind: string;
+  readonly kind: "body" | "page" | "sheet" | "slide" | "chapter" | "notes" | "attachment";
   readonly title: string;
   readonly text: string;
 }
