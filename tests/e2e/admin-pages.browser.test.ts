@@ -97,7 +97,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await open("Settings");
     const replicas = page.getByLabel("Replicas per chunk");
     await replicas.selectOption("9");
-    await page.getByRole("alert").getByText("9 replicas need 9 active nodes").waitFor();
+    await page.getByRole("alert").getByText("9 replicas require 9 active nodes").waitFor();
     await expect.poll(() => page.getByRole("button", { name: "Keep 9 replicas" }).isDisabled()).toBe(true);
     await replicas.selectOption("4");
     await press("Keep 4 replicas");

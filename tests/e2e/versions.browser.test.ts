@@ -124,7 +124,7 @@ describe.skipIf(mustSkipBrowser("versions"))("version history, folder sizes and 
     const { page } = visitor;
     await shown.cluster.put("large.bin", Buffer.alloc(70_000));
     await goWithin(page, "/storage");
-    await page.getByText(/^Files below .* are not listed/).waitFor();
+    await page.getByText(/^Files smaller than .* are not listed/).waitFor();
     await rowOf(page, "large.bin").click();
     const bar = page.getByRole("toolbar");
     await bar.getByRole("button", { name: "Star", exact: true }).press("Enter");
