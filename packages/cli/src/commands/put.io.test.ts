@@ -1,6 +1,9 @@
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { appendFileSync, utimesSync, writeFileSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { createServer, request as sendRequest } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
@@ -9,13 +12,14 @@ import { UsageError } from "../exit-code.ts";
 import { entryAt, findEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
-import { uploadFile } from "../transfer/upload-file.ts";
+import { uploadFile, uploadStream } from "../transfer/upload-file.ts";
 import { rm as remove } from "./change.ts";
 import { get } from "./get.ts";
 import { put } from "./put.ts";
 import { uploadsCancel, uploadsLs } from "./uploads.ts";
 import { userSet } from "./user.ts";
 import path from "node:path";
+import { Readable } from "node:stream";
 
 const partSizeBytes = 2 * 65_536;
 
@@ -115,6 +119,34 @@ test("a file that grows while it is sent is stored as far as it was read", async
   const file = writeDated("log", bytes);
   await expect(putInParts(file, "log", () => appendFileSync(file, "more"))).rejects.toThrow("may be incomplete");
   expect((await stored("/log")).equals(bytes)).toBe(true);
+});
+
+test("a stream is not stored without its beginning if a proxy refuses a later part as too large", async () => {
+  let hasRefused = false;
+  const proxy = createServer((request, response) => {
+    if (!hasRefused && request.url?.endsWith("/parts/1") === true) {
+      hasRefused = true;
+      return void request.resume().on("end", () => response.writeHead(413).end("Request too large"));
+    }
+    const { method, headers } = request;
+    request.pipe(
+      sendRequest(`${cluster.origin}${request.url}`, { method, headers }, (answer) =>
+        answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+      ),
+    );
+  }).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  vi.stubEnv("HOLDFAST_SERVER", `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+  onTestFinished(() => {
+    vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
+    proxy.close().closeAllConnections();
+  });
+  const session = await openSession();
+  session.bodyLimit.lower(2 * partSizeBytes);
+  const source = Readable.from([randomBytes(8 * partSizeBytes)]);
+  const target = { parentId: 0n, name: "piped", conflict: "fail", signal: new AbortController().signal } as const;
+  await expect(uploadStream(session, source, target)).rejects.toThrow("The file was not stored");
+  expect(await findEntry(session, "/piped")).toBeUndefined();
 });
 
 test("unfinished uploads are listed and cancelled, and the error at the limit explains how to cancel them", async () => {

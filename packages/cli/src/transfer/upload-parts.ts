@@ -1,10 +1,17 @@
 import { randomBytes } from "node:crypto";
-import { ignoreHoldfastError, ignoringKinds, isHoldfastError, listedPartBytes, toHex } from "@holdfast/base";
+import {
+  HoldfastError,
+  ignoreHoldfastError,
+  ignoringKinds,
+  isHoldfastError,
+  listedPartBytes,
+  toHex,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Session } from "../session.ts";
 import type { ByteReader } from "./byte-reader.ts";
 import { forEachConcurrently } from "./concurrency.ts";
-import { readAll, sendBytes } from "./http-bytes.ts";
+import { BodyRefusedError, readAll, sendBytes } from "./http-bytes.ts";
 import { newRequestId, withRetries } from "./retry.ts";
 import { hashedRange, type HashedRange } from "./same-content.ts";
 import type { UploadMemory } from "./upload-memory.ts";
@@ -93,8 +100,8 @@ async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
 }
 
 /**
- * Uploads a source in parts, resuming an earlier upload if there is one. Throws the server's errors, or
- * `BodyRefusedError`. If the first part is refused, the source can be read again from the same position.
+ * Uploads a source in parts, resuming an earlier upload if there is one. Throws the server's errors. Throws
+ * `BodyRefusedError` only if a proxy refuses the first part, and the source can then be read again from its start.
  */
 export async function putInParts(work: Upload, source: ByteReader): Promise<void> {
   const { session, target, onStored, memory } = work;
@@ -120,7 +127,7 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
       source.unread(first);
       throw error;
     });
-    await forEachConcurrently(partsAfterFirst(source, partSizeBytes), options, putPart);
+    await forEachConcurrently(partsAfterFirst(source, partSizeBytes), options, putPart).catch(failWithoutRetry);
     await work.requireUnchanged?.(ranges);
     // The hashes let the server notice if another run of the same command has replaced a part. They are omitted if a
     // proxy would refuse a request of that size.
@@ -136,6 +143,19 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
     await session.drive.abortUpload({ uploadId }).catch(ignoreHoldfastError);
     throw error;
   }
+}
+
+/**
+ * Rethrows the error of a part after the first. The earlier parts have been consumed, so the caller must not get a
+ * `BodyRefusedError`: it would start again and store only the rest of the source.
+ */
+function failWithoutRetry(error: unknown): never {
+  if (!(error instanceof BodyRefusedError)) throw error;
+  throw new HoldfastError(
+    "tooLarge",
+    "A proxy in front of the server rejected a part of the upload as too large. The file was not stored. Upload it again, or ask your administrator to raise the proxy's request size limit.",
+    { cause: error },
+  );
 }
 
 interface Part {
