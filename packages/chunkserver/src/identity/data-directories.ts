@@ -64,6 +64,12 @@ export class DataDirectories {
     return found;
   }
 
+  /** Returns the first directory that contains a file with this name, whether or not the file is readable. */
+  async findContaining(name: string): Promise<string | undefined> {
+    for (const directory of this.paths) if ((await this.#list(directory)).includes(name)) return directory;
+    return undefined;
+  }
+
   /** Replaces a small file in every writable directory. Throws a disk error if no directory is writable. */
   async write(name: string, content: string): Promise<void> {
     await this.#writeAll(name, (path) => replaceFile(this.#disk, path, new TextEncoder().encode(content)));

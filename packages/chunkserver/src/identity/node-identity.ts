@@ -104,6 +104,9 @@ export async function openNodeIdentity(options: NodeIdentityOptions): Promise<No
     saved: parse(text, directory),
   }));
   for (const directory of directories.paths) await directories.assertOwn(directory);
+  // A new identity would overwrite the unreadable one, and the node would lose its claim to its replicas.
+  const unreadableIn = found.length === 0 ? await directories.findContaining(fileName) : undefined;
+  if (unreadableIn !== undefined) throw unreadableIdentity(unreadableIn);
   const [first, ...others] = found;
   const otherNode = others.find(({ saved }) => saved.info.nodeUuid !== first?.saved.info.nodeUuid);
   if (first !== undefined && otherNode !== undefined) {
@@ -134,7 +137,11 @@ function textOf({ info, name, masterAddresses }: SavedIdentity): string {
 function parse(text: string, directory: string): SavedIdentity {
   const saved = savedFrom(text);
   if (saved !== undefined) return saved;
-  throw new HoldfastError(
+  throw unreadableIdentity(directory);
+}
+
+function unreadableIdentity(directory: string): HoldfastError {
+  return new HoldfastError(
     "dataLoss",
     `node.json in ${directory} cannot be read. Nothing was changed. ${lostIdentityAdvice}`,
   );

@@ -1,4 +1,4 @@
-import { ignoringKinds } from "@holdfast/base";
+import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Disk } from "@holdfast/runtime";
 import { chunkLengthFromFileSize } from "./chunk-file.ts";
@@ -17,12 +17,13 @@ export interface LoadInventoryOptions {
 /**
  * Reads the inventory from file names and sizes, without opening files. A file with an impossible size is moved to
  * quarantine; one with an unknown name is ignored and logged. Every folder is synced, because a killed process may have
- * renamed a file without a sync. Disk errors are passed on.
+ * renamed a file without a sync.
+ * A folder that cannot be listed is skipped and logged. Other disk errors are thrown.
  */
 export async function loadInventory(options: LoadInventoryOptions): Promise<void> {
   const { disk, paths } = options;
   for (const upper of await disk.list(paths.chunks)) {
-    for (const folder of await listOrNothing(disk, `${paths.chunks}/${upper}`)) {
+    for (const folder of await listOrSkip(options, `${paths.chunks}/${upper}`)) {
       await loadFolder(options, `${paths.chunks}/${upper}/${folder}`);
     }
   }
@@ -30,7 +31,7 @@ export async function loadInventory(options: LoadInventoryOptions): Promise<void
 
 async function loadFolder(options: LoadInventoryOptions, folder: string): Promise<void> {
   const { disk, logger, index, paths, quarantine } = options;
-  const names = await listOrNothing(disk, folder);
+  const names = await listOrSkip(options, folder);
   const stats = await Promise.all(names.map((name) => disk.stat(`${folder}/${name}`)));
   for (const [position, name] of names.entries()) {
     const key = chunkKeyFromFileName(name);
@@ -48,8 +49,14 @@ async function loadFolder(options: LoadInventoryOptions, folder: string): Promis
   if (names.length > 0) await disk.syncDirectory(folder);
 }
 
-async function listOrNothing(disk: Disk, folder: string): Promise<readonly string[]> {
+async function listOrSkip({ disk, logger }: LoadInventoryOptions, folder: string): Promise<readonly string[]> {
   // A stray file in place of a folder, or one unreadable folder, must not prevent the start. The leader repairs the
   // replicas that are missing as a result.
-  return (await disk.list(folder).catch(ignoringKinds("notFound", "precondition", "diskFailed"))) ?? [];
+  try {
+    return await disk.list(folder);
+  } catch (error) {
+    if (!isHoldfastError(error, "notFound", "precondition", "diskFailed")) throw error;
+    logger.warn("chunkserver.folder_unreadable", { path: folder, reason: error.message });
+    return [];
+  }
 }
