@@ -19,11 +19,6 @@ export function formatCount(count: number): string {
   return numberFormat.format(count);
 }
 
-/** Converts the first letter to upper case. */
-export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
 /**
  * Formats a count with an English noun: "1 file", "3 files". Use it only on the Admin pages, which are not translated.
  */

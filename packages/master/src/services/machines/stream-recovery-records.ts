@@ -11,7 +11,7 @@ import { featureLevels, hasLevel } from "../../domain/kernel/feature-level.ts";
 import { requestInteger } from "../../domain/kernel/request.ts";
 import { readerOf } from "../../domain/store/tables.ts";
 import { listRecoveryRecords, positionAfter } from "../../recovery-records/list-records.ts";
-import { RecentListings } from "../../recovery-records/recent-listings.ts";
+import type { RecentListings } from "../../recovery-records/recent-listings.ts";
 import { encryptRecoveryRecords } from "../../recovery-records/record-file.ts";
 import type { BackupSources } from "../backup-service.ts";
 
