@@ -54,7 +54,7 @@ test("a lost file is refused before its first byte, and its other parts can be r
   const response = await cluster.get(lostId);
   expect([response.status, await response.json()]).toMatchObject([
     500,
-    { kind: "dataLoss", message: expect.stringContaining("is lost") },
+    { kind: "dataLoss", message: expect.stringContaining("has been lost") },
   ]);
   expect(await (await cluster.get(lostId, { Range: "bytes=0-3" })).text()).toBe("lost");
   expect(await run(get, ["/lost", path.join(directory, "one")])).toMatchObject({

@@ -88,7 +88,7 @@ describe("managing nodes", () => {
     expect(await admin.listLocalNodes({})).toMatchObject({ isAvailable: false, nodes: [] });
     const refusal = await refusalOf(admin.startLocalNode({}));
     expect(refusal.kind).toBe("precondition");
-    expect(refusal.message).toContain("join token");
+    expect(refusal.message).toContain("join command");
     const commandsBefore = commandCount();
     expect(await refusalOf(admin.startLocalNode({ replacesNodeId: 2 }))).toEqual(refusal);
     expect((await refusalOf(admin.startLocalNode({ name: "node-1", replacesNodeId: 2 }))).kind).toBe("invalidArgument");

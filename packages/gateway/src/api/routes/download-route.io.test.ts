@@ -114,7 +114,7 @@ describe("reading", () => {
     const response = await edge.get(lost);
     expect({ status: response.status, body: await response.json() }).toMatchObject({
       status: 500,
-      body: { kind: "dataLoss", message: expect.stringContaining("is lost") },
+      body: { kind: "dataLoss", message: expect.stringContaining("has been lost") },
     });
   });
 
