@@ -55,8 +55,8 @@ async function developmentGateway(): Promise<string> {
 }
 
 /**
- * Proxies API calls to the development gateway. The gateway starts with the development server, so tools that only read
- * this file do not start it.
+ * Proxies API calls to the development gateway. The gateway is started only when the development server starts, and not
+ * when another tool merely reads this file.
  */
 function proxied(): Plugin {
   return {
@@ -115,8 +115,8 @@ export default defineConfig(({ command }) => {
       compressed(),
       proxied(),
     ],
-    // The page for public links is a separate bundle from the same sources. In a single build, the shared code would
-    // become an additional file, and both first views would be larger.
+    // The public link page is built as a separate bundle from the same sources. A single build would put the shared
+    // code in an additional file, which would increase the initial download for both the app and the link page.
     environments: {
       link: { consumer: "client", build: { rolldownOptions: { input: "link.html" } } },
       client: { build: { emptyOutDir: false } },

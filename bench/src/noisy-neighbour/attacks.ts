@@ -140,7 +140,10 @@ function headOf({ attacker, origin, token }: AttackPlan, method: string, target:
   return `${method} ${target} HTTP/1.1\r\nHost: ${new URL(origin).host}\r\n${authorization}`;
 }
 
-/** Keeps sockets open, and replaces those that are refused or closed. It stops reading after the status line. */
+/**
+ * Keeps `socketCount` sockets open, and replaces any that are refused or closed. Each socket stops reading after the
+ * status line of the response.
+ */
 function holdSockets({ origin }: AttackPlan, socketCount: number, count: Count, begin: (socket: Socket) => void): void {
   const { hostname, port } = new URL(origin);
   const open = (): void => {

@@ -128,8 +128,8 @@ async function prepareTargets(hostile: EdgeClient, documentFile: string): Promis
 
 /**
  * Starts an attacker's process on its own host, and returns a function that runs the attack for the planned duration.
- * The process starts before timing begins, because starting it occupies a core for a second. A real attacker would not
- * take that time from the cluster.
+ * The process is started before timing begins, because its startup occupies a core for a second, and a real attacker
+ * would not be using the cluster's cores.
  */
 async function startAttacker(
   { lan, targets, outcomes }: Scene,

@@ -1,6 +1,7 @@
 /**
- * Client functions for `FsckService`, shared by the web app and the CLI. They read all pages of a listing and split
- * large changes into requests of the permitted size. Each takes the RPC that it needs, and passes on its errors.
+ * Client functions for `FsckService`, shared by the web app and the CLI. The functions read all pages of a listing and
+ * split large changes into requests of the permitted size. Each function takes the RPC to call as an argument, and
+ * passes on any errors from that RPC.
  */
 import { unreadableReason } from "@holdfast/base";
 import type {
@@ -25,8 +26,8 @@ export const freedAtOnceMax = 128;
 type Finding = { readonly version: UnreadableVersion } | { readonly upload: UnreadableUpload };
 
 /**
- * Yields the unreadable versions as they are found, and then the unreadable uploads. An upload can appear on several
- * pages. It is yielded once, as lost if any of its chunks is lost.
+ * Yields the unreadable versions as they are found, followed by the unreadable uploads. An upload is yielded only once,
+ * even if it appears on several pages. An upload is reported as lost if any of its chunks is lost.
  */
 export async function* listAllUnreadable(
   call: (request: { cursor: UnreadableCursor | undefined }) => Promise<ListUnreadableResponse>,

@@ -51,8 +51,8 @@ interface Member {
 }
 
 /**
- * Converts a message to plain data. Map fields are not supported. Errors: `invalidArgument` for a 64-bit integer that
- * is above 2^53 - 1, or negative in a field other than `sint64`.
+ * Converts a message to plain data. Map fields are not supported. Throws `invalidArgument` if a 64-bit integer is above
+ * 2^53 - 1, or is negative in a field whose type is not `sint64`.
  */
 export function plainOf<D extends DescMessage>(schema: D, message: MessageShape<D>): PlainOf<MessageShape<D>> {
   const source: Fields = message;

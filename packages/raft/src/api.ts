@@ -21,8 +21,8 @@ export interface RaftConfig {
   readonly id: PeerId;
   /**
    * The founding members of the group, including this node. All founders must have the same list. Once the log contains
-   * a membership, that membership takes precedence, and this list only provides addresses. A node that will be added to
-   * an existing group lists itself and the members that it knows.
+   * a membership, the log takes precedence, and this list only provides addresses. On a node that will be added to an
+   * existing group, the list contains the node itself and any members it knows of.
    */
   readonly peers: readonly RaftPeer[];
   /**
@@ -73,8 +73,8 @@ export interface StateMachine {
   /** Index of the last entry whose effects are stored durably. It must be written in the same batch as the effects. */
   appliedIndex(): LogIndex;
   /**
-   * Applies entries in order. Entries without application data, such as configuration changes and a new leader's empty
-   * entry, are not passed, so the indexes may have gaps. After the call, every entry up to `throughIndex` counts as
+   * Applies entries in order. The indexes may have gaps, because entries without application data are left out, such as
+   * configuration changes and a new leader's empty entry. After the call, every entry up to `throughIndex` counts as
    * applied.
    */
   apply(entries: readonly CommittedEntry[], throughIndex: LogIndex): Promise<void>;
@@ -88,8 +88,9 @@ export interface StateMachine {
    */
   obsoleteThroughIndex?(): LogIndex | undefined;
   /**
-   * Copies the state to a member that needs entries that have been deleted from the log. Without snapshot support,
-   * entries are kept until every member has them, and a member that loses its folder after a compaction cannot rejoin.
+   * Support for copying the state to a member when the entries it needs have been deleted from the log. Without
+   * snapshot support, entries are kept until every member has them, and a member that loses its folder after a
+   * compaction cannot rejoin.
    */
   readonly snapshots?: SnapshotSupport;
 }
@@ -111,7 +112,9 @@ export interface SnapshotSupport {
 export interface SnapshotPiece {
   /** At most 4 MiB; about 256 KiB is best. */
   readonly data: Uint8Array;
-  /** If the transfer is interrupted after this piece, it continues after this key. Never empty. */
+  /**
+   * The key after which the transfer resumes if this is the last piece received before an interruption. Never empty.
+   */
   readonly lastKey: Uint8Array;
 }
 
@@ -169,9 +172,9 @@ export interface SnapshotTransfer {
 }
 
 /**
- * Whether a node belongs to a group. An `undecided` node has a new log folder and is asking the other members whether a
- * group exists. A `joining` node is waiting to be added to a group and to receive its state. A `member` belongs to a
- * group.
+ * A node's progress in joining a group. An `undecided` node has a new log folder and is asking the other members
+ * whether a group exists. A `joining` node is waiting to be added to a group and to receive the group's state. A
+ * `member` belongs to a group.
  */
 export type JoinState = "undecided" | "joining" | "member";
 
@@ -198,7 +201,7 @@ export interface RaftStatus {
    * been deleted.
    */
   readonly snapshotIndex: LogIndex;
-  /** True if the node is the leader and has applied the first entry of its term, so that it may accept commands. */
+  /** True if the node is the leader and has applied the first entry of its term. Only then may it accept commands. */
   readonly isReadyLeader: boolean;
   readonly joinState: JoinState;
   /** Id of this node's log folder, 32 hex digits. */
@@ -220,9 +223,9 @@ export interface RaftStatus {
 export interface RaftElection {
   readonly term: Term;
   /**
-   * The reason for the election. "transfer" means that the previous leader handed over its leadership. "timeout" means
-   * that the previous leader stopped responding or lost its majority. "start" means that this node had not known any
-   * leader since it started.
+   * The reason for the election. "transfer" means that the previous leader handed over the leadership. "timeout" means
+   * that the previous leader stopped responding or lost its majority. "start" means that this was the first leader this
+   * node had seen since startup.
    */
   readonly cause: "transfer" | "timeout" | "start";
   /** The previous leader, which may be the winner itself. */
@@ -289,19 +292,19 @@ export interface RaftNode {
    */
   start(): void;
   /**
-   * Appends an entry if this node leads. Proposals of one node are committed in the order of the calls. Returns exactly
-   * one outcome and never rejects.
+   * Appends an entry if this node is the leader. A node's proposals are committed in call order. The promise resolves
+   * with exactly one outcome and never rejects.
    */
   propose(data: Uint8Array): Promise<ProposeOutcome>;
   /**
-   * Returns an index for a linearizable read (dissertation §6.4). It uses the lease if that is valid, and otherwise
-   * waits for a round of heartbeats. When the promise resolves, this node has already applied the index. Errors:
-   * `notLeader` (with the leader's address if known), `unavailable`, `deadline`, `cancelled`.
+   * Returns an index for a linearizable read (dissertation §6.4). The call relies on the leader's lease if the lease is
+   * valid, and otherwise waits for a round of heartbeats. When the promise resolves, this node has already applied the
+   * index. Errors: `notLeader` (with the leader's address if known), `unavailable`, `deadline`, `cancelled`.
    */
   readIndex(signal?: AbortSignal): Promise<LogIndex>;
   /**
-   * Whether a read that has already started is linearizable without `readIndex`. That is the case if the lease is valid
-   * and all committed entries are applied. This sends no message. Call it again for every read.
+   * Whether a read that has already started is linearizable without `readIndex`. This is true if the lease is valid and
+   * all committed entries have been applied. The check sends no messages, and must be repeated for every read.
    */
   canReadLocally(): boolean;
   /** Resolves when this node has applied `index`. Errors: `cancelled`. */
@@ -316,16 +319,19 @@ export interface RaftNode {
    */
   changeMembership(requests: readonly MembershipRequest[]): Promise<LogIndex>;
   /**
-   * Transfers leadership, by default to the most suitable voter (dissertation §3.10). Proposals that are made during
-   * the transfer wait and then end as `notLeader`, so no accepted proposal fails. Resolves when another member is the
-   * leader. Errors: `notLeader`, `precondition` (the target has no vote), `unavailable` (the transfer took too long,
-   * and this node is still the leader).
+   * Transfers leadership, by default to the most suitable voter (dissertation §3.10), and resolves when another member
+   * is the leader. Proposals made during the transfer are held back and then end as `notLeader`, so no accepted
+   * proposal fails.
+   *
+   * Throws `notLeader` if this node is not the leader, `precondition` if the target has no vote, or `unavailable` if
+   * the transfer took too long and this node is still the leader.
    */
   transferLeadership(to?: PeerId): Promise<void>;
   /**
-   * Discards this node's log and state. The host calls this when it finds that its state is wrong. The node ends with
-   * `diskFailed`. After the next start, it rejoins the group like a member that has lost its folder, and receives a
-   * snapshot. Resolves when the request is durable and the node has ended. Does nothing if the node is not running.
+   * Discards this node's log and state. The host calls this method when it finds that the state is wrong. The node then
+   * stops with `diskFailed`. At the next startup, the node rejoins the group like a member that has lost its folder,
+   * and receives a snapshot. Resolves when the request is durable and the node has stopped. Does nothing if the node is
+   * not running.
    */
   setAside(reason: string): Promise<void>;
   /**

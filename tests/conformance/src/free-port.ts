@@ -3,9 +3,9 @@ import { createServer } from "node:net";
 import { choosePorts } from "../../../packages/supervisor/src/ports.ts";
 
 /**
- * The first port of the range that tests use. An outgoing connection or another test could take a free port before the
- * intended server listens on it. Each test process therefore has its own block of ports, below the ports that `npm
- * start` and outgoing connections use. The process reserves its block by listening on the block's first port.
+ * The first port in the range that tests use. An outgoing connection or another test could take a free port before the
+ * intended server listens on it. Each test process therefore has its own block of ports, below the ports used by `npm
+ * start` and by outgoing connections. The process reserves the block by listening on the block's first port.
  */
 const firstPort = 10_000;
 const blockCount = 25;

@@ -15,7 +15,8 @@ export const testUser = { email: "ada@example.org", password: "correct horse bat
 export const smallestCluster = ["--masters", "1", "--chunkservers", "1", "--replication", "1"] as const;
 
 /**
- * Flags that give each role its own process and pid file, for tests that kill or pause a role. This doubles the cost.
+ * Flags that give each role its own process and pid file, for tests that kill or pause a role. Separate processes
+ * double the cost of running the cluster.
  */
 export const separateProcesses = ["--processes"] as const;
 

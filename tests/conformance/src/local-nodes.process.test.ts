@@ -15,7 +15,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-/** A shared cluster for the tests that neither stop it nor count its nodes. */
+/** A cluster shared by the tests that do not need to stop the cluster or count its nodes. */
 let shared: { readonly cluster: LocalCluster; readonly client: EdgeClient };
 beforeAll(async () => {
   const cluster = await startLocalCluster({ flags: small });

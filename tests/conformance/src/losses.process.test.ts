@@ -113,8 +113,8 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   await truncate(at("cut/metadata.age"), (await stat(at("cut/metadata.age"))).size - 100);
   expect(await refusedStart(at("new"), "--restore", at("cut"))).toContain("damaged");
 
-  // Restore the older backup first, as if by mistake. That must not delete the chunks that only the newer backup knows.
-  // Without the recovery records, the older backup cannot restore their files.
+  // Restore the older backup first, as if by mistake. Without the recovery records, this restore cannot bring back the
+  // files that appear only in the newer backup, but it must not delete those files' chunks.
   await rename(at("new/node-1/labels"), at("labels"));
   const older = await start(at("new"), "--restore", at("monday"));
   await expectFiles(older.client, [...early, await store(older.client, "new", 5_000_000)]);

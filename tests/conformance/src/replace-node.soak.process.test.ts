@@ -141,7 +141,7 @@ it("a new local process replaces a node and takes over its name", async () => {
   await world.admin("node", "stop", "node-2", "--yes");
   expect(await world.cluster.isRunning("node-5")).toBe(false);
   expect(await world.cluster.isRunning("node-2")).toBe(true);
-  // The node has joined, so its token is deleted, and it restarts with its identity.
+  // The node has already joined, so the join token is deleted and the node restarts with its stored identity.
   await world.admin("node", "start", "node-2");
   expect(await readdir(world.cluster.dataPath)).not.toContain("node-5.join");
   await world.isWhole();

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 /**
- * Waits until a condition is true, and throws an error that names it after the timeout. The default timeout is long
- * enough for a busy machine. An error from the condition is thrown immediately.
+ * Waits until a condition is true. If the timeout expires first, throws an error that includes `name`. The default
+ * timeout is long enough for a busy machine. An error from the condition is thrown immediately.
  */
 export async function waitFor(
   name: string,

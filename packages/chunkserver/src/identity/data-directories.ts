@@ -123,8 +123,9 @@ export class DataDirectories {
   }
 
   /**
-   * Rejects a directory that contains unrelated files. An unreadable directory is accepted here and fails later, when
-   * it is opened. Errors: precondition, dataLoss (it has chunks but no identity).
+   * Checks that a directory belongs to Holdfast. Throws `precondition` if the directory contains unrelated files, or
+   * `dataLoss` if it has chunks but no identity file. An unreadable directory passes this check and fails later, when
+   * it is opened.
    */
   async assertOwn(directory: string): Promise<void> {
     const names = await this.#list(directory);

@@ -50,9 +50,9 @@ export class HighestTerm {
 }
 
 /**
- * Reads the highest term stored in any data directory, or 0 if there is none. A damaged file is ignored, because the
- * next heartbeat restores the term, whereas a corrupted term that is too high would make the node reject every leader.
- * Throws `invalidArgument` (written by a newer version), and passes on errors from the disk.
+ * Reads the highest term stored in any data directory, or 0 if there is none. A damaged file is ignored, because a
+ * corrupted term that is too high would make the node reject every leader, whereas a missing term is restored by the
+ * next heartbeat. Throws `invalidArgument` if a newer version of Holdfast wrote the file. Disk errors are passed on.
  */
 export async function openHighestTerm(directories: DataDirectories): Promise<HighestTerm> {
   const terms = (await directories.read(fileName)).map(({ text }) => termFrom(text));

@@ -21,7 +21,7 @@ export interface NodeIdentityOptions {
 
 interface SavedIdentity {
   readonly info: NodeInfo;
-  /** The node's name from the last time that it joined the cluster. It is empty if the node has never joined. */
+  /** The name under which the node last joined the cluster. Empty if the node has never joined. */
   readonly name: string;
   readonly masterAddresses: readonly string[];
 }
@@ -48,7 +48,7 @@ export class NodeIdentity {
     return this.#saved.info;
   }
 
-  /** The node's name from the last time that it joined the cluster. It is empty if the node has never joined. */
+  /** The name under which the node last joined the cluster. Empty if the node has never joined. */
   get name(): string {
     return this.#saved.name;
   }
@@ -81,7 +81,7 @@ export class NodeIdentity {
 
 /**
  * Repairs the identity file in one directory from its spare copy. Returns whether a repair was needed. Throws
- * `invalidArgument` (written by a newer version), and passes on errors from the disk.
+ * `invalidArgument` if a newer version of Holdfast wrote the file. Disk errors are passed on.
  */
 export function repairNodeIdentity(directories: DataDirectories, directory: string): Promise<boolean> {
   return directories.repair(directory, fileName, (found, spare) => {
@@ -92,10 +92,12 @@ export function repairNodeIdentity(directories: DataDirectories, directory: stri
 }
 
 /**
- * Reads the identity from a node's data directories and copies it to those that lack it. Creates an identity if none
- * has one. Throws `wrongCluster`, `invalidArgument` (written by a newer version), `dataLoss` (unreadable) or
- * `precondition` (the directories belong to different nodes or contain unrelated files), and passes on errors from the
- * disk.
+ * Reads the node's identity from its data directories, and copies the identity to any directory that lacks it. Creates
+ * a new identity if no directory has one.
+ *
+ * Throws `wrongCluster` if the node belongs to another cluster, `invalidArgument` if a newer version of Holdfast wrote
+ * the identity, `dataLoss` if the identity is unreadable, or `precondition` if the directories belong to different
+ * nodes or contain unrelated files. Disk errors are passed on.
  */
 export async function openNodeIdentity(options: NodeIdentityOptions): Promise<NodeIdentity> {
   const { directories, random, expectedClusterId } = options;

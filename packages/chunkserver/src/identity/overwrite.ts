@@ -1,8 +1,8 @@
 import type { Disk } from "@holdfast/runtime";
 
 /**
- * Overwrites a small file in place, durably, which needs no free space. Does nothing and returns false unless the old
- * file has the same length. Disk errors are passed on.
+ * Durably overwrites a small file in place, so no free disk space is needed. Does nothing and returns false unless the
+ * existing file has the same length as the new content. Disk errors are passed on.
  */
 export async function overwrite(disk: Disk, path: string, content: string): Promise<boolean> {
   const bytes = new TextEncoder().encode(content);

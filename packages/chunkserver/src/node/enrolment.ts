@@ -35,10 +35,12 @@ export interface Enrolment {
 }
 
 /**
- * Determines which certificate authority this node trusts, from its stored certificate, the join token or
- * `authorityFile`, in that order. If there is none and the network is trusted, it returns undefined and the node runs
- * without encryption. Errors: `denied` (the masters do not match the token), `unavailable`, `precondition` (no
- * certificate and no trusted network, or an unreadable file).
+ * Determines which certificate authority this node trusts, from the stored certificate, the join token or
+ * `authorityFile`, in that order. If there is no authority and the network is trusted, the result is undefined and the
+ * node runs without encryption.
+ *
+ * Throws `denied` if the masters do not match the token, or `precondition` if a file is unreadable or the node has no
+ * certificate on an untrusted network. May also throw `unavailable`.
  */
 export async function openEnrolment(sources: EnrolmentSources, ports: EnrolmentPorts): Promise<Enrolment | undefined> {
   const credentials = (await readCertificateFiles(sources.directories)) ?? (await authorityOf(sources));

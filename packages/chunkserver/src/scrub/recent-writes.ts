@@ -5,9 +5,9 @@ import type { HeldChunk, InventoryListener } from "../store/chunk-store.ts";
 const rememberedMin = 16_384;
 
 /**
- * Remembers when the most recent replicas were written. A write verifies the SHA-256, so this is also their last
- * verification time. For older replicas, the scrubber's time for their bucket applies. All inventory changes are
- * forwarded to the next listener.
+ * Remembers when the most recent replicas were written. Every write verifies the SHA-256, so a replica's write time
+ * also counts as its last verification time. Older replicas use the time at which the scrubber last verified their
+ * bucket. All inventory changes are forwarded to the next listener.
  */
 export class RecentWrites implements InventoryListener {
   readonly #clock: Clock;

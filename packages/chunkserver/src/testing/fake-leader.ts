@@ -17,7 +17,7 @@ import type { Listener, Network } from "@holdfast/rpc";
 export interface FakeLeaderOptions {
   readonly clusterId: string;
   readonly term: number;
-  /** If set, this master redirects nodes to that address; "" = it does not know the leader. */
+  /** If set, this master redirects nodes to the given address. An empty string means that the leader is unknown. */
   readonly redirectTo?: string;
   /** If set, this master refuses all nodes with this reason. */
   readonly refuseWith?: string;

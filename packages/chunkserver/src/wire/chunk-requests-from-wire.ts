@@ -41,8 +41,9 @@ export function extentFromWire(request: ReadExtentRequest): ChunkRange {
 }
 
 /**
- * Returns the header, which must be the first frame. `isHashedBySender` is cleared if the data crossed a network, so
- * that this node and those after it verify the SHA-256 themselves. Errors: invalidArgument.
+ * Returns the header of a write. Throws `invalidArgument` if the first frame is not a header. If the data crossed a
+ * network, `isHashedBySender` is cleared, so that this node and the later nodes in the chain verify the SHA-256
+ * themselves.
  */
 export function headerFromWire(first: WriteChunkRequest | undefined, isSameProcess: boolean): WriteHeader {
   if (first?.frame.case !== "header") throw invalid("a write must begin with a header");

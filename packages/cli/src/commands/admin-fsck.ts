@@ -95,8 +95,8 @@ function awayStep({ awayNodes }: GetFsckStatusResponse): string {
 }
 
 /**
- * Deletes the items that this run has listed, but nothing that was lost later. Returns the remaining steps for the
- * user.
+ * Deletes the items that this run has listed. Items that were lost after the listing are left alone. Returns the steps
+ * that the user still has to take.
  */
 async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolean): Promise<readonly string[]> {
   const { output, includeAway } = run;

@@ -101,10 +101,10 @@ function memberCommand(verb: string, summary: string, list: "addedIds" | "remove
   });
 }
 
-/** Adds people to a group. It is not an error if one of them is already a member. */
+/** Adds people to a group. Adding an existing member is not an error. */
 export const groupAddMember = memberCommand("add-member", "add users to a group", "addedIds");
 
-/** Removes people from a group. It is not an error if one of them is not a member. */
+/** Removes people from a group. Removing someone who is not a member is not an error. */
 export const groupRemoveMember = memberCommand("remove-member", "remove users from a group", "removedIds");
 
 export const groupDelete = defineCommand({

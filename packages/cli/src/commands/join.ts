@@ -50,8 +50,8 @@ export const join = defineCommand({
         `${path.resolve(data)} has not joined a cluster. Specify the correct data folder with --data, or get a join token from "Add a machine" on the Admin pages.`,
       );
     if (token) requireValidJoinToken(token);
-    // The supervisor replaces this process, so that it receives signals directly and no idle parent process uses
-    // memory.
+    // Replace this process with the supervisor, so that the supervisor receives signals directly and no idle parent
+    // process uses memory.
     const { replaceProcess } = await import("@holdfast/runtime/node");
     replaceProcess(supervisorScript, flags, {
       ...process.env,

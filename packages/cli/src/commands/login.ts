@@ -57,8 +57,9 @@ interface AccountAtServer {
 type SignedIn = Pick<ContinueSignInResponse, "account" | "token">;
 
 /**
- * Signs in with the password. If a two-factor code is needed and there is no terminal to ask on, it saves the pending
- * sign-in and throws `ExitSignal`, so that a second run can finish it with `--code`.
+ * Signs in with the password. If a two-factor code is needed and there is no terminal to prompt on, this function saves
+ * the pending sign-in and throws `ExitSignal`. The user can then finish signing in by running the command again with
+ * `--code`.
  */
 async function signIn({ server, email }: AccountAtServer, context: CommandContext): Promise<SignedIn> {
   const password = await readPassword(context.terminal);

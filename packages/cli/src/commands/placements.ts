@@ -15,7 +15,7 @@ import type { Session } from "../session.ts";
 import { newRequestId } from "../transfer/retry.ts";
 import { remoteText } from "../values.ts";
 
-/** One source of `mv` or `cp`, with its new path and the request that puts it there. */
+/** A source item of `mv` or `cp`, together with its target path and the request that moves or copies the item. */
 interface Placement {
   readonly source: string;
   readonly target: string;

@@ -146,8 +146,8 @@ function markedExcerpt({ excerpt }: FoundEntry): string {
 }
 
 /**
- * Yields the pages of results. It waits while the cluster is still loading file names, because a script would mistake
- * partial results for complete results. Throws `unavailable` after waiting for a minute.
+ * Yields the pages of search results. Waits while the cluster is still loading file names, because a script would
+ * mistake partial results for complete results. Throws `unavailable` after waiting for a minute.
  */
 async function* findAll(session: Session, question: Question, signal: AbortSignal): AsyncGenerator<SearchResponse> {
   let cursor = 0n;

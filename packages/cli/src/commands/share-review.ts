@@ -42,8 +42,8 @@ export const shareReview = defineCommand({
 });
 
 /**
- * Runs `change`, and then lists the links and shares of each person or group in `who` that was a manager before the
- * change. The lists go to standard error, so they do not affect scripts.
+ * Runs `change`. Then, for each person or group in `who` that was a manager before the change, lists that manager's
+ * links and shares. The lists go to standard error, so they do not affect scripts.
  */
 export async function withReview(
   { session, output }: { readonly session: Session; readonly output: Output },

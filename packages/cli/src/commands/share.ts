@@ -79,8 +79,7 @@ async function listAccess(session: Session, path: string, output: Output): Promi
   const { entryId } = await entryAt(session, path);
   const isSuspended = await readShareSuspensions(session);
   const { owner, shares, role } = await withRetries(() => session.shares.listShares({ entryId }));
-  // Only managers can list links. The exception is an editor, who still sees their own links on items that they moved
-  // here.
+  // Only managers can list links, except that editors can still see their own links to items that they moved here.
   const links = await linksReaching(session, entryId).catch(ignoringKinds("denied"));
   output.document({
     path,
@@ -177,9 +176,7 @@ async function sharedByMe(session: Session): Promise<readonly (SharedEntry & Loc
   return all;
 }
 
-/**
- * Lists the shares that the user has received. A hidden share gets the path that it would have if it were shown again.
- */
+/** Lists the shares that the user has received. A hidden share is listed under the path it would have if unhidden. */
 async function sharedWithMe(session: Session): Promise<readonly (ReceivedShare & Located)[]> {
   const { shares } = await withRetries(() => session.shares.listSharedWithMe({}));
   return shares.map((share) => {

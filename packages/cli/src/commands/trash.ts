@@ -87,8 +87,8 @@ async function findById(session: TrashSession, all: readonly Trashed[], word: st
 }
 
 /**
- * Finds an entry in the trash, or inside a trashed folder, by its id, its name or its former path. Errors: `notFound`,
- * or `precondition` if several entries match.
+ * Finds an entry in the trash, or inside a trashed folder, by id, name or former path. Throws `notFound` if no entry
+ * matches, or `precondition` if several entries match.
  */
 async function chooseTrashed(session: TrashSession, all: readonly Trashed[], word: string): Promise<Trashed> {
   const byId = all.find(({ entry }) => String(entry.entryId) === word);

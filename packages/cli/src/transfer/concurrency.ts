@@ -1,8 +1,8 @@
 import { HoldfastError } from "@holdfast/base";
 
 /**
- * Runs `work` for all items, at most `concurrencyMax` at a time. After the first error, the other calls are aborted
- * through their signal, and the error is thrown once they have ended.
+ * Runs `work` for all items, at most `concurrencyMax` at a time. If a call fails, the other calls are aborted through
+ * their signal. The first error is thrown once all calls have ended.
  */
 export async function forEachConcurrently<T>(
   items: Iterable<T> | AsyncIterable<T>,

@@ -101,9 +101,9 @@ async function* filesBelow(
 }
 
 /**
- * Returns the path of a remote entry in a local folder. If the folder already contains a file whose name is the
- * decomposed Unicode form (NFD) of the entry's name, as macOS writes it, that file's path is returned, unless another
- * remote entry maps to that file.
+ * Returns the local path for a remote entry. macOS writes names in decomposed Unicode form (NFD), so the local folder
+ * may already contain the file under the decomposed name. In that case the existing file's path is returned, unless
+ * another remote entry maps to the same file.
  */
 export async function placeIn(folder: Buffer, session: Session, path: string, name: string): Promise<Buffer> {
   const decomposed = safeLocalName(name.normalize("NFD"));
@@ -146,7 +146,10 @@ async function getFile(download: TreeDownload, wanted: Wanted): Promise<void> {
   }
 }
 
-/** A local folder whose modification time is set after all its files are written, because writing them changes it. */
+/**
+ * A local folder created by a download. The folder's modification time is set last, because writing a file into the
+ * folder would change the time again.
+ */
 class MadeFolder {
   readonly #path: Buffer;
   readonly #modifiedAtMs: number | undefined;
@@ -154,7 +157,7 @@ class MadeFolder {
   /** Counts the unfinished files and subfolders, plus one for the listing of the folder itself. */
   #heldCount = 1;
 
-  /** Pass no `modifiedAtMs` for a folder that existed before, so that its time is not set. */
+  /** If the folder already existed, pass undefined for `modifiedAtMs`, so that its modification time is not set. */
   constructor(path: Buffer, modifiedAtMs: number | undefined, parent: MadeFolder | undefined) {
     this.#path = path;
     this.#modifiedAtMs = modifiedAtMs;

@@ -13,8 +13,8 @@ let hasReportedWaiting = false;
 const pageItemsMax = 1_000;
 
 /**
- * An error that concerns only one file. Whatever its kind, it is not retried and does not end a transfer of several
- * files.
+ * An error that concerns only one file. Regardless of the error's kind, the file is not retried, and the transfer
+ * continues with the other files.
  */
 export class FinalError extends HoldfastError {}
 

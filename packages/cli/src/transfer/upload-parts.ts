@@ -50,8 +50,8 @@ export interface Upload {
 }
 
 /**
- * Returns a request id of 32 hex digits, whose last 12 come from the content. A file that has changed since an earlier
- * attempt thus gets a different id, and is not mistaken for a repetition.
+ * Returns a request id of 32 hex digits. The last 12 digits come from the content hash, so if a file has changed since
+ * an earlier attempt, the new upload gets a different id and is not mistaken for a retry.
  */
 export function requestIdFor({ requestId }: UploadTarget, sha256: Uint8Array): string {
   return (requestId ?? newRequestId()).slice(0, 20) + toHex(sha256.subarray(0, 6));
@@ -129,8 +129,8 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
     });
     await forEachConcurrently(partsAfterFirst(source, partSizeBytes), options, putPart).catch(failWithoutRetry);
     await work.requireUnchanged?.(ranges);
-    // The hashes let the server notice if another run of the same command has replaced a part. They are omitted if a
-    // proxy would refuse a request of that size.
+    // The part hashes let the server notice if another run of the same command has replaced a part. The hashes are
+    // omitted if they would make the request too large for a proxy.
     const passesProxy = ranges.length * listedPartBytes <= session.bodyLimit.bytesMax;
     const partSha256s = passesProxy ? ranges.map(({ sha256 }) => sha256) : [];
     const whole = { uploadId, sizeBytes: BigInt(sizeBytes), partSha256s };

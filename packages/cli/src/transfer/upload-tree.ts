@@ -25,8 +25,8 @@ export const filesInFlightMax = 16;
 const smallFilesInFlightMax = 512;
 
 /**
- * How many items the scan of the local folders may be ahead of the uploads. Each level of folders costs a round trip,
- * so a scan that is further ahead lets each request create more folders.
+ * The maximum number of items by which the scan of the local folders may run ahead of the uploads. Each level of
+ * folders costs a round trip, so scanning further ahead lets each request create more folders.
  */
 const foundAheadMax = 2048;
 
@@ -102,7 +102,10 @@ interface Senders {
   readonly limitFolderRequests: Limit;
 }
 
-/** Creates the remote folder for a local one, or reuses it. Returns undefined if its parent could not be created. */
+/**
+ * Creates the remote folder for a local folder, or reuses an existing one. Returns undefined if the parent folder could
+ * not be created.
+ */
 async function makeRemote(
   { session, smallFiles, limitFolderRequests, signal }: TreeUpload & Senders,
   { name, modifiedAtMs }: LocalFolder,
@@ -163,8 +166,8 @@ async function putFile(
     const { size, mtimeMs } = found;
     const here = { sizeBytes: size, modifiedAtMs: keptModifiedAtMs(mtimeMs) };
     const there = await folder.childNamed(name);
-    // A file that is lost on the server is never skipped, even though it still has its size, date and hashes, because
-    // the local file may be the only remaining copy.
+    // If the server has lost a file's content, upload the file again even though the recorded size, date and hashes
+    // still match. The local file may be the only remaining copy.
     if (there?.kind === EntryKind.FILE && there.unreadable !== Unreadable.LOST) {
       const isSame = upload.comparesContent
         ? await upload.limitFileRequests(() => hasSameContent(upload, path, there), signal)

@@ -35,9 +35,9 @@ export interface Fleet {
     scope: RequestScope,
   ): Promise<{ readonly index: bigint; readonly outcome: FleetOutcome }>;
   /**
-   * Creates a join token. Errors: denied, invalidArgument (the lifetime is not between 1 minute and 7 days), tooBusy
-   * (there are already 100 unused tokens), and notFound or precondition (the node to be replaced does not exist or
-   * cannot be replaced).
+   * Creates a join token. Throws `denied` if the caller is not allowed to, `invalidArgument` if the lifetime is not
+   * between 1 minute and 7 days, or `tooBusy` if there are already 100 unused tokens. For a replacement node, throws
+   * `notFound` if the old node does not exist, or `precondition` if it cannot be replaced.
    */
   createJoinToken(
     caller: Caller,

@@ -20,7 +20,7 @@ export interface OutboxFile {
   write(messages: readonly KeptMessage[]): Promise<void>;
 }
 
-/** Keeps messages that cannot be sent, so that administrators can read them. They are stored encrypted in the log. */
+/** Keeps undeliverable messages for administrators to read. The messages are stored encrypted in the log. */
 export interface Outbox extends MessageTransport {
   /** Lists the messages, newest first. A message is omitted once it has expired or its link was used or replaced. */
   list(signal: AbortSignal): Promise<readonly KeptMessage[]>;

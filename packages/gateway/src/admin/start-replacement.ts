@@ -8,7 +8,7 @@ import type { Fleet } from "./fleet.ts";
 import { noLocalNodes, type LocalNodes } from "./local-nodes.ts";
 
 export interface StartedReplacement {
-  /** The node's name on this machine. In the cluster, it gets the name of the node that it replaces. */
+  /** The new node's name on this machine. In the cluster, the new node takes over the old node's name. */
   readonly name: string;
   /** Id of the token that the new node joins with. */
   readonly joinTokenId: number;
@@ -16,9 +16,10 @@ export interface StartedReplacement {
 
 /**
  * Starts a replacement node on this machine by creating a join token and passing it to the new node. The old node is
- * retired once the new node has joined. If the supervisor refuses to start the node, the gateway tries to revoke the
- * token. If that fails too, the token stays valid until it expires. Throws the same errors as `Fleet.createJoinToken`
- * and `LocalNodes.start`.
+ * retired once the new node has joined.
+ *
+ * If the supervisor refuses to start the node, the gateway tries to revoke the token. A token that cannot be revoked
+ * stays valid until it expires. Throws the same errors as `Fleet.createJoinToken` and `LocalNodes.start`.
  */
 export type StartReplacement = (
   request: { readonly caller: Caller; readonly replacesNodeId: number },

@@ -36,8 +36,8 @@ interface StoredMailServerDeps {
 }
 
 /**
- * The mail server that an administrator has configured in the web app. The masters store it, and the gateway reads it
- * for every message, so a change applies to all gateways immediately.
+ * The mail server settings that an administrator has entered in the web app. The masters store the settings, and the
+ * gateway reads them for every message, so a change applies to all gateways immediately.
  */
 export class StoredMailServer {
   readonly #deps: StoredMailServerDeps;
@@ -54,8 +54,9 @@ export class StoredMailServer {
   }
 
   /**
-   * Converts an administrator's input to the form that the masters store. An empty `password` keeps the stored one, but
-   * only for the same host, port and user, so that nobody can have it sent to another server. Errors: invalidArgument.
+   * Converts an administrator's input to the form that the masters store. If `password` is empty, the stored password
+   * is kept, but only if the host, port and user are unchanged. This prevents anyone from sending the stored password
+   * to another server. Throws `invalidArgument` if the input is invalid.
    */
   async prepare(settings: MailSettings, password: string, signal: AbortSignal): Promise<MailServer> {
     const server = create(MailServerSchema, {

@@ -40,8 +40,8 @@ interface Answer {
 }
 
 /**
- * The interval between comparisons while a majority of the masters agrees with this machine's clock. It can be long,
- * because clocks drift slowly and a sudden jump triggers an extra comparison.
+ * The interval between comparisons while a majority of the masters agrees with this machine's clock. A long interval is
+ * safe, because clocks drift slowly and a sudden jump triggers an extra comparison.
  */
 const agreedIntervalMs = 30_000;
 const disagreedIntervalMs = 1000;
@@ -104,7 +104,10 @@ export class ClockComparison {
     return this.#aheadMs.get(masterId) ?? 0;
   }
 
-  /** Asks all other masters for their status, and compares the clocks. Returns the status of those that answer, by id. */
+  /**
+   * Asks all other masters for their status, and compares the clocks. Returns the statuses that were received, keyed by
+   * master id.
+   */
   async askMasters(asked: readonly Peer[], timeoutMs: number): Promise<ReadonlyMap<number, Master | undefined>> {
     const askedAtMs = this.#options.machine.monotonicMs();
     const answers = (await Promise.all(asked.map((peer) => this.#ask(peer, timeoutMs)))).flatMap((one) => one ?? []);

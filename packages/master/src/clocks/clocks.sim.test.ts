@@ -66,7 +66,8 @@ test("a leader whose clock jumps a day ahead uses the others' time: dates stay c
   await session(cluster);
   const cautions = (await cluster.status()).masters.map(({ masterId, caution }) => [masterId, caution]);
   expect(cautions).toEqual([1, 2, 3].map((each) => [each, each === id ? "its clock is 1 day ahead" : ""]));
-  // After a restart with that clock it leads again. It must compare clocks before it decides anything.
+  // The master with the wrong clock becomes leader again after a restart, and must compare clocks before deciding
+  // anything.
   cluster.crash(id);
   for (const other of cluster.ids) if (other !== id) cluster.crash(other);
   await cluster.startAll();

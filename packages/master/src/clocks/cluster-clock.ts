@@ -4,9 +4,9 @@ import type { Clock } from "@holdfast/runtime";
 export const jumpMsMin = 250;
 
 /**
- * The time on which a majority of the masters agrees. Between two comparisons (clock-comparison.ts) it advances with
- * the monotonic clock, so a change of this machine's clock has no effect until the other masters confirm it. Before the
- * first comparison it is this machine's time.
+ * A clock that follows the time agreed by a majority of the masters. Between comparisons (clock-comparison.ts), the
+ * time advances with the monotonic clock, so adjusting this machine's clock has no effect until the other masters
+ * confirm the new time. Until the first comparison, this machine's own time is used.
  */
 export class ClusterClock implements Clock {
   readonly #machine: Clock;

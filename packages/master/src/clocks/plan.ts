@@ -8,8 +8,10 @@ const warningThresholdMs = 5000;
 
 /**
  * Returns how far the correct time is ahead of this machine's clock, according to a majority of the masters' clocks.
- * `othersMs` are the offsets of the other clocks from this one. The result is 0 if a majority is close to this clock,
- * the median of the majority otherwise, and undefined if there is no majority.
+ * `othersMs` holds the offsets of the other clocks from this machine's clock.
+ *
+ * If a majority of the clocks is close to this machine's clock, the result is 0. If a majority agrees on a different
+ * time, the result is that majority's median offset. If no majority agrees, the result is undefined.
  */
 export function agreedOffsetMs(othersMs: readonly number[], mastersCount: number): number | undefined {
   // This machine's clock comes first, so that it is preferred as the center of the majority.

@@ -24,9 +24,9 @@ interface FileSize {
 }
 
 /**
- * Saves a `SampleStore` in the file `history` in a master's folder. The file starts with a snapshot, which has one record
- * for each resolution. New samples are appended to it without a sync. Only the charts depend on this file, so disk errors
- * are logged and do not stop the master.
+ * Saves a `SampleStore` in the file `history` in a master's folder. The file starts with a snapshot, which has one
+ * record for each resolution. New samples are appended without syncing the file. Only the charts depend on this file,
+ * so disk errors are logged and do not stop the master.
  */
 export class HistoryFile {
   readonly #disk: Disk;
@@ -125,8 +125,9 @@ function encodeRecord(intervalMs: number, samples: readonly HistorySample[]): Ui
 }
 
 /**
- * Returns the body of the record at `position`, or undefined at the end of the file or if the record is damaged. An empty
- * record counts as damaged, because a power cut can leave zeros, and those have a valid checksum.
+ * Returns the body of the record at `position`, or undefined at the end of the file or if the record is damaged. An
+ * empty record counts as damaged, because a power cut can leave a run of zeros, which looks like an empty record with a
+ * valid checksum.
  */
 function bodyAt(bytes: Uint8Array, position: number): Uint8Array | undefined {
   if (position + headerBytes > bytes.length) return undefined;

@@ -14,13 +14,14 @@ const gapMsMin = 11_000;
 /** How often the file is saved. If all masters crash, the samples since the last save are lost. */
 const saveIntervalMs = 60_000;
 /**
- * Samples that are dated more than this far in the future are dropped, because no new sample could be added until that
- * time was reached.
+ * How far in the future a sample may be dated. Later samples are dropped, because they would block all new samples
+ * until the clock caught up.
  */
 export const clockToleranceMs = 60_000;
 /**
- * If more than this much history lies in the future, the clock may be wrong, as can happen after a reboot. Those
- * samples are then dropped only if the clock is still behind after this much time has passed.
+ * The grace period for a clock that may be wrong, as can happen after a reboot. If the history reaches further into the
+ * future than this period, the future samples are kept at first. They are dropped only if the clock is still behind
+ * when the period ends.
  */
 const clockGraceMs = 3_600_000;
 /** The timeout for fetching samples from another master. */
@@ -45,8 +46,8 @@ export interface HistoryOptions {
 
 /**
  * Records the measurements behind the admin charts (ADR 41). The leader takes a sample every five seconds, and the
- * followers fetch it. Every master saves the samples in its own file. A master that was offline fills its gaps from the
- * leader, and a new leader fills its gaps from all other masters.
+ * followers fetch the samples from the leader. Every master saves the samples in its own file. A master that was
+ * offline fetches missing samples from the leader, and a new leader fetches missing samples from all other masters.
  */
 export class History {
   readonly store = new SampleStore();

@@ -18,8 +18,8 @@ export function isTroubled({ liveness, intent }: Pick<NodeSample, "liveness" | "
 }
 
 /**
- * Whether no notable event, such as an election or a node failure, happened between two samples. Samples on either side
- * of such an event are kept separate, so that the charts show exactly when it happened.
+ * Returns true if no notable event, such as an election or a node failure, happened between two samples. Samples on
+ * either side of such an event are kept separate, so that the charts show exactly when the event happened.
  */
 export function isSameSituation(left: HistorySample, right: HistorySample): boolean {
   return situationOf(left) === situationOf(right);
@@ -34,9 +34,9 @@ function situationOf(sample: HistorySample): string {
 }
 
 /**
- * Merges two adjacent samples into one. Rates and medians are averaged, failures are summed, and peak values keep the
- * maximum. The counts of chunks, nodes and masters all come from one sample, so that they stay consistent: the less
- * healthy one, or the later one if there is no difference.
+ * Merges two adjacent samples into one. Rates and medians are averaged, failures are summed, and the higher peak values
+ * are kept. To keep the chunk, node and master counts consistent, all of them are taken from the less healthy sample,
+ * or from the later sample if both are equally healthy.
  */
 export function mergeSamples(earlier: HistorySample, later: HistorySample): HistorySample {
   const laterShare = Number(later.atMs - later.fromMs) / Math.max(1, Number(later.atMs - earlier.fromMs));

@@ -116,16 +116,16 @@ function withoutOverlap(last: HistorySample | undefined, sample: HistorySample):
   return last !== undefined && sample.fromMs < last.atMs ? { ...sample, fromMs: last.atMs } : sample;
 }
 
-/**
- * Returns whether two samples may be merged, which requires that they lie in the same interval and have no gap between
- * them.
- */
+/** Returns whether two samples may be merged. They must lie in the same interval, with no gap between them. */
 function canMerge({ intervalMs }: Resolution, earlier: HistorySample, later: HistorySample): boolean {
   const intervalOf = ({ atMs }: HistorySample): number => Math.ceil(Number(atMs) / intervalMs);
   return intervalMs > sampleIntervalMs && later.fromMs === earlier.atMs && intervalOf(earlier) === intervalOf(later);
 }
 
-/** Makes the list one sample shorter. It merges the oldest pair that can be merged, or else drops the oldest sample. */
+/**
+ * Shortens the list by one sample. Merges the oldest mergeable pair or, if there is no such pair, drops the oldest
+ * sample.
+ */
 function removeOneSample(resolution: Resolution, samples: HistorySample[]): void {
   for (const [position, later] of samples.entries()) {
     const earlier = samples[position - 1];

@@ -30,9 +30,9 @@ export interface SampleSources {
 }
 
 /**
- * Returns the current state of the cluster as a sample without timestamps. After an election, it throws `unavailable`
- * until every node has either reported to the new leader or is considered dead, because the sample would otherwise show
- * the nodes that have not reported as empty.
+ * Returns the current state of the cluster as a sample without timestamps. After an election, this function throws
+ * `unavailable` until every node has reported to the new leader or is considered dead. Otherwise, nodes that had not
+ * yet reported would appear empty in the sample.
  */
 export function takeSample(sources: SampleSources): HistorySample {
   const { status, observer } = sources;

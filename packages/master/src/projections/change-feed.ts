@@ -26,8 +26,9 @@ export interface ChangeFeedLimits {
 export const changeFeedLimits: ChangeFeedLimits = { itemsMax: 4096, changesMax: 32_768 };
 
 /**
- * Keeps the latest changes in memory, and lets watchers read them at their own speed. A watcher is only a position, not
- * a queue, so slow watchers cost nothing: when its next item was already deleted, it gets a reset. Runs on all masters.
+ * Keeps the latest changes in memory, and lets watchers read them at their own speed. Each watcher has only a position
+ * in the feed rather than its own queue, so slow watchers use no extra memory. A watcher receives a reset if its next
+ * item has already been deleted. The feed runs on all masters.
  */
 export class ChangeFeed {
   readonly #limits: ChangeFeedLimits;

@@ -67,8 +67,8 @@ function defineRing(name: string, tag: number): LedgerRing {
 }
 
 /**
- * The ring buffer that records how replicas were added. Removals are much rarer, and have their own ring so that
- * additions do not push them out.
+ * The ring buffer that records how replicas were added. Removals are much rarer, so they are kept in a separate ring,
+ * where additions cannot overwrite them.
  */
 export const arrivalsRing = defineRing("ledgerArrivals", 0x62);
 /** Records how replicas were removed. */

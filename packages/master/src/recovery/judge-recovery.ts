@@ -18,8 +18,8 @@ export interface AccessVerdict {
 
 /**
  * Returns the verdict for a restore. In a single-machine cluster, the machine has seen every change. In a larger
- * cluster it may have been offline, so credentials are suspended until the other machines have compared their records
- * (`compareRecords`).
+ * cluster, this machine may have missed changes while offline, so credentials are suspended until the other machines
+ * have compared their records (`compareRecords`).
  */
 export function judgeRestored(tables: TableReader, { position, flaw, machines }: RecoveredAccess): AccessVerdict {
   const suspension = flaw ?? (machines.length > 1 ? "unverified" : undefined);
@@ -31,8 +31,8 @@ export function judgeRestored(tables: TableReader, { position, flaw, machines }:
 }
 
 /**
- * Returns the verdict for a surviving master, which may lack the last changes. `recorded` is the position at which its
- * machine's recovery records end, or undefined if there are none.
+ * Returns the verdict for a surviving master, which may be missing the latest changes. `recorded` is the log position
+ * at which the recovery records on the master's machine end, or undefined if the machine has no records.
  */
 export function judgeSurvivor(tables: TableReader, recorded: LogPosition | undefined): AccessVerdict {
   const position = positionOf(tables);
@@ -47,8 +47,8 @@ export function judgeLossless(tables: TableReader): AccessVerdict {
 }
 
 /**
- * Returns the events that record a rollback, given the tables as they are before the new epoch begins. If the rollback
- * is certain, access is suspended immediately. If it is only suspected, access is suspended as soon as a machine
+ * Returns the events that record a rollback. `tables` holds the state before the new epoch begins. If the rollback is
+ * certain, access is suspended immediately. If the rollback is only suspected, access is suspended as soon as a machine
  * reports recovery records that are newer than the tables.
  */
 export function judgeRollback(

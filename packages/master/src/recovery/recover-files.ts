@@ -75,9 +75,9 @@ export function applyWithoutLog(
 }
 
 /**
- * Replays the changes that the recovery records show since the backup, and applies them to the restored state. These
- * are access changes, compactions, moves, new files and versions, locks, delete markers and deletions. The records are
- * read twice.
+ * Brings the restored state up to date by replaying the changes made since the backup. The changes come from the
+ * recovery records, which are read twice. They cover access changes, compactions, moves, new files and versions, locks,
+ * delete markers and deletions.
  */
 export async function recoverFiles(
   state: State,

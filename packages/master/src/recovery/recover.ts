@@ -49,9 +49,9 @@ export interface MasterKnowledge {
    */
   readonly lastTerm: number;
   readonly lastIndex: number;
-  /** Entries in its log that `fileCount` and `lastChangeAtMs` don't count yet. */
+  /** The number of entries in the master's log that `fileCount` and `lastChangeAtMs` do not reflect yet. */
   readonly unappliedCount: number;
-  /** Describes damage to its log that may have lost acknowledged entries. It is empty if there is none. */
+  /** Describes any damage to the master's log that may have destroyed acknowledged entries. Empty if there is none. */
   readonly logDamage: string;
   /** Why the recovery has suspended all credentials; undefined if it has not, and in a dry run. */
   readonly suspension: SuspensionReason | undefined;
@@ -61,7 +61,7 @@ interface RestoreSources {
   readonly masterCount: number;
   /** The file of recovery records. */
   readonly records: () => AsyncIterable<Uint8Array>;
-  /** True if the file of recovery records is shorter than its recorded size, which means that it was truncated. */
+  /** True if the recovery records file is shorter than its recorded size and has therefore been truncated. */
   readonly areRecordsCut?: boolean;
 }
 
@@ -150,8 +150,9 @@ export async function recoverMaster(options: RecoveryOptions, request: RecoveryR
 }
 
 /**
- * Repairs a cluster's only master so that it can start after the log `failure`, provided that the repair loses no data.
- * Otherwise throws `dataLoss`, with a message that names the command to run. Errors from `recoverMaster` are passed on.
+ * Repairs a cluster's only master so that it can start after the log error given in `failure`. If the repair would lose
+ * data, throws `dataLoss` instead, with a message that names the command to run. Errors from `recoverMaster` are passed
+ * on.
  */
 export async function repairLoneMaster(
   options: RecoveryOptions,
@@ -198,9 +199,11 @@ function describeLoss({ machine }: State, { damage, lastIndex }: Survivor): stri
 }
 
 /**
- * Creates master 1 in a new folder, able to lead alone, from the decrypted content of a backup and a file of recovery
- * records. After an error the folder must be removed. Errors: `invalidArgument` (too new or too old), `dataLoss`,
- * `precondition`, those of `content`.
+ * Creates master 1 in a new folder from a decrypted backup and a file of recovery records. The new master can become
+ * leader without any other masters.
+ *
+ * Throws `invalidArgument` if the backup is too new or too old. May also throw `dataLoss`, `precondition` or any error
+ * from reading `content`. After an error, the caller must remove the folder.
  */
 export async function restoreMaster(
   options: RecoveryOptions,

@@ -17,8 +17,8 @@ export async function recoveryEvents(
   const grantedChunkIds: number[] = [];
   for await (const [[chunkId]] of tableRange(store, grantedTable)) grantedChunkIds.push(chunkId);
   const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds, knownVersionId }];
-  // A replica that was surplus when its trim was ordered may now be the chunk's last replica, so the pending trim is
-  // closed without being sent to the node. If the replica still exists, its node reports it again.
+  // A replica that was surplus when the trim was ordered may now be the chunk's last replica, so close each pending
+  // trim without sending it to the node. If the replica still exists, the node will report it again.
   for await (const [[nodeId, chunkId]] of tableRange(store, trimTable)) {
     const row = readerOf(store).get(chunkTable, [chunkId]);
     if (row !== undefined && isHeld(row)) events.push({ kind: "replicaTrimmed", chunkId, nodeId });

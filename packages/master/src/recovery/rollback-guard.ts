@@ -43,8 +43,8 @@ const sameIncidentMs = 30 * dayMs;
 export interface FolderRollback {
   readonly evidence: RollbackEvidence;
   /**
-   * Removes the evidence of the rollback, so that the master does not find it again when it next starts. The promise
-   * never rejects.
+   * Removes the rollback evidence, so that the master does not detect the same rollback at its next startup. The
+   * promise never rejects.
    */
   readonly clear: () => Promise<void>;
 }
@@ -62,8 +62,9 @@ export interface RollbackGuardOptions {
 }
 
 /**
- * Begins a new epoch after the masters' data was rolled back (ADR 81). A master whose folder may be old serves nothing until
- * it has committed the epoch as the leader, or until a leader has confirmed that its own state is current.
+ * Begins a new epoch after the masters' data has been rolled back (ADR 81). A master whose data folder may be out of
+ * date serves no requests until one of two things happens: the master becomes leader and commits the new epoch, or a
+ * leader confirms that its own state is current.
  */
 export class RollbackGuard {
   readonly service: ServedService;
@@ -77,14 +78,17 @@ export class RollbackGuard {
    * that was rolled back.
    */
   readonly #startIndex: number;
-  /** The evidence about this master's own folder. It is kept until it has been fully handled. */
+  /**
+   * Evidence that this master's own folder was rolled back. The evidence is kept until the rollback has been fully
+   * handled.
+   */
   #own: FolderRollback | undefined;
   #isUnchecked: boolean;
   #isBeginningEpoch = false;
   #epochIndex = 0;
   /**
-   * Evidence of a rollback that came from another process. It is valid only if this master can still commit entries in
-   * the term in which the evidence arrived.
+   * Evidence of a rollback, received from another process. The evidence is valid only if this master can still commit
+   * entries in the term in which it was received.
    */
   #observed: { readonly evidence: RollbackEvidence; readonly term: number; readonly nodeTerm?: number } | undefined;
   #hasSkippedTerms = false;
@@ -120,15 +124,15 @@ export class RollbackGuard {
   }
 
   /**
-   * Checks whether another master is further ahead than it should be, which is evidence of a rollback. Call this with
-   * the log index that the other master has applied.
+   * Checks whether another master has applied entries beyond the end of this leader's log, which is evidence of a
+   * rollback. `index` is the log index that the other master has applied.
    */
   noteMasterIndex(index: number): void {
     const { raft, clock } = this.#options;
     const { isReadyLeader, lastIndex, term } = raft.status();
     if (!isReadyLeader || index <= lastIndex) return;
-    // After a rollback, the other master's log stays ahead until an administrator has decided what to do with its data,
-    // so it must not be counted as a new rollback each time.
+    // After a rollback, the other master's log stays ahead until an administrator decides what to do with that master's
+    // data. Do not count each later report as a new rollback.
     const last = this.#tables.get(rollbackTable, []);
     if (last !== undefined && isCertain(last.evidence) && clock.wallMs() - last.atMs < sameIncidentMs) return;
     this.#observed ??= { evidence: RollbackEvidence.MASTER_AHEAD, term };
@@ -136,8 +140,8 @@ export class RollbackGuard {
   }
 
   /**
-   * Call this when a node in this cluster reports the term that it has seen. The guard acts on such a report only once,
-   * so that a node cannot keep deposing leaders.
+   * Call this when a node in this cluster reports the highest term it has seen. The guard reacts to a higher term only
+   * once, so that a node cannot keep deposing leaders.
    */
   noteNodeTerm(nodeTerm: number): void {
     const { isReadyLeader, term } = this.#options.raft.status();
@@ -190,7 +194,8 @@ export class RollbackGuard {
     const answer = await network
       .client(RollbackService, address)
       .reportRollback(request, { timeoutMs: reportTimeoutMs, signal: this.#stopping.signal });
-    // If this master's snapshot is later than those of the majority, its log has entries that were replaced.
+    // If this master was rolled back to a later snapshot than the majority was, its log contains entries that the
+    // majority has since replaced.
     const isAhead =
       raft.status().appliedIndex >= answer.index && readCounter(this.#tables, idFloorCounter) < answer.idFloor;
     if (isAhead) await raft.setAside("the other masters were rolled back to an earlier state");
@@ -210,9 +215,9 @@ export class RollbackGuard {
   }
 
   /**
-   * Begins a new epoch and records the rollback, unless that has already been done after `sinceIndex`. Returns false if
-   * the cluster's feature level does not allow the rollback to be recorded yet. Throws `unavailable` if the term is no
-   * longer `term`, and passes on errors from `Submitter.submit`.
+   * Begins a new epoch and records the rollback, unless this has already happened since log index `sinceIndex`. Returns
+   * false if the cluster's feature level is still too low to record the rollback. Throws `unavailable` if the current
+   * term is no longer `term`. Errors from `Submitter.submit` are passed on.
    */
   #handle(evidence: RollbackEvidence, sinceIndex: number, term?: number): Promise<boolean> {
     const { store, clock, logger } = this.#options;

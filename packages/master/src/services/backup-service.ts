@@ -43,9 +43,9 @@ export function createBackupService(sources: BackupSources): ServedService {
 }
 
 /**
- * Streams a backup. The master encrypts it, so that the cluster's keys never pass through a gateway or plain HTTP
- * unencrypted. If `withoutRows` is given, the backup consists only of a header, which includes the fields of
- * `withoutRows`. Errors: `precondition`, and the errors of `ReadGate.pass` and `BackupPorts.encrypt`.
+ * Streams a backup. The master encrypts the backup itself, so that the cluster's keys never travel unencrypted through
+ * a gateway or over plain HTTP. If `withoutRows` is given, the backup consists only of a header, which includes the
+ * fields of `withoutRows`. Throws `precondition`, or any error from `ReadGate.pass` or `BackupPorts.encrypt`.
  */
 export async function* streamBackup(
   { backup, snapshots, gate, members, clock }: BackupSources,

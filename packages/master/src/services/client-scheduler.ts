@@ -20,9 +20,9 @@ const limitsByKind = {
   /** A short query, or one slice of a long one. It is synchronous, so it never counts as running. */
   step: { runningMax: Infinity, aloneMax: Infinity, contendedMax: Infinity, perClientMax: 512, totalMax: 1024 },
   /**
-   * A command, from its decision until it is applied. If the leader decided hundreds of commands in one turn of the
-   * event loop, it would miss its heartbeats and lose its leadership. The clients' retries would then overload each new
-   * leader in the same way.
+   * A command, which counts as running from the time it is decided until it is applied. A leader that decided hundreds
+   * of commands in one turn of the event loop would miss heartbeats and lose the leadership. The clients' retries would
+   * then overload each new leader in the same way.
    */
   command: { runningMax: 32, aloneMax: 32, contendedMax: 8, perClientMax: 1024, totalMax: 2048 },
   /**
@@ -90,10 +90,10 @@ export function clientOfPrincipal(principal: Principal | undefined): ClientId {
 }
 
 /**
- * Divides a master's time, and its slots for commands and long queries, fairly between clients (ADR 77). The scheduler
- * measures how long each synchronous piece of work takes. A client that has used too much time must wait while other
- * clients are active. If no other client is active, it only yields to the event loop. The cluster's own calls are not
- * charged.
+ * Shares a master's processing time fairly between clients, along with the slots for commands and long queries (ADR
+ * 77). The scheduler measures how long each synchronous piece of work takes. A client that has used too much time must
+ * wait while other clients are active. If no other client is active, the client only has to yield to the event loop.
+ * The cluster's internal calls are not charged.
  */
 export class ClientScheduler {
   readonly #clock: Clock;
@@ -116,9 +116,9 @@ export class ClientScheduler {
   }
 
   /**
-   * Runs `work` when it is the client's turn, which is usually immediately. Only the synchronous part of `work` is
-   * charged. Errors: any error from `work`; `tooBusy` if too many calls are waiting; `cancelled` if the caller
-   * cancelled the call while it was waiting.
+   * Runs `work` when the client's turn comes, which is usually immediately. Only the synchronous part of `work` is
+   * charged to the client. Throws `tooBusy` if too many calls are waiting, or `cancelled` if the caller cancels while
+   * waiting. Errors from `work` are passed on.
    */
   run<T>(kind: Kind, { client, context }: ScheduledCall, work: () => T | Promise<T>): T | Promise<T> {
     const nowMs = this.#clock.monotonicMs();
@@ -225,7 +225,7 @@ export class ClientScheduler {
     this.#wakeUp?.timer.cancel();
     const timer = this.#timers.after(waitMs, () => {
       this.#wakeUp = undefined;
-      // If only one client is active, it has not delayed anybody else, so enough of its debt is forgiven to give it
+      // A client that is the only active one has not delayed anybody else, so forgive enough debt to give the client
       // another turn.
       const nowMs = this.#clock.monotonicMs();
       const forgivenMs = nowMs + debtMsAllowed - (debtPerMs - 1) * turnMs;

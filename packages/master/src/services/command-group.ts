@@ -14,8 +14,8 @@ import { errorKindToWire, retryClassOf } from "@holdfast/rpc";
 const requestsMax = 128;
 
 /**
- * Validates a group and returns its requests. Each file that has an extent gets the group's pack as its chunk. Errors:
- * `invalidArgument`.
+ * Validates a command group and returns its requests. The group's pack is set as the chunk of each file that has an
+ * extent. Throws `invalidArgument` if the group is invalid.
  */
 export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readonly ExecuteRequest[] {
   const hasOneActor = requests.every(({ actor }) => actor === requests[0]?.actor);
@@ -33,8 +33,8 @@ export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readon
 }
 
 /**
- * Whether a single command is a small change: it either creates a folder, or stores a file of at most one chunk along
- * with any folders in its S3 key.
+ * Whether a single command is a small change. A small change either creates a folder or stores a file of at most one
+ * chunk. Storing the file may also create the folders named in its S3 key.
  */
 export function isOneSmallChange(request: ExecuteRequest): boolean {
   return isSmall(request, { chunksMax: 1 });

@@ -60,9 +60,9 @@ function changedEntry(tables: TableReader, principal: Principal, entryId: number
 }
 
 /**
- * Returns the ETag of the version that a command stored, or an empty string if it stored none. Storing identical
- * content keeps the existing version, and the ETag of that version may include a restore mark. The ETag of a new file
- * never does.
+ * Returns the ETag of the version that a command stored, or an empty string if no version was stored. If the content is
+ * identical to the existing version, that version is kept, and its ETag may include a restore mark. A new file's ETag
+ * never includes a restore mark.
  */
 function storedEtag(tables: TableReader, { entryId = 0, versionId = 0, isReplaced }: CommandOutcome): string {
   if (versionId === 0) return "";
@@ -121,7 +121,8 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       throw isHoldfastError(error, "noSpace") ? explainNoSpace(error, options) : error;
     }
   };
-  // Commands that can be part of a group must be submitted before the first await, or they would miss its log entry.
+  // A command that can be part of a group must be submitted before the first await, or it would miss the group's log
+  // entry.
   const execute = async (request: ExecuteRequest): Promise<ExecuteResponse> => {
     const { requestId, actor } = request;
     if (requestId === "")
@@ -150,7 +151,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const hasEntry = principal.kind !== "cluster" && command.kind !== "commitFile" && entryId !== 0;
     return create(ExecuteResponseSchema, {
       entry: hasEntry ? changedEntry(readerOf(store), principal, entryId) : undefined,
-      // This flag is still set because gateways of version 0.1.0 send command groups only after they have seen it.
+      // Gateways running version 0.1.0 send command groups only after seeing this flag, so the master still sets it.
       takesGroups: true,
       takesStaged: mayStage,
       tag: storedEtag(readerOf(store), result.outcome),

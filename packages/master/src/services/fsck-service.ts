@@ -121,7 +121,8 @@ async function listOrphans(
   const tables = readerOf(store);
   const node = requireNode(store, nodeId);
   const page = create(ListOrphansResponseSchema);
-  // If the node has gone offline since the caller chose it, it would never respond. The status lists it as offline.
+  // Skip a node that has gone offline since the caller chose it, because the node would never respond. The fsck status
+  // lists the node as offline.
   if (!replicasCount(node)) return page;
   let replicaCount = 0;
   for (let bucket = firstBucket; bucket < inventoryBucketCount; bucket++) {

@@ -35,8 +35,8 @@ export interface JoinServiceOptions {
 }
 
 /**
- * Creates the service that issues certificates. Only the leader issues them, because it knows which join tokens are
- * valid and which nodes have been removed.
+ * Creates the service that issues certificates. Only the leader issues certificates, because the leader knows which
+ * join tokens are valid and which nodes have been removed.
  */
 export function createJoinService(options: JoinServiceOptions): ServedService {
   const { clusterId, issuer, store, leadership, joinGate, clock, logger } = options;

@@ -22,9 +22,9 @@ export interface ListingSnapshotsOptions {
 }
 
 /**
- * Keeps a listing's snapshot open between its pages. Losing a snapshot is harmless: the next page is read from a new
- * snapshot, and the gateway uses the log index and the folder's ETag to check that the pages are consistent. If too
- * many snapshots are open, the oldest snapshot of the client that has the most snapshots is closed.
+ * Keeps a listing's snapshot open from one page to the next. Losing a snapshot is harmless: the next page is read from
+ * a new snapshot, and the gateway uses the log index and the folder's ETag to check that the pages are consistent. If
+ * too many snapshots are open, the client with the most snapshots loses its oldest one.
  */
 export class ListingSnapshots {
   readonly #options: ListingSnapshotsOptions;

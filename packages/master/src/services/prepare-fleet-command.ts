@@ -11,8 +11,8 @@ const setsMax = 32;
 const chunksPerSetMax = 4;
 
 /**
- * Adds candidate chunks to a command that starts a corruption drill. A decision cannot search for them itself, because
- * it can only read single rows, but it checks the candidates again. Other commands are returned unchanged.
+ * Adds candidate chunks to a command that starts a corruption drill. The search happens here because a decision can
+ * only read single rows. The decision then checks the candidates again. Other commands are returned unchanged.
  */
 export async function prepareFleetCommand(store: KeyValueStore, command: DomainCommand): Promise<DomainCommand> {
   if (command.kind !== "fleet" || command.request.case !== "startDrill") return command;

@@ -49,7 +49,7 @@ export interface QueryServiceOptions {
   readonly clock: Clock;
   readonly scheduler: ClientScheduler;
   readonly snapshots: ListingSnapshots;
-  /** This machine's uncorrected clock. Other masters read it in order to compare it with their own clocks. */
+  /** This machine's uncorrected clock, which the other masters compare with their own clocks. */
   readonly machine: Pick<Clock, "wallMs">;
   readonly hashes: Pick<StateHashes, "list" | "listDigests">;
   readonly names: NameIndex;
@@ -180,7 +180,7 @@ async function inTurns<T>(
   }
 }
 
-/** Runs a query again on a snapshot if it did not finish in one slice, so that its result is consistent. */
+/** Reruns a query that did not finish in one slice. The rerun uses a snapshot, so that the result is consistent. */
 async function answerOnSnapshot(
   options: QueryServiceOptions,
   slicesOn: (tables: TableReader) => ReturnType<typeof answerQuery>,

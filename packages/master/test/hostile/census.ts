@@ -1,6 +1,6 @@
 /**
- * Counts the contents of the tables, using only the rows of entries, versions and shares. It does not use the product's
- * totals, indexes or access checks, so it can detect mistakes in them.
+ * Counts the contents of the tables, using only the entry, version and share rows. The census is independent of the
+ * product's totals, indexes and access checks, and can therefore detect mistakes in them.
  */
 import { roles, toHex } from "@holdfast/base";
 import { entryKind, entryTable } from "../../src/domain/files/tree/entries.ts";

@@ -180,8 +180,8 @@ function commit(world: DomainWorld, events: readonly DomainEvent[]): void {
 }
 
 /**
- * Wraps tables so that a write throws if the stack is more than `stackFramesMax` calls deeper than it is here. Counting
- * calls is repeatable, whereas a real stack overflow depends on which functions V8 has optimised.
+ * Wraps tables so that a write throws if the stack has grown by more than `stackFramesMax` frames since this function
+ * was called. Counting frames is repeatable, whereas a real stack overflow depends on which functions V8 has optimised.
  */
 function withSmallStack(tables: Tables): Tables {
   const framesMax = stackDepth() + stackFramesMax;

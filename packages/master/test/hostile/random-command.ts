@@ -1,6 +1,7 @@
 /**
- * Builds a random command of any kind from its protobuf descriptor. Fields get their values by name, so a new command
- * is attacked without a change here, as long as it names its fields as the others do (`entry_id`, `link_id`, `key`).
+ * Builds a random command of any kind from its protobuf descriptor. Values are chosen by field name, so a new command
+ * is tested without any change to this file, provided that the command uses the usual field names (`entry_id`,
+ * `link_id`, `key`).
  */
 import { create, ScalarType, type DescField, type DescMessage } from "@bufbuild/protobuf";
 import { encodeUtf8, must } from "@holdfast/base";
@@ -57,7 +58,10 @@ export function identifiersOf(...messages: readonly object[]): Fields {
   return identifiers;
 }
 
-/** A command of this kind. Most of its values refer to things that exist, so that many commands are accepted. */
+/**
+ * Returns a random command of the given kind. Most values refer to existing objects, so that many commands are
+ * accepted.
+ */
 export function randomCommand(kind: string, source: Source): DomainCommand {
   const fields = randomFields(must(schemas.get(kind), "the command is in the protocol"), source);
   return { ...fields, kind } as DomainCommand;
@@ -103,7 +107,8 @@ function withContent(fields: Fields, { random, world }: Source): Fields {
 }
 
 /**
- * Returns ids and names for the fields of one message. They all refer to the same entry, so that they are consistent.
+ * Returns ids and names for the fields of one message. All the values refer to the same entry, to keep the message
+ * consistent.
  */
 function referencesByName({ random, world, census, userId, visible }: Source): ValuesByName {
   const pickEntry = (isWanted: (entry: CountedEntry) => boolean): CountedEntry => {

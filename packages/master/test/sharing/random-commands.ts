@@ -46,8 +46,9 @@ const opening: readonly SharingInput[] = [
 ];
 
 /**
- * Compares the domain with the model. If their results differ, throws an error with the shortest failing run. Otherwise
- * returns how often each kind of command had each result, with keys such as "move by guest: denied".
+ * Compares the domain with the model. If the results differ, throws an error that contains the shortest failing run.
+ * Otherwise, returns a count for each combination of command kind and result, under keys such as "move by guest:
+ * denied".
  */
 export function compareWithModel(
   parameters: Pick<fc.Parameters, "numRuns" | "endOnFailure">,

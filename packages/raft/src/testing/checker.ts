@@ -11,8 +11,9 @@ import { PromiseChecker } from "./promise-checker.ts";
 import type { TestNode } from "./test-node.ts";
 
 /**
- * Checks Raft's invariants (dissertation figure 3.2) after every step of every member. It does not depend on how the
- * core works, but uses applied entries, disks, views, messages and replies. Throws `AssertionError`.
+ * Checks Raft's invariants (dissertation figure 3.2) after every step of every member, and throws `AssertionError` if
+ * one is violated. The checker is independent of the core's internals, and looks only at applied entries, disks, views,
+ * messages and replies.
  */
 export class ClusterChecker implements ClusterWatch {
   readonly #commits: CommitChecker;
@@ -42,7 +43,7 @@ export class ClusterChecker implements ClusterWatch {
     cluster.watch = this;
   }
 
-  /** Call it when a member got a request. It must reply exactly once unless it crashes. */
+  /** Records that a member has received a request. The member must reply exactly once, unless it crashes. */
   asked(ref: number, at: PeerId): void {
     this.#open.set(ref, at);
   }
@@ -52,12 +53,14 @@ export class ClusterChecker implements ClusterWatch {
     this.#proposals.set(ref, text);
   }
 
-  /** Call it when a read begins. It must see everything that is known to be committed now. */
+  /** Records the start of a read. The read must see every entry that is known to be committed at this point. */
   readBegan(ref: number): void {
     this.#readFloors.set(ref, this.#knownIndex);
   }
 
-  /** Call it when a member crashed: it lost its open requests and the unflushed part of its state machine. */
+  /**
+   * Records a member's crash, which discards the member's open requests and the unflushed part of its state machine.
+   */
   crashed(node: TestNode): void {
     for (const [ref, at] of [...this.#open]) if (at === node.id) this.#open.delete(ref);
     const applied = this.#checkedApplied.get(node.id) ?? 0;
@@ -138,8 +141,8 @@ export class ClusterChecker implements ClusterWatch {
   }
 
   /**
-   * Checks Log Matching: if two logs share an entry, they are identical up to it. This is slow, so it is not called
-   * after every step.
+   * Checks the Log Matching property: if two logs share an entry, all earlier entries are identical too. The check is
+   * too slow to run after every step.
    */
   checkLogs(cluster: TestCluster): void {
     const nodes = [...cluster.nodes.values()];

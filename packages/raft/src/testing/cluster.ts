@@ -127,7 +127,7 @@ export class TestCluster {
     this.watch?.stepped(node);
   }
 
-  /** Completes one write of a node and sends the messages that waited for it. */
+  /** Completes one of a node's disk writes, and sends the messages that were waiting for the write. */
   persistOne(node: TestNode): void {
     this.#enqueue(node.finishPersist());
     this.collect(node);

@@ -12,9 +12,11 @@ interface Committed {
 }
 
 /**
- * Observes commit indexes and disks, and checks: only a leader commits new entries, with an entry of its own term
- * (§3.6.2) that is on a majority of the disks; a committed entry is never replaced; every later leader has it (leader
- * completeness); and no log contains two uncommitted membership changes (§4.1). Throws `AssertionError`.
+ * Observes commit indexes and disks, and throws `AssertionError` if any of these rules is broken:
+ * - Only a leader commits new entries, and only by storing an entry from its own term on a majority of disks (§3.6.2).
+ * - A committed entry is never replaced.
+ * - Every later leader has all committed entries (leader completeness).
+ * - No log contains two uncommitted membership changes (§4.1).
  */
 export class CommitChecker {
   readonly #nodes: ReadonlyMap<PeerId, TestNode>;

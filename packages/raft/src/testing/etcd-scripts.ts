@@ -9,9 +9,9 @@ const titles: Readonly<Record<ScriptKind, string>> = {
 };
 
 /**
- * Runs the test scripts of etcd-io/raft from the folder `ETCD_RAFT_TESTDATA` (default `../shared/etcd-raft` beside the
- * repository). Prints one line per file and a total for each kind. Exit code 1 when an output differs, 0 when the
- * folder does not exist.
+ * Runs the etcd-io/raft test scripts in the folder `ETCD_RAFT_TESTDATA` (by default `../shared/etcd-raft`, beside the
+ * repository). Prints one line per file and a total for each kind of script. The exit code is 1 if any output differs
+ * from the expected output. A missing folder is not an error, and gives exit code 0.
  */
 function main(): number {
   const root = resolve(import.meta.dirname, "../../../..");

@@ -21,9 +21,9 @@ interface Reign {
 }
 
 /**
- * Checks that leaders step down in time, by their own clock: after two election timeouts without contact to a majority
- * (§6.2), or when their disk stalls; and that a transfer ends within an election timeout (§3.10). Throws
- * `AssertionError`.
+ * Checks that a leader steps down if its disk stalls, or after two election timeouts without contact with a majority
+ * (§6.2). Also checks that a leadership transfer ends within an election timeout (§3.10). Time is measured on the
+ * leader's own clock. Throws `AssertionError` if a check fails.
  */
 export class LeadershipChecker {
   readonly #nodes: ReadonlyMap<PeerId, TestNode>;

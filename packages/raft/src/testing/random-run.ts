@@ -42,10 +42,12 @@ export interface RandomRunResult {
 }
 
 /**
- * Runs a test cluster with random scheduling and faults, whose rates depend on the seed (`world.ts`): reordered, lost,
- * duplicated and late messages, interrupted connections, slow and stalled disks, paused and crashed members, lost
- * leaders, transfers, reads, compaction and membership changes. At the end a minority stays broken and the others must
- * work; then everything is repaired and all must agree. Throws `AssertionError` at the first violated invariant.
+ * Runs a test cluster with random scheduling and random faults, at rates that depend on the seed (`world.ts`). Messages
+ * are reordered, lost, duplicated and delayed, connections are interrupted, disks slow down or stall, members pause or
+ * crash, and leaders are lost. The run also includes leadership transfers, reads, compaction and membership changes.
+ *
+ * At the end, a minority of the members is left broken, and the majority must still work. Everything is then repaired,
+ * and all members must agree. Throws `AssertionError` as soon as an invariant is violated.
  */
 export function runRandomly(options: RandomRunOptions): RandomRunResult {
   return new RandomRun(options).run();
@@ -216,8 +218,8 @@ class RandomRun {
   }
 
   /**
-   * Delivers a late message. Interrupted connections do not affect it, because it was sent before they were
-   * interrupted.
+   * Delivers a late message, even if the connection is now interrupted, because the message was sent before the
+   * interruption.
    */
   #arriveLate(message: Message): void {
     if (this.#faults.isPaused(this.#cluster.node(message.to))) return;

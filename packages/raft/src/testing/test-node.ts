@@ -18,7 +18,7 @@ export interface TestDisk {
   lost: IndexRanges;
 }
 
-/** A write in progress, the messages that wait for it, and the tick in which it was requested. */
+/** A disk write in progress, with the messages waiting for the write and the tick at which the write was requested. */
 export interface PendingPersist {
   readonly request: PersistRequest;
   readonly after: readonly Message[];

@@ -4,8 +4,9 @@ import { parseScript } from "./etcd/datadriven.ts";
 import { runnerOf, type ScriptKind } from "./etcd/run-script.ts";
 
 /**
- * Updates the expected outputs in our own scripts (`packages/raft/testdata`), so that changes of behaviour show up in
- * the diff. Review it before committing. Arguments: the files; the folder name is the kind of script.
+ * Updates the expected outputs in our own scripts (`packages/raft/testdata`), so that behaviour changes show up in the
+ * diff. Review the diff before committing. Pass the script files as arguments. The name of a file's folder determines
+ * the kind of script.
  */
 function rewrite(path: string): void {
   const text = readFileSync(path, "utf8");

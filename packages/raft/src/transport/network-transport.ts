@@ -29,8 +29,8 @@ export interface NetworkTransportOptions extends SenderOptions {
 const unlistedLeadersMax = 4;
 
 /**
- * Sends messages between members, over one permanent stream for each direction between two peers. Messages to one peer
- * arrive in the order of `send`, but any of them may be lost, which Raft tolerates.
+ * Sends messages between members. Each pair of peers has one permanent stream in each direction. Messages to a peer
+ * arrive in the order in which they were sent, but any message may be lost. Raft tolerates such losses.
  */
 export class NetworkTransport {
   /** The services that other members call; pass them to `network.listen`. */
@@ -39,7 +39,7 @@ export class NetworkTransport {
   readonly #senders = new Map<PeerId, PeerSender>();
   /** The senders to former peers that are still stopping. */
   readonly #ending = new Set<Promise<void>>();
-  /** Leaders that this node did not know, with the addresses that they sent; oldest first. */
+  /** The unlisted leaders and the addresses that they announced, oldest first. */
   readonly #unlistedLeaders = new Map<PeerId, string>();
   #listedPeers: NetworkTransportOptions["peers"] = [];
   #listener: TransportListener | undefined;

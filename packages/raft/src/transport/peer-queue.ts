@@ -17,9 +17,9 @@ interface QueuedMessage {
 const unusedSlotsMax = 64;
 
 /**
- * The messages that are waiting for one peer. While the peer is connected, the oldest messages are dropped when a limit
- * is reached. While it is disconnected, only the newest message of each kind is kept. Appends with entries are not kept
- * at all, because they would be outdated by the time the peer returns.
+ * The queue of messages waiting to be sent to one peer. While the peer is connected, the oldest messages are dropped
+ * when a limit is reached. While the peer is disconnected, only the newest message of each kind is kept, and appends
+ * that carry entries are dropped, because they would be outdated by the time the peer returns.
  */
 export class PeerQueue {
   readonly #limits: PeerQueueLimits;
@@ -38,9 +38,9 @@ export class PeerQueue {
   }
 
   /**
-   * Adds a message. Returns how many messages were dropped, including this one. If the last waiting message is an
-   * append without entries, it is replaced by the next append at the same position, which contains the same
-   * information.
+   * Adds a message to the queue. Returns the number of messages dropped, which may include the new message. If the last
+   * queued message is an append without entries, a new append at the same position replaces it, because the new append
+   * contains the same information.
    */
   push(message: Message): number {
     if (!this.#isConnected) return this.#keepNewest(message);

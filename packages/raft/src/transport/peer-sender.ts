@@ -21,8 +21,7 @@ const frameBytesMax = 1024 * 1024;
 
 /**
  * How long a new commit index is held back, so that it can be sent together with the next entries. The delay costs
- * little, because a follower waits even longer than this before it applies committed entries
- * (`followerApplyDelayMsMax`).
+ * little, because followers already wait longer before applying committed entries (`followerApplyDelayMsMax`).
  */
 const commitLingerMs = 20;
 
@@ -43,7 +42,7 @@ export interface SenderOptions {
   readonly promiseMs: number;
   /** The index up to which all members have the log, as far as this node knows. */
   readonly everyoneHas: () => LogIndex;
-  /** Returns the state of this node's log, which it announces when it opens a stream. */
+  /** Returns the state of this node's log, to be announced when the node opens a stream. */
   readonly ownHello: () => PeerHello;
   /** Returns this node's current term, and the index of the last entry that it has on disk. */
   readonly ownProgress: () => { readonly term: Term; readonly durableIndex: LogIndex };

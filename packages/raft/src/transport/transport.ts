@@ -9,7 +9,7 @@ export interface PeerHello {
   /** The id of the member's process, in hex digits. It changes at every start. */
   readonly life: string;
   readonly durableTerm: Term;
-  /** The member that it voted for in that term, or 0 if it has not voted. */
+  /** The candidate that the member voted for in that term, or 0 if the member has not voted. */
   readonly durableVote: PeerId;
   readonly durableIndex: LogIndex;
   /** True while the member does not know yet whether there is a group to join. */
@@ -20,16 +20,18 @@ export interface PeerHello {
 
 /**
  * Whether a peer's log is trusted.
- * - `member`: it is trusted.
- * - `stranger`: the group knows this peer with a different log folder.
- * - `rolledBack`: the log lacks votes or entries that the peer has acknowledged, as after a restore from an old copy.
+ * - `member`: the log is trusted.
+ * - `stranger`: the group has recorded a different log folder for this peer.
+ * - `rolledBack`: the log lacks votes or acknowledged entries, for example after a restore from an old copy.
  */
 export type PeerStatus = "member" | "stranger" | "rolledBack";
 
 /** A peer's answer to a hello. */
 export interface PeerAnswer {
   readonly incarnation: string;
-  /** How the peer treats this node. Undefined if the answer has no status, or one that this version does not know. */
+  /**
+   * How the peer treats this node. Undefined if the status is missing from the answer or is unknown to this version.
+   */
   readonly peerStatus: PeerStatus | undefined;
   /** True if the peer has ever taken part in a term. */
   readonly hasHistory: boolean;
@@ -56,13 +58,13 @@ export interface TransportListener {
   /**
    * Called when a member opens a stream. Return false if the member has lost votes or acknowledgements. The transport
    * then informs the member and no longer trusts that stream. The result applies to the stream rather than the member,
-   * because an old stream from a process that has exited may still deliver messages.
+   * because messages may still arrive on an old stream after the process that sent them has exited.
    */
   onHello(peer: PeerId, hello: PeerHello): boolean;
   /**
    * Returns how a member with this folder id is currently treated. Messages are passed on only if the status is
-   * `member`. A leader's messages are always passed on, because the voters elected it, and this node may not know yet
-   * that it was readmitted.
+   * `member`. The exception is a leader's messages, which are always passed on: the voters have elected the leader, and
+   * this node may not yet know about the leader's readmission.
    */
   peerStatusOf(peer: PeerId, incarnation: string): PeerStatus;
   /** The folder ids of the other founders, if this node founded the group. */

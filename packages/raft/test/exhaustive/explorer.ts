@@ -71,11 +71,13 @@ const firstMessageInput = 64;
 const inputsMax = 1 << 22;
 
 /**
- * Breadth-first search over all states that three real cores can reach within limits. Messages may arrive at any time,
- * in any order, twice or never; disks complete writes at any time; members crash at any time.  A state consists of five
- * numbers and a list of messages. Members, messages and histories are stored once and referenced by number. Cores are
- * deterministic, so each distinct pair of member and input is executed once and cached. The members are identical, so
- * only the first one may begin.
+ * Runs a breadth-first search over all states that three real Raft cores can reach within the given limits. Messages
+ * may arrive at any time, in any order, twice or never. Disks may complete writes at any time, and members may crash at
+ * any time.
+ *
+ * A state consists of five numbers and a list of messages. Members, messages and histories are stored once and
+ * referenced by number. Cores are deterministic, so each distinct pair of member and input is executed once and cached.
+ * All members start out identical, so the search lets only the first member take the first step.
  */
 export class Explorer {
   readonly #bounds: ExploreBounds;
@@ -360,8 +362,9 @@ function used(counters: number, kind: ActionKind): number {
 }
 
 /**
- * Whether a message can no longer have any effect. This applies to responses and votes from an earlier term, and to
- * votes in an election that is decided. The receiver must also have stored the later term on its disk.
+ * Whether a message can no longer have any effect. This is true of responses and votes from an earlier term, and of
+ * votes in an election that has already been decided. In both cases, the receiver must already have stored its current
+ * term on disk.
  */
 function isOutlived(message: Message, receiver: LocalNode): boolean {
   const { disk, view } = receiver;

@@ -4,8 +4,9 @@ const segmentBits = 22;
 const segmentSize = 1 << segmentBits;
 
 /**
- * Stores distinct sequences of 32-bit numbers and their origins. They are numbered in the order in which they are
- * added. Uses little memory (the numbers and 12 bytes each), and compares complete sequences, not only hashes.
+ * Stores distinct sequences of 32-bit numbers, along with the origin of each sequence. Sequences are numbered in
+ * insertion order, and each needs only 12 bytes in addition to its numbers. Lookups compare complete sequences rather
+ * than just hashes.
  */
 export class StateTable {
   readonly #segments: Int32Array[] = [];

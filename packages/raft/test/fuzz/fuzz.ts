@@ -22,10 +22,10 @@ export interface FuzzReport {
 const messagesPerGroup = 400;
 
 /**
- * Passes malformed messages to members in every role. Some are real messages with replaced fields, and others are
- * encoded messages that have been truncated, combined or given flipped bits. No message may cause an exception or
- * violate an invariant, and every decoded message must be encodable again. On a failure, the function throws an error
- * with the number of the message.
+ * Sends malformed messages to members in every role. Some are real messages with replaced fields. Others are encoded
+ * messages that have been truncated, combined or corrupted by bit flips. No message may cause an exception or violate
+ * an invariant, and every decoded message must be encodable again. If a check fails, the error includes the number of
+ * the offending message.
  */
 export function fuzz(options: { readonly seed: number; readonly messages: number }): FuzzReport {
   const run = new FuzzRun(options.seed);

@@ -17,8 +17,8 @@ function withFlippedBit(bytes: Uint8Array): Uint8Array {
 type UndoBatch = readonly KeyValueChange[];
 
 /**
- * The data of a store, which survives the process that has opened it. A power cut removes the newest batches that are
- * not durable, as in LevelDB's log.
+ * A store's data, which outlives the process that opened the store. A power cut removes the most recent batches if they
+ * are not yet durable, as happens with LevelDB's log.
  */
 export class MemoryStoreData {
   readonly #map = new SortedMap();

@@ -8,9 +8,9 @@ export interface RealTime {
 }
 
 /**
- * Advances a simulated world in real time, so that something outside it, such as a socket or a browser, can take part.
- * Such a run is not reproducible. An error in a simulated process is an unhandled rejection unless `stop` is being
- * awaited.
+ * Advances a simulated world in real time, so that something external, such as a socket or a browser, can interact with
+ * the simulation. Such a run is not reproducible. An error in a simulated process becomes an unhandled rejection unless
+ * `stop` is being awaited.
  */
 export function followRealTime(world: SimWorld): RealTime {
   const { scheduler } = world;

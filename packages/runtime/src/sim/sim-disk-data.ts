@@ -13,8 +13,9 @@ interface NameChange {
 }
 
 /**
- * The content of a machine's disk, and which of it a power cut would lose. `SimDisk` adds latency and faults. As on
- * journaling file systems, a rename never loses the file under both names.
+ * The contents of a machine's disk, including a record of the changes that a power cut would lose. `SimDisk` adds
+ * latency and faults. As on journaling file systems, a renamed file always survives under at least one of its two
+ * names.
  */
 export class SimDiskData {
   /** Called before a process renames or links a file, or removes it (`target` undefined); used by checkers. */

@@ -16,7 +16,7 @@ export interface SimDiskOptions {
   readonly perMiBMs?: number;
 }
 
-/** A process that uses the disk. Once the process is dead, it no longer receives the results of its operations. */
+/** A process that uses the disk. A dead process no longer receives the results of its operations. */
 export interface DiskUser {
   readonly name: string;
   readonly isAlive: boolean;

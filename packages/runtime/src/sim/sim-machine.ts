@@ -123,8 +123,8 @@ interface SimProcessDeps {
 }
 
 /**
- * A simulated process with its ports. After `crash`, no timer fires and no pending promise of a port settles, so its
- * code never continues. Disk operations in progress may or may not have taken effect.
+ * A simulated process and its ports. After `crash`, the process's code never runs again, because its timers do not fire
+ * and the pending promises from its ports never settle. Disk operations in progress may or may not have taken effect.
  */
 export class SimProcess {
   /** "machine#ordinal". */
@@ -168,8 +168,8 @@ export class SimProcess {
   }
 
   /**
-   * Runs a callback in this process. It runs immediately, after `resume` if the process is paused, or never if the
-   * process has ended. All external events must go through this method.
+   * Runs a callback in this process, normally immediately. If the process is paused, the callback runs after `resume`.
+   * If the process has ended, the callback never runs. All external events must go through this method.
    */
   enter(callback: () => void): void {
     if (!this.#isAlive) return;

@@ -10,8 +10,8 @@ type Leaf = SortedEntry[];
 const leafEntriesMax = 128;
 
 /**
- * A map sorted by unsigned bytes, with cheap snapshots. Its entries are stored in leaves, which are copied when they
- * first change after a snapshot. It is suitable for up to a few hundred thousand keys.
+ * A map with cheap snapshots, sorted by comparing keys as unsigned bytes. Entries are stored in leaves, and a leaf is
+ * copied the first time it changes after a snapshot. The map is suitable for up to a few hundred thousand keys.
  */
 export class SortedMap {
   #leaves: Leaf[] = [];

@@ -21,7 +21,10 @@ interface StoredFile {
 export interface LeaderKillOptions {
   readonly kills: number;
   readonly clients: number;
-  /** The leader is paused for two seconds before it dies, so that its connections stay open as after a power cut. */
+  /**
+   * If true, the leader is paused for two seconds before being killed, so that its connections stay open as they would
+   * after a power cut.
+   */
   readonly isSilent: boolean;
   readonly report: (line: string) => void;
 }

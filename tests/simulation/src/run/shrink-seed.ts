@@ -31,8 +31,8 @@ const plainer: readonly NonNullable<Narrowing["shape"]>[] = [
 ];
 
 /**
- * Shrinks a failing run for as long as it still fails in the same way. It reduces the faults first (delta debugging,
- * Zeller 2002), then the world, and then the steps. Returns undefined if the seed does not fail.
+ * Shrinks a failing run to a smaller run that still fails in the same way. The faults are reduced first (delta
+ * debugging, Zeller 2002), then the simulated world, and then the steps. Returns undefined if the seed does not fail.
  */
 export async function shrinkSeed(seed: number, options: ShrinkOptions): Promise<ShrunkSeed | undefined> {
   const run = options.run ?? runSeed;

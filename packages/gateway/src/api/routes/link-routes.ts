@@ -25,8 +25,8 @@ const senderNameLengthMax = 100;
 export function visitorRequestOf({ request, info }: Exchange, token: string): VisitorRequest {
   const authorization = header(request, "authorization") ?? "";
   const password = /^basic /i.test(authorization) ? (credentialOf(authorization) ?? "") : "";
-  // Any range request may belong to an earlier download, even if it starts at byte 0. Media players request the start
-  // of a file and then all of it, and download managers request ranges in any order.
+  // Any range request may belong to an earlier download, even if the range starts at byte 0. Media players request the
+  // start of a file and then the whole file, and download managers request ranges in any order.
   const intent = header(request, "range") === undefined ? undefined : "resume";
   return { token, cookie: info.visit, password, ip: info.ip, client: info.client, intent };
 }

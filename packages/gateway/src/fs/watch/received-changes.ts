@@ -51,13 +51,13 @@ export class ReceivedChanges {
   }
 
   /**
-   * Returns a change to someone else's entry as the account sees it, or undefined if the change is hidden. An entry
-   * that the account can no longer access is reported as gone.
+   * Returns the account's view of a change to someone else's entry, or undefined if the account must not see the
+   * change. If the account can no longer access the entry, the entry is reported as gone.
    */
   shown({ change }: Change, atMs: bigint): Change | undefined {
     if (this.#shares.size === 0) return undefined;
-    // A replayed change can be older than the share that covers it, and the account must not see changes from before it
-    // received the share.
+    // A replayed change can be older than the share. The account must not see changes that were made before the share
+    // was granted.
     const held = (ids: readonly bigint[]) =>
       ids.flatMap((id) => this.#shares.get(id) ?? []).filter(({ sinceMs }) => sinceMs <= atMs);
     if (change.case === "entryGone")

@@ -22,8 +22,8 @@ export async function* watchChanges(
 ): AsyncGenerator<DriveWatchResponse> {
   const { caller, scope } = requester;
   const nowIndex = await deps.feed.whenReady(scope.signal);
-  // The feed can lag behind the leader, so an index that is ahead of the feed is compared with the leader's index. If
-  // it is ahead of the leader as well, it must come from a different log, such as the log before a restore.
+  // The feed can lag behind the leader, so if `fromIndex` is ahead of the feed, compare it with the leader's index. An
+  // index that is also ahead of the leader must come from a different log, such as the log before a restore.
   const leaderIndex = fromIndex > nowIndex ? (await requester.query("resolvePath", { path: "/" })).index : nowIndex;
   const isReset = fromIndex > leaderIndex;
   let start: Start | undefined = { index: fromIndex === 0n || isReset ? leaderIndex : fromIndex, isReset };
@@ -79,8 +79,8 @@ async function* watchFrom(
 }
 
 /**
- * Returns the part of a feed message that concerns the caller. Changes that happened before the caller's app password
- * was created are replaced with a reset, because they may name files that have since been deleted.
+ * Returns the part of a feed message that concerns the caller. If the changes are older than the caller's app password,
+ * a reset is returned instead, because the changes may name files that have since been deleted.
  */
 function partFor(caller: Caller, received: ReceivedChanges, message: WatchResponse): FeedMessage {
   const { index, atMs } = message;

@@ -5,7 +5,7 @@ import { corruptTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 
-/** The number of damaged chunks that one step checks. The next step continues after them. */
+/** The maximum number of damaged chunks checked in one step. The next step continues with the remaining chunks. */
 const chunksPerCheckMax = 512;
 
 export interface DamagedControllerOptions {
@@ -15,9 +15,9 @@ export interface DamagedControllerOptions {
 }
 
 /**
- * A damaged replica is usually replaced on the same node. This does not happen if the chunk has since gained enough
- * replicas on other nodes, for example after a move or a drain. This controller then removes the damaged replica's
- * placement, so that the chunk does not count as damaged forever.
+ * Removes the placements of damaged replicas that will never be replaced, so that their chunks do not count as damaged
+ * forever. A damaged replica is usually replaced on the same node, but no replacement is made if the chunk has since
+ * gained enough replicas on other nodes, for example after a move or a drain.
  */
 export function createDamagedController({ intervalMs, store, submitter }: DamagedControllerOptions): Controller {
   let fromChunkId = 0;

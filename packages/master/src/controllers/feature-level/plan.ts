@@ -11,8 +11,9 @@ export interface LevelReports {
 }
 
 /**
- * Returns the highest level that all masters and gateways support, and the names of the processes that do not support
- * the newest level. A process that has not reported counts as level 0, because it may come back with any version.
+ * Returns the highest feature level that all masters and gateways support, and the names of the processes that do not
+ * support the newest level. A process that has not reported its level counts as level 0, because it could be running
+ * any version when it returns.
  */
 export function planFeatureLevel(
   tables: TableReader,

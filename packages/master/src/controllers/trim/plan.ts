@@ -6,7 +6,9 @@ export interface OverChunk {
   readonly confirmedNodeIds: readonly number[];
   /** How long the leader has seen the chunk in this state. */
   readonly overForMs: number;
-  /** The target of the chunk's balancing move, if it has one. Another node gives up its replica in exchange. */
+  /**
+   * The node to which the chunk is being moved for balancing, if any. Another node gives up its replica in exchange.
+   */
   readonly moveTargetId: number | undefined;
 }
 
@@ -33,10 +35,11 @@ export interface PlannedTrim {
 }
 
 /**
- * Chooses at most one replica of each chunk to trim. The wanted number of replicas must remain on reliable nodes, which
- * is checked again when the trim is decided. A replica on a draining node, or one that a move has replaced, is trimmed
- * immediately. Any other extra replica is trimmed after the grace period, because a node that has just come back may
- * fail again.
+ * Chooses at most one replica of each chunk to trim. The wanted number of replicas must remain on reliable nodes, and
+ * this condition is checked again when the trim command is decided.
+ *
+ * A replica is trimmed immediately if its node is draining or a move has replaced it. Any other extra replica is
+ * trimmed after the grace period, because a node that has just come back may fail again.
  */
 export function planTrims(view: TrimView): readonly PlannedTrim[] {
   const nodes = new Map(view.nodes.map((node) => [node.nodeId, node]));

@@ -1,4 +1,7 @@
-/** A node's liveness according to its heartbeats. It is `unknown` while a new leader waits for the first one. */
+/**
+ * A node's liveness, based on heartbeats. The value is `unknown` while a new leader waits for the node's first
+ * heartbeat.
+ */
 export type ObservedLiveness = "unknown" | "live" | "suspect" | "dead";
 
 export interface LivenessInfo {
@@ -64,8 +67,8 @@ export function planLiveness(view: LivenessView): LivenessPlan {
 }
 
 /**
- * Returns how long the plan stays valid without further reports, which is until the first live node becomes suspect.
- * The result is 0 while any node's observed liveness differs from its committed state.
+ * Returns how long the plan stays valid if no further reports arrive: the time until the first live node becomes
+ * suspect. The result is 0 while any node's observed liveness differs from its committed state.
  */
 export function livenessLastsMs(view: LivenessView): number {
   let lastsMs = Number.POSITIVE_INFINITY;

@@ -104,8 +104,8 @@ function slowReasons(sample: LatencySample, check: Check, bar: "slow" | "fine"):
 }
 
 /**
- * The median of the other nodes, without `own`. Of two middle values it takes the lower one, so that a node still
- * counts as slow if half of the others are slow too.
+ * Returns the median of the other nodes' values, excluding `own`. If there are two middle values, the lower is used, so
+ * that a node still counts as slow when half of the other nodes are slow too.
  */
 function medianWithout(sorted: readonly number[], own: number): number {
   const middle = Math.floor((sorted.length - 2) / 2);

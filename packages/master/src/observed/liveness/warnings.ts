@@ -51,7 +51,7 @@ export function planWarnings(
   return warnings;
 }
 
-/** Says what is slow about a gray node, and names the drill that caused it, if there is one. */
+/** Describes the way in which a gray node is slow. If a drill caused the slowness, the description names the drill. */
 function explainSlowness(tables: TableReader, nodeId: number, { reason }: Slowness): string {
   const drill = drillsOf(tables, nodeId).find(({ drillKind }) => drillKind === "slow");
   const cause = drill === undefined ? "" : ` (drill ${drill.drillId})`;

@@ -33,10 +33,12 @@ export interface FilledStore {
 }
 
 /**
- * Adds the files and chunks of a large cluster to the projections of a stopped master, whose nodes have joined and
- * which has no files. Writes the same rows that the events of each file (`chunksGranted`, `fileCreated`, `chunkPlaced`,
- * `versionCommitted`) would cause; a test compares them. It writes table by table in key order, because applying the
- * events of ten million files takes more than an hour.
+ * Adds the files and chunks of a large cluster to a stopped master's projections. The nodes must already have joined,
+ * and the cluster must have no files.
+ *
+ * Applying the events for ten million files takes more than an hour, so this function writes the rows directly, table
+ * by table in key order. A test checks that the rows match those produced by each file's events (`chunksGranted`,
+ * `fileCreated`, `chunkPlaced`, `versionCommitted`).
  */
 export async function fillStore(store: KeyValueStore, size: ScaleSize): Promise<FilledStore> {
   const replicas = new ScaleReplicas(size);

@@ -11,19 +11,22 @@ export interface AdmissionDecision {
 const nobodyKnown: ReadonlyMap<PeerId, string> = new Map();
 
 /**
- * Decides whether a node with a new folder founds a group with the others, or has lost its folder and must join again.
+ * Decides whether a node with a new folder should found a group with the other members, or has lost its old folder and
+ * must join again.
  *
- * A group is founded only once, with all members present. Otherwise, members that lose their folders while the others
- * are down could found a second group. It is not enough that one member knows no other folder for this node, because
- * that member may never have seen the old folder. Founding is safe if no member has taken part in a term. Every
- * acknowledged entry was stored by a majority, so if there were such an entry, at least one member would report a
- * history or a lost folder.
+ * A group is founded only once, with all members present. Otherwise, members that lost their folders while the others
+ * were down could found a second group. Asking a single member whether this node had an earlier folder is not enough,
+ * because that member may never have seen the old folder. Founding is safe if no member has taken part in a term: every
+ * acknowledged entry is stored by a majority, so if any such entry existed, at least one member would report a history
+ * or a lost folder.
  *
- * A founder knows that the other members' folders were new too, because they answered after it had learned their ids
- * (see `round`). It can confirm this to them later, when the group already has a history. Without that confirmation, a
- * member that could not write its founding record, for example on a full disk, would never get its vote (VOPR seed
- * 858). A node that founds because of a confirmation passes on only the folder ids in that confirmation, because its
- * own observations were made too late. A node that joins confirms nothing.
+ * A founder knows that the other members' folders were new too, because those members answered after the founder had
+ * learned their folder ids (see `round`). The founder can confirm this fact to them later, when the group already has a
+ * history. Without that confirmation, a member that could not write its founding record, for example on a full disk,
+ * would never get its vote (VOPR seed 858).
+ *
+ * A node that becomes a founder through such a confirmation passes on only the folder ids in the confirmation, because
+ * the node's own observations were made too late. A node that joins an existing group confirms nothing.
  */
 export class Admission {
   readonly #self: { readonly id: PeerId; readonly incarnation: string };
@@ -69,8 +72,8 @@ export class Admission {
   }
 
   /**
-   * If a founder has confirmed this node's folder, returns the folder ids of that founder and of the other members that
-   * it confirms. Otherwise returns undefined.
+   * If a founder has confirmed this node's folder, returns the founder's folder id together with the folder ids that
+   * the founder has confirmed for the other members. Otherwise returns undefined.
    */
   get #confirmedFounders(): ReadonlyMap<PeerId, string> | undefined {
     const { id, incarnation } = this.#self;
@@ -81,7 +84,7 @@ export class Admission {
     return new Map([...others, [peer, answer.incarnation]]);
   }
 
-  /** Whether every member has answered a hello that this node sent after it had learned all their folder ids. */
+  /** Whether every member has answered a hello sent after this node learned all the members' folder ids. */
   get #haveAllAnswered(): boolean {
     const answers = [...this.#answers.values()];
     return answers.length === this.#others.length && answers.every(({ round }) => round === this.#round);

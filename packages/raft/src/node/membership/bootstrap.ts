@@ -35,12 +35,15 @@ export interface NewLog {
 /** Interval in ticks at which a node without a group asks the others. */
 const helloTicks = 8;
 /**
- * The number of ticks that a node with a new folder waits for another member to confirm it as a founder. After that, it
- * joins the group as a new member if the group has a leader.
+ * The number of ticks for which a node with a new folder waits to be confirmed as a founder by another member. If no
+ * confirmation arrives and the group has a leader, the node joins as a new member.
  */
 const confirmationTicks = 40;
 
-/** Asks the other members at startup, to decide whether this node founds a group or joins one, and when it may vote. */
+/**
+ * Contacts the other members at startup to decide whether this node founds a group or joins an existing group, and when
+ * the node may vote.
+ */
 export class Bootstrap {
   readonly #options: BootstrapOptions;
   readonly #admission: Admission;
@@ -69,9 +72,9 @@ export class Bootstrap {
   }
 
   /**
-   * Whether this node may vote. A node that has just started may be using an old copy of its folder, which lacks some
-   * of its votes and acknowledgements. The other members remember those, so the node waits for their answers. The wait
-   * is limited, because some members may be down.
+   * Whether this node may vote. A node that has just started may be using an old copy of its folder, with some votes
+   * and acknowledgements missing. The other members remember what the node has sent, so the node waits for their
+   * answers before voting. The wait has a time limit, because some members may be down.
    */
   get mayVote(): boolean {
     if (this.#joinState !== "member") return false;

@@ -2,8 +2,8 @@ import type { LogIndex } from "../../core/types.ts";
 
 /**
  * Decides whether a learner is fast enough to get a vote (dissertation §4.2.1). Entries are sent in rounds, and each
- * round ends at the entry that was the leader's last when the round began. If a round takes less than an election
- * timeout, the learner would not delay commits for longer than that.
+ * round covers the entries that were in the leader's log when the round began. If a round takes less than an election
+ * timeout, the learner would not delay commits by more than that timeout.
  */
 export class CatchUp {
   readonly #electionMs: number;

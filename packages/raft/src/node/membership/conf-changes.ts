@@ -6,7 +6,10 @@ import { CatchUp } from "./catch-up.ts";
 import { encodeMemberInfo, type MemberInfo } from "./member-info.ts";
 import type { Members } from "./members.ts";
 
-/** How long a new leader waits, in election timeouts, so that it can register several members with one change. */
+/**
+ * The number of election timeouts for which a new leader waits, so that several members can be registered in one
+ * change.
+ */
 const patienceElections = 2;
 /** A folder id is forgotten after this many election timeouts without a message. */
 const seenElections = 10;
@@ -35,8 +38,8 @@ export class ConfChanges {
   }
 
   /**
-   * Returns the next change, if one is needed. Call this whenever ticks have passed. After returning a change, it
-   * returns undefined until `settled` is called.
+   * Returns the next membership change, if any is needed. Call this method whenever ticks have passed. Once a change
+   * has been returned, further calls return undefined until `settled` is called.
    */
   next(view: RaftView, nowMs: number): ConfigurationChange | undefined {
     if (!view.isReadyLeader) {
@@ -90,8 +93,8 @@ export class ConfChanges {
   }
 
   /**
-   * Returns the change that readmits a member whose log folder the group does not know. That member has lost its
-   * earlier votes and acknowledgements, so it must join again.
+   * Returns the change that readmits a member whose log folder is unknown to the group. Such a member has lost its
+   * earlier votes and acknowledgements, and must therefore join again.
    */
   #readmission(view: RaftView, seen: ReadonlyMap<PeerId, string>): ConfigurationChange | undefined {
     const { memberInfo } = this.#members;

@@ -6,9 +6,9 @@ import { nameOf, SimCluster } from "../../../test/sim-cluster.ts";
 const settings = { snapshotRetryMs: 50 };
 
 /**
- * The first member does not know a leader yet, the second has an acknowledged entry and is down, and the third loses
- * its folder. Returns the entries of all members after the second member is back. Returns an empty list if the other
- * two elected a leader without it.
+ * Runs a scenario in which the first member has not yet seen a leader, the second holds an acknowledged entry and is
+ * down, and the third loses its folder. Returns every member's entries after the second member has come back, or an
+ * empty list if the other two elected a leader in its absence.
  */
 async function loseYoung(seed: number): Promise<readonly (readonly string[])[]> {
   const cluster = new SimCluster({ seed, settings, pieceEntries: 10 });
@@ -101,7 +101,7 @@ describe("a new group", () => {
     await cluster.world.settle(leader.node.changeMembership(requests), 10_000);
     const all = [...cluster.ids, ...newcomers];
     for (const id of newcomers) await cluster.start(id, all);
-    // One of them hears the leader first. The other learns about the group only from it.
+    // Only m4 can hear the leader at first, so m5 has to learn about the group from m4.
     for (const id of cluster.ids) cluster.network.block(nameOf(id), "m5");
     await cluster.world.runFor(5000);
     cluster.network.heal();

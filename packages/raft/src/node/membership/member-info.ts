@@ -13,7 +13,7 @@ export interface MemberInfo {
   readonly incarnation: string;
   /** For learners: whether it gets a vote when it has caught up. */
   readonly isVoterWanted: boolean;
-  /** The member that is removed when this one gets its vote; 0 = none. */
+  /** The member to remove when this member gets its vote, or 0 for none. */
   readonly replaces: PeerId;
 }
 

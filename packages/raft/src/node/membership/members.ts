@@ -8,7 +8,10 @@ import type { PeerStatus } from "../../transport/transport.ts";
 import { MemberInfoHistory, type MemberInfoMap } from "./member-info.ts";
 import { PromiseMemory } from "./promises.ts";
 
-/** The members of the group, their addresses, and their promises: the votes and acknowledgements that they gave. */
+/**
+ * Tracks the group's members, their addresses and their promises. A promise is a vote or acknowledgement that a member
+ * has sent.
+ */
 export class Members {
   readonly promises: PromiseMemory;
   readonly infoHistory: MemberInfoHistory;
@@ -39,8 +42,8 @@ export class Members {
   }
 
   /**
-   * The address of a member, from the configuration or else from the log. The configuration comes first, because a
-   * group is moved to new addresses by restarting it with a new configuration.
+   * Returns a member's address from the configuration, falling back to the log. The configuration takes precedence,
+   * because moving a group to new addresses is done by restarting the members with a new configuration.
    */
   addressOf(peer: PeerId): string | undefined {
     const remembered = this.memberInfo.get(peer)?.address;

@@ -33,9 +33,9 @@ export const promisesKeptMs = 250;
 const writeIntervalMsMin = 50;
 
 /**
- * Remembers the other members' votes and acknowledgements, which were durable on those members when they were sent. If
- * a member comes back without some of them, either it is using an old copy of its folder or its disk has lost data.
- * These promises are stored in this node's log, so that they survive a restart.
+ * Remembers the other members' promises, which are their votes and acknowledgements. A member makes each promise
+ * durable before sending it. A member that restarts without some of its promises must therefore be using an old copy of
+ * its folder, or have lost data on disk. This node stores the promises in its own log, so that they survive a restart.
  */
 export class PromiseMemory {
   readonly #self: PeerId;
@@ -47,8 +47,8 @@ export class PromiseMemory {
   readonly #verdicts = new Map<PeerId, Map<string, boolean>>();
   #isChanged = false;
   /**
-   * True if a member has reached a later term than the stored promises show. The new term must be stored soon.
-   * Otherwise, if this node crashed, it could not detect that the member had lost that term.
+   * True if a member has reached a later term than the stored promises show. The new term must be stored soon, or a
+   * crash would leave this node unable to detect that the member had lost that term.
    */
   #isUrgent = false;
   #takenMs = Number.NEGATIVE_INFINITY;
@@ -100,7 +100,7 @@ export class PromiseMemory {
   }
 
   /**
-   * Whether a member's hello shows that it has lost votes or entries that it had acknowledged. Only the first hello of
+   * Whether a member's hello shows that the member has lost votes or acknowledged entries. Only the first hello from
    * each process is checked, because a running process cannot lose anything, and a late hello from an old stream may be
    * outdated.
    */

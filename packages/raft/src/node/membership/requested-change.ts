@@ -8,7 +8,7 @@ import { changeOf } from "./conf-changes.ts";
 
 /**
  * Combines requests into one configuration change. A single request becomes a simple change, and several requests
- * become a joint change. Errors: `precondition` if a change has already taken effect or is impossible.
+ * become a joint change. Throws `precondition` if a change has already taken effect or is impossible.
  */
 export function changeOfRequests(
   requests: readonly MembershipRequest[],

@@ -60,9 +60,9 @@ const complete = [
 ];
 
 /**
- * A leader has one follower, which is restarted right after the first acknowledged entry of the term. Then the leader
- * gets an old copy of its folder, from the term before. The third member lacks the entry. Returns the entries of all
- * members at the end.
+ * Runs a scenario in which the leader's only reachable follower is restarted right after the term's first entry is
+ * acknowledged. The leader's folder is then replaced with a copy from the previous term. The third member never
+ * received the entry. Returns the final entries of all members.
  */
 async function forgetTerm(seed: number): Promise<readonly (readonly string[])[]> {
   const cluster = new SimCluster({ seed, settings, pieceEntries: 10 });

@@ -13,15 +13,15 @@ import { joiningStart } from "./bootstrap.ts";
 import { encodeMemberInfo } from "./member-info.ts";
 
 /**
- * The log of a stopped member whose group has lost its majority permanently. Raft's guarantees end here: entries that only
- * the lost members had are gone, and entries that were never committed take effect.
+ * The log of a stopped member whose group has permanently lost its majority. Recovering from this log breaks Raft's
+ * guarantees: entries held only by the lost members are gone, and entries that were never committed take effect.
  */
 export interface Survivor {
   readonly term: Term;
   readonly lastTerm: Term;
   /**
-   * The last entry that can be applied. In a damaged log, this is the entry before the first gap that the state machine
-   * has not already applied.
+   * The index of the last entry that can be applied. In a damaged log, this is the entry just before the first gap.
+   * Gaps among the entries that the state machine has already applied are ignored.
    */
   readonly lastIndex: LogIndex;
   /**
@@ -43,9 +43,9 @@ export interface Survivor {
 }
 
 /**
- * Opens a log for recovery, or creates a log for a state that was restored from a backup. Entries at or after
- * `discardedFromIndex` are treated as lost. Errors: `precondition` if the member is running, `dataLoss` if there is a
- * gap between the state and the log, and the other errors of `openRaftNode`.
+ * Opens a log for recovery, or creates a log for a state restored from a backup. Entries at or after
+ * `discardedFromIndex` are treated as lost. Throws `precondition` if the member is running, or `dataLoss` if there is a
+ * gap between the state and the log. May also throw the same errors as `openRaftNode`.
  */
 export async function openSurvivor(
   place: LogPlace,
@@ -133,8 +133,8 @@ async function replaceLog(options: FileLogStoreOptions): Promise<LogStore> {
 const skippedTermsMin = 10_000;
 
 /**
- * Whether this voter has seen a term from a group that was recovered without it. Such a voter must not campaign,
- * because a majority of the old voters could elect it in one of the recovered group's terms.
+ * Whether the group was recovered without this voter, judging by a term that the voter has seen. Such a voter must not
+ * campaign, because a majority of the old voters could elect it in a term that the recovered group also uses.
  */
 export function isSuperseded({ id, role, term, lastTerm, membership }: RaftView): boolean {
   return role === "follower" && term - lastTerm >= skippedTermsMin && membership.voters.includes(id);

@@ -190,7 +190,7 @@ const chainCode = /^(CERT_|SELF_SIGNED|DEPTH_ZERO|UNABLE_TO_)/;
 
 /** Explains why the server's certificate was refused; undefined for other errors. */
 function certificateErrorOf(error: Error): HoldfastError | undefined {
-  // A stream that waited for its connection has the connection's error as its cause.
+  // If the stream failed while waiting for a connection, the connection's error is in `error.cause`.
   for (const each of [error, error.cause]) {
     if (each instanceof HoldfastError) return each;
     const code = errorCodeOf(each) ?? "";

@@ -26,8 +26,8 @@ export function frameMessage(message: EncodedMessage): readonly Uint8Array[] {
 const alignedBytesMin = 256 * 1024;
 
 /**
- * Allocates a large message so that its end is aligned to a disk block. File data is the last field of its message, so
- * a node can then write it with direct I/O without copying it.
+ * Allocates a buffer for a message. A large buffer is positioned to end on a disk block boundary. File data is the last
+ * field in a message, so the alignment lets a node write the data with direct I/O and avoid a copy.
  */
 function allocateMessage(lengthBytes: number): Buffer {
   if (lengthBytes < alignedBytesMin) return Buffer.allocUnsafeSlow(lengthBytes);

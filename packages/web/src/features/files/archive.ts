@@ -16,8 +16,8 @@ interface Archive {
 const namedFilesMax = 5;
 
 /**
- * Names a zip of several entries after their folder, as in "Trips (3 items)". For a single entry other than the root,
- * returns an empty string, which tells the server to use the entry's name.
+ * Returns the name for a zip. A zip of several entries is named after their folder, as in "Trips (3 items)". For a
+ * single entry other than the root, the result is an empty string, which tells the server to use the entry's name.
  */
 function archiveName(ids: readonly number[]): string {
   const [parentId = noParentId, ...otherParentIds] = new Set(entriesOf(ids).map((entry) => entry.parentId));
@@ -29,7 +29,7 @@ function archiveName(ids: readonly number[]): string {
 }
 
 /**
- * Prepares a zip on the server, warns about the files that it omits, and returns its URL. Errors: notFound,
+ * Prepares a zip on the server and returns its URL. Shows a warning if any files were left out. Errors: notFound,
  * unavailable.
  */
 export async function prepareArchive(ids: readonly number[]): Promise<string> {

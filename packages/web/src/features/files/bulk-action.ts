@@ -25,8 +25,8 @@ const requestsMax = 6;
 const progressEveryMs = 500;
 
 /**
- * Executes an action for several entries. Shows one toast with an Undo button for the entries that succeeded, and
- * another with the names and reasons of those that failed.
+ * Runs an action on several entries. Successes are reported in a toast with an Undo button. Failures are reported in a
+ * second toast, which names each failed entry and gives the reason.
  */
 export async function runBulkAction(entries: readonly DriveEntry[], action: BulkAction): Promise<void> {
   if (entries.length === 0) return;

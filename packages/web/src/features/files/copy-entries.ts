@@ -17,8 +17,8 @@ const progressAfterMs = 300;
 const pollMs = 400;
 
 /**
- * Copies entries into a folder. If a name is already in use there, a number is added to the name of the copy. Stop and
- * Undo move the copies to the trash.
+ * Copies entries into a folder. If a name is already in use there, a number is added to the copy's name. The Stop and
+ * Undo buttons both move the copies to the trash.
  */
 export async function copyEntries(ids: readonly number[], targetId: number): Promise<void> {
   const sources = entriesOf(ids);

@@ -22,8 +22,8 @@ export async function downloadEntries(ids: readonly number[]): Promise<void> {
 }
 
 /**
- * Downloads one file. Browsers do not say why a download failed, so the file is checked first if it is marked as
- * unreadable or is opened through a public link, which may have expired.
+ * Downloads one file. Browsers do not say why a download failed, so the file is checked first in two cases: if it is
+ * marked as unreadable, or if the page was opened through a public link, which may have expired.
  */
 async function downloadFile(file: DriveEntry): Promise<void> {
   const needsCheck = file.unreadable !== undefined || isLinkPage;

@@ -86,8 +86,8 @@ function summaryOf(total: number, matchCount: number | undefined, isFiltering: b
 }
 /**
  * Sorts and filters a folder in the browser, because the server only sorts by name. Returns undefined if the server's
- * rows can be shown as they are. Until the whole folder has loaded, a filter shows the matches found so far, and the
- * sort order is not applied.
+ * rows can be shown unchanged. Until the whole folder has loaded, a filter shows the matches found so far, and the sort
+ * order is not applied.
  */
 function useArrangedRows(
   folderId: number,

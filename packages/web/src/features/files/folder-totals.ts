@@ -47,8 +47,8 @@ async function loadTotals(folderId: number): Promise<void> {
 }
 
 /**
- * Marks the pages that show folder sizes as stale. These are the pages that begin with a folder (folders are listed
- * before files), and the first page, which also carries the totals of the listed folder.
+ * Marks a page as stale if it shows folder sizes. Folders are listed before files, so this applies to every page whose
+ * first row is a folder. It also applies to the first page, which carries the listed folder's own totals.
  */
 function outdateFolderRows(): void {
   useDrive.setState(({ entries, folders }) => {

@@ -166,8 +166,7 @@ function useChildFolders(id: number, isExpanded: boolean): readonly number[] | u
   const childIds = useDrive(
     useShallow((state) => page?.ids.filter((childId) => state.entries.get(childId)?.kind === "folder")),
   );
-  // The rows of a collapsed folder are not reloaded when they become stale, so its totals decide whether it has
-  // subfolders.
+  // A collapsed folder's stale rows are not reloaded, so use the folder's totals to tell whether it has subfolders.
   const isKnown = childIds !== undefined && (isExpanded || page?.isStale === false);
   return isKnown ? childIds : hasNone ? [] : undefined;
 }

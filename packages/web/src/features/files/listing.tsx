@@ -86,8 +86,8 @@ function usePages<Cursor>(options: ListingOptions<Cursor>, order: WireOrder | un
 }
 
 /**
- * Returns the row source for entries from different folders, such as search results. It loads more pages while the user
- * scrolls. `options.order` describes the order in which the server sends the rows by default.
+ * Returns the row source for entries from different folders, such as search results. More pages are loaded as the user
+ * scrolls. `options.order` describes the server's default row order.
  */
 export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
   const { input = "", load, isTrash = false, noun = "item", isSortedByServer, ...given } = options;
@@ -163,8 +163,8 @@ function storePage<Cursor>(page: ListingPage<Cursor>) {
 }
 
 /**
- * Supports "select all" in a listing with unloaded pages. It counts the entries if the first page has no total, and
- * loads their ids only when an action runs. If counting fails, the summary keeps saying "More than".
+ * Supports "select all" in a listing with unloaded pages. If the first page has no total, the hook counts the entries.
+ * Entry ids are loaded only when an action runs. If counting fails, the selection summary continues to say "More than".
  */
 function useAllPages<Cursor>(
   load: ListingOptions<Cursor>["load"],

@@ -14,9 +14,9 @@ type TabMessage =
 const stateEveryMs = 2000;
 
 /**
- * Reads the change feed in only one tab of the browser, because browsers limit HTTP/1.1 to six connections per host.
- * The tab that holds the lock passes the changes on to the others. When it closes, another tab continues from its last
- * index.
+ * Reads the change feed in only one browser tab, because browsers limit HTTP/1.1 to six connections per host. The tab
+ * that holds the lock forwards the changes to the other tabs. When that tab closes, another tab takes over and resumes
+ * the feed from the last index received.
  */
 export function followChanges(account: string): () => void {
   const stopped = new AbortController();

@@ -101,8 +101,8 @@ export function takeMessage(message: FeedMessage): void {
 }
 
 /**
- * Marks loaded pages as stale if they may have missed a change. After a reset, that applies to all pages. Otherwise it
- * applies to the pages that were read before the feed started.
+ * Marks loaded pages as stale if they may have missed a change. After a reset, all pages are marked. Otherwise, only
+ * the pages read before the feed started are marked.
  */
 function outdateFolders({ isReset, index }: FeedMessage): void {
   useDrive.setState((state) => {
@@ -137,8 +137,8 @@ function applyChanges(changes: readonly Change[], atIndex: number): void {
 }
 
 /**
- * When a shared folder disappears, the user also loses access to its subfolders. This marks them as stale, so that
- * reloading them reveals the lost access.
+ * Marks the subfolders of a shared folder as stale when the shared folder disappears. The user has lost access to the
+ * subfolders too, and the app finds this out when it reloads them.
  */
 function outdateSharedBelow(goneId: number): void {
   const { entries, folders, ancestors } = useDrive.getState();

@@ -24,8 +24,8 @@ let wanted: { readonly folderId: number; readonly page: number }[] = [];
 const inFlight = new Map<string, Promise<void>>();
 
 /**
- * Loads the visible rows if they are missing or outdated, and retries the pages that failed. Each call replaces the
- * previous request, so that pages that were only scrolled past are not loaded.
+ * Loads the visible rows if they are missing or outdated, and retries any failed pages. Each call replaces the previous
+ * request, so pages are not loaded if the user has already scrolled past them.
  */
 export function ensureRows(folderId: number, startRow: number, endRow: number): void {
   const pages = new Set([...pagesToFetch(folderPages(folderId), startRow, endRow), ...failedPagesOf(folderId)]);

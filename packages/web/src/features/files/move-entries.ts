@@ -40,8 +40,8 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
 }
 
 async function warningsOf(moving: readonly DriveEntry[], targetId: number): Promise<readonly string[]> {
-  // Entries that are in the same folder and have no shares or links of their own are all affected by a move in the same
-  // way, so only one of them is checked.
+  // Check only one entry from each group. A move has the same effect on all entries in a folder, except for entries
+  // with their own shares or links.
   const groupOf = ({ id, parentId, isShared, hasLink }: DriveEntry) =>
     isShared === true || hasLink === true ? `entry ${id}` : `folder ${parentId}`;
   const samples = new Map(moving.map((entry) => [groupOf(entry), entry]));
@@ -82,8 +82,8 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number): Pro
 }
 
 /**
- * Moves an entry into a folder of another owner. The server either transfers the entry or copies it. The original of a
- * copied folder goes to the trash only when the copy is complete.
+ * Moves an entry into a folder that has a different owner. The server either transfers the entry or copies it. If a
+ * folder is copied, the original goes to the trash only when the copy is complete.
  */
 async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
   const answer = await drive.moveEntry({

@@ -1,7 +1,9 @@
 /** The number of changes made in this tab that have not yet arrived on the change feed, by entry id. */
 const pendingCounts = new Map<number, number>();
 
-/** Registers a change made in this tab, so that it is not highlighted when it arrives on the change feed. */
+/**
+ * Registers a change made in this tab, so that the entry is not highlighted when the change feed reports the change.
+ */
 export function expectOwnChange(id: number): void {
   pendingCounts.set(id, (pendingCounts.get(id) ?? 0) + 1);
 }

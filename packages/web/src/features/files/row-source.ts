@@ -7,8 +7,8 @@ import type { DriveEntry } from "./model/entry.ts";
 import type { Rows } from "./model/rows.ts";
 
 /**
- * The data that `FileList` shows. `useFolderSource` provides it for a folder, and `useListing` for other requests. Rows
- * are ids, and their entries are in the drive store.
+ * The data that `FileList` shows. Use `useFolderSource` to create the source for a folder, and `useListing` for other
+ * requests. Each row is an entry id, and the entries themselves are in the drive store.
  */
 export interface RowSource {
   /** The key under which the user's choice of list or grid view is stored. */
@@ -31,7 +31,10 @@ export interface RowSource {
   /** The current sort order. It is undefined if the order has no column. */
   readonly order: EntryOrder | undefined;
   readonly sortBy: (order: EntryOrder) => void;
-  /** The name of the source's default order and a function that returns to it, if no column describes that order. */
+  /**
+   * The name of the source's default sort order, and a function that restores that order. Set only if the default order
+   * does not correspond to a column.
+   */
   readonly ownOrder?: { readonly title: string; readonly restore: () => void };
   readonly actions: readonly EntryAction[];
   /** The text above the rows while nothing is selected. */
@@ -59,7 +62,7 @@ export interface RowSource {
   readonly onLeave?: () => void;
 }
 
-/** Returns the number of items in a list, including those on pages that are not loaded yet, if that is known. */
+/** Returns the number of items in a list. If the full count is known, the result includes items on unloaded pages. */
 export function itemCountOf({ whole, rows }: RowSource): number {
   return whole?.count ?? rows.count ?? 0;
 }
@@ -105,7 +108,10 @@ export interface EntryAction {
   readonly barWord?: string;
   /** A narrow selection bar omits the action, so it is available only in the menu. */
   readonly isSecondary?: boolean;
-  /** Actions with the same value share one toolbar button, so that the button keeps the focus when they alternate. */
+  /**
+   * Actions with the same `toggle` value share one toolbar button, so the button keeps the focus when one action
+   * replaces another.
+   */
   readonly toggle?: string;
   /** Whether visitors of a public link can use the action too. */
   readonly isForVisitors?: boolean;

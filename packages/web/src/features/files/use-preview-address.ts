@@ -8,8 +8,8 @@ interface PreviewAddress {
 }
 
 /**
- * Keeps the id of the file in the viewer in the URL. Opening the viewer adds a history entry, so that Back closes it.
- * Moving to another file replaces that entry.
+ * Stores the viewed file's id in the URL. Opening the viewer adds a history entry, so the Back button closes the
+ * viewer. Moving to another file replaces that history entry.
  */
 export function usePreviewAddress(): PreviewAddress {
   const { preview: previewId }: { readonly preview?: number } = useSearch({ strict: false });

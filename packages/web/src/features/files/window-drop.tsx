@@ -17,9 +17,9 @@ interface WindowDropProps {
 }
 
 /**
- * Handles drops and pastes anywhere in the window. A drop goes to the folder under the pointer (see `useDropTarget`).
- * If there is none, files from outside the browser go to the open folder. A banner names the target folder during the
- * drag.
+ * Handles drops and pastes anywhere in the window. Dropped items go to the folder under the pointer (see
+ * `useDropTarget`). If the pointer is not over a folder, files from outside the browser go to the open folder. A banner
+ * names the target folder during the drag.
  */
 export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
   const openId = folderId ?? rootId;

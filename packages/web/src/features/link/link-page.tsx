@@ -35,8 +35,8 @@ export function LinkPage(): ReactNode {
 
 function Contents({ link }: { readonly link: OpenLink }): ReactNode {
   const [hasConfirmed, setConfirmed] = useState(false);
-  // Once the visitor has been counted towards the link's visitor limit, their confirmation is reset, so that they are
-  // asked to confirm again when their visit expires.
+  // Reset the confirmation once the visitor has been counted towards the link's visitor limit, so that the page asks
+  // for confirmation again when the visit expires.
   if (hasConfirmed && link.placesLeft === undefined) setConfirmed(false);
   if (link.isUploadOnly) return <SendFiles link={link} />;
   if (link.placesLeft !== undefined && !hasConfirmed)

@@ -13,7 +13,7 @@ import type { OpenLink } from "./visit.ts";
 function parseFolderId(text = ""): number | undefined {
   return /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined;
 }
-/** Shows the folder of a public link, or one of its subfolders, in the same list that signed-in users get. */
+/** Shows a public link's folder or one of its subfolders, using the same file list that signed-in users see. */
 export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
   const rootId = link.entryId;
   const params: { readonly folderId?: string } = useParams({ strict: false });

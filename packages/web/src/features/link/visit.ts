@@ -14,7 +14,9 @@ export interface OpenLink {
   readonly entryId: number;
   readonly name: string;
   readonly isFolder: boolean;
-  /** For a folder, this is the total of all files below it. It is undefined if the server does not report it. */
+  /**
+   * The size in bytes, or undefined if the server reports no size. A folder's size is the total of all files below it.
+   */
   readonly sizeBytes: number | undefined;
   readonly fileCount: number;
   readonly isUploadOnly: boolean;
@@ -23,8 +25,8 @@ export interface OpenLink {
   /** The expiry time, or undefined if the link never expires. */
   readonly expiresAtMs: number | undefined;
   /**
-   * How many more visitors the link admits. It is set only if the link has a limit and this visitor has not been
-   * counted yet. A visitor is counted at their first download or upload.
+   * How many more visitors the link admits. Set only if the link has a visitor limit and the current visitor has not
+   * been counted yet. Visitors are counted when they first download or upload a file.
    */
   readonly placesLeft: number | undefined;
   readonly uploadBytesLeft: number;

@@ -17,7 +17,7 @@ export function forgetSubmitted(): void {
   useSearchField.setState({ submitted: undefined });
 }
 
-/** The search field in the top bar. It keeps its text in the URL, from which the results page reads it. */
+/** The search field in the top bar. The search text is stored in the URL, where the results page can read it. */
 export function SearchField(): ReactNode {
   const navigate = useNavigate();
   const { history } = useRouter();

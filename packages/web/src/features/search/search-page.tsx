@@ -108,7 +108,7 @@ function useSubmitted(text: string, resultCount: number | undefined): void {
     let frame = 0;
     const focusFirst = () => {
       const result = document.querySelector<HTMLElement>("[data-row][tabindex='0']");
-      // A new list renders its rows only after it has measured its height, so try again in the next frame.
+      // A new list renders no rows until its height has been measured, so try again in the next frame.
       if (result === null && resultCount > 0) {
         frame = requestAnimationFrame(focusFirst);
         return;

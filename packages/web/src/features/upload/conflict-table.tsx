@@ -20,8 +20,8 @@ import { useUploads } from "./upload-view.ts";
 const rowsAtOnce = 30;
 
 /**
- * Asks what to do with uploads that would overwrite a different file, and shows both files side by side. Other uploads
- * continue in the meantime. The table keeps the user's choices while it is hidden.
+ * Asks the user what to do when an upload would overwrite a different file, and shows both files side by side. Other
+ * uploads continue in the meantime. The user's choices are kept while the table is hidden.
  */
 export function ConflictTable({ isHidden }: { readonly isHidden: boolean }): ReactNode {
   const { moving, comparing } = useUploads((view) => view.summary);

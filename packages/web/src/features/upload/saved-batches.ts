@@ -1,8 +1,8 @@
 /**
- * Saves running uploads in the browser, so that they can be reported and resumed after a reload. Progress goes into
- * `localStorage`, which works over plain HTTP and can be written while the page unloads. If the browser provides
- * handles of the dropped files, they go into IndexedDB, and the upload can resume automatically. Uploads also work if
- * storage is forbidden or full.
+ * Saves running uploads in the browser, so that they can be reported and resumed after a reload. Progress is stored in
+ * `localStorage`, which works over plain HTTP and can be written while the page unloads. If the browser provides file
+ * handles for the dropped files, the handles are stored in IndexedDB, so that the upload can resume automatically.
+ * Uploads still work if browser storage is blocked or full.
  */
 import { dayMs, ignoringInstancesOf, parseObject } from "@holdfast/base";
 import { createStore, delMany, entries, keys, set } from "idb-keyval";
@@ -25,7 +25,8 @@ export interface SavedBatch extends BatchTarget {
   readonly progress: BatchProgress;
   readonly savedAtMs: number;
   /**
-   * Whether the batch's page was closed normally. A page that crashes, or that a phone terminates, cannot record this.
+   * Whether the page that ran the batch was closed normally. The flag stays false if the page crashed or was terminated
+   * by a phone's operating system.
    */
   readonly isClosed: boolean;
   readonly hasHandles: boolean;
@@ -102,8 +103,8 @@ export class BatchLog {
 }
 
 /**
- * Returns an account's batches that this page is not running, newest first. It also deletes the expired batches of all
- * accounts.
+ * Returns an account's saved batches, newest first, excluding any that this page is running. Also deletes expired
+ * batches for all accounts.
  */
 export function savedBatches(account: string): readonly SavedBatch[] {
   const all = readAll();
@@ -146,8 +147,9 @@ export async function loadHandles({ batchKey, hasHandles }: SavedBatch): Promise
 }
 
 /**
- * Returns a test for whether an interrupted batch has already uploaded a file. A link's visitor cannot compare files
- * with the folder, so a file that is sent again would be stored twice.
+ * Returns a function that tells whether an interrupted batch has already uploaded a given file. Visitors to a public
+ * link cannot compare their files with the folder's contents, so without this check a file sent again would be stored
+ * twice.
  */
 export async function loadSentFiles(account: string): Promise<(path: string, file: File) => boolean> {
   const batchKeys = new Set(savedBatches(account).map(({ batchKey }) => batchKey));

@@ -50,7 +50,7 @@ export function UploadPanel({ offers, onTaken, account, partSizeBytes }: UploadP
   );
 }
 
-/** Raises the toasts when they would cover the panel. Returns a function that undoes this. */
+/** Moves the toasts up whenever they would cover the upload panel. Returns a function that restores their position. */
 function keepToastsAbove(corner: HTMLDivElement): () => void {
   const { style } = document.documentElement;
   const observer = new ResizeObserver(() => {

@@ -22,7 +22,7 @@ import { checkPersonName } from "../users/checks.ts";
 const groupsMax = 2000;
 const membersMax = 5000;
 /**
- * The maximum number of groups that a user can belong to. It is limited because every access to another user's entry
+ * The maximum number of groups that a user can belong to. The limit exists because every access to another user's entry
  * reads one row for each of the caller's groups.
  */
 export const membershipsMax = 100;
@@ -96,8 +96,8 @@ export function decideRemoveGroup(tables: TableReader, { groupId }: CommandOf<"r
 }
 
 /**
- * Sets a user's groups to the list that the single sign-on provider reports at sign-in. Invalid names and groups that
- * would exceed a limit are skipped, so that they never prevent a sign-in.
+ * Sets a user's groups to the list that the single sign-on provider reports at sign-in. A group is skipped if its name
+ * is invalid or a limit would be exceeded, so that a problem with groups never prevents a sign-in.
  */
 export function decideSetProviderGroups(
   tables: TableReader,

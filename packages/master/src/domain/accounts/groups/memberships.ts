@@ -29,7 +29,7 @@ export function evolveGroupMembersChanged(
 }
 
 /**
- * Removes a deleted account from all its groups. It writes nothing for an account without groups, so that replaying an
+ * Removes a deleted account from all its groups. Nothing is written if the account has no groups, so that replaying an
  * old log gives the same state hash.
  */
 export function leaveGroups(tables: Tables, userId: number): void {

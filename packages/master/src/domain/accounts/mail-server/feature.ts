@@ -56,7 +56,7 @@ function isShortLine(line: string): boolean {
   return line.length <= textLengthMax && line.isWellFormed() && !/\p{Cc}/u.test(line);
 }
 
-/** The mail server that gateways use for e-mail, unless they were started with their own settings. */
+/** The stored mail server settings. A gateway uses them for e-mail unless it was started with its own mail settings. */
 export const mailServerFeature = [
   defineCommand("setMailServer", {
     since: "isolation",

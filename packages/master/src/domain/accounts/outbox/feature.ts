@@ -87,7 +87,7 @@ function listKeptMessages(tables: TableReader, _request: unknown, read: QueryCon
   return create(ListKeptMessagesResponseSchema, { messages: messages.toReversed() });
 }
 
-/** The outbox, which keeps messages that could not be sent so that an administrator can pass them on. */
+/** The outbox keeps undeliverable messages, so that an administrator can pass them on to their recipients. */
 export const outboxFeature = [
   defineCommand("keepMessage", { ...accountCommand, since: "first", decide: decideSaveMessage }),
 

@@ -7,7 +7,7 @@ import { idPart, isSha256 } from "../../store/key-codec.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, listOf, record, uint } from "../../store/value-codec.ts";
 
-/** An account's authenticator app, and the recovery codes that replace it if it is lost. */
+/** An account's authenticator app, and the recovery codes for signing in without the app. */
 export interface AuthenticatorRecord {
   /** The encrypted TOTP seed; see `holdfast.events.v1.AuthenticatorSet`. */
   readonly sealedSeed: Uint8Array;

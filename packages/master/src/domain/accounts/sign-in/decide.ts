@@ -83,8 +83,9 @@ export function decideIssueCode(
 }
 
 /**
- * Checks the second factor, and starts the session if it is correct. A wrong code is not refused, because the attempt
- * has to be counted; the outcome then has `triesLeft` instead of `userId`.
+ * Checks the second factor and, if it is correct, starts the session. The command is accepted even if the code is
+ * wrong, because the failed attempt has to be counted. In that case the outcome contains `triesLeft` instead of
+ * `userId`.
  */
 export function decideContinueSignIn(
   tables: TableReader,

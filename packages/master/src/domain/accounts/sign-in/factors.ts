@@ -9,8 +9,8 @@ import { checkContact } from "../users/checks.ts";
 import { authenticatorTable } from "./authenticator.ts";
 
 /**
- * Sets the channels through which a user receives sign-in codes. It can also remove the authenticator app of a user who
- * has lost their phone. Only administrators send this command. Errors: `notFound`, `invalidArgument`.
+ * Sets the channels through which a user receives sign-in codes. The command can also remove the user's authenticator
+ * app, for example after a phone is lost. Only administrators send this command. Errors: `notFound`, `invalidArgument`.
  */
 export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;

@@ -104,8 +104,8 @@ function* endingsOf(tables: TableReader, userId: number): Generator<readonly Dom
 }
 
 /**
- * Yields the account's entries that are shared. Entries in the trash are included, because their shares work again when
- * they are restored.
+ * Yields the account's shared entries. Entries in the trash are included, because restoring an entry makes its shares
+ * work again.
  */
 function* sharedEntriesOf(tables: TableReader, userId: number): Generator<LocatedEntry> {
   for (const ownerId of ownersOf(tables, userId))

@@ -41,7 +41,8 @@ describe("attempts", () => {
           world.atMs += pauseMs;
           if (attempt(key("address")) === 0) countedAtMs.push(world.atMs);
         }
-        // A token bucket that refills steadily allows at most twice its size within one period.
+        // Within one period, a steadily refilling token bucket allows at most twice as many attempts as the bucket
+        // holds.
         for (const startMs of countedAtMs)
           expect(countedAtMs.filter((atMs) => atMs >= startMs && atMs < startMs + 60_000).length).toBeLessThanOrEqual(
             20,

@@ -83,13 +83,13 @@ const limits: Readonly<Record<string, Limit | undefined>> = {
 const forgottenAfterMs = dayMs;
 const keysMax = 4;
 /**
- * When there are more rows than this, the rows that expire first are deleted. `evolve` depends on this value, so it
- * must never change.
+ * If the table has more rows than this limit, the rows closest to expiry are deleted. The value must never change,
+ * because `evolve` depends on it.
  */
 export const attemptRowsMax = 100_000;
 /**
- * The maximum number of rows that are deleted each time a key is counted. It is greater than 1, so that an oversized
- * table shrinks. `evolve` depends on this value, so it must never change.
+ * The maximum number of rows deleted each time an attempt is counted for a key. Deleting more than one row lets an
+ * oversized table shrink. The value must never change, because `evolve` depends on it.
  */
 const prunedMax = 4;
 

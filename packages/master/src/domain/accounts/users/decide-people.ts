@@ -44,9 +44,9 @@ export function decideInviteUser(
 }
 
 /**
- * Whether an account is in use, as opposed to an invitation that was never accepted. An account can be in use without a
- * password: its user may use single sign-on, it may have been restored without a backup, or it may have received the
- * files of a deleted account.
+ * Whether an account is in use, as opposed to being an invitation that was never accepted. An account without a
+ * password can still be in use: for example, if the user signs in with single sign-on, or if the account was restored
+ * without a backup or has received a deleted account's files.
  */
 export function isInUse(tables: TableReader, userId: number, user: UserRecord): boolean {
   return user.passwordHash !== "" || user.lastSignInAtMs > 0 || hasFiles(tables, userId, user);

@@ -29,8 +29,8 @@ const sessionLifetimeMsMax = 400 * dayMs;
 export const clientBytesMax = 200;
 const addressBytesMax = 64;
 /**
- * The use of a session or app password is recorded at most this often, so that a client that keeps changing its address
- * or gateway cannot flood the log.
+ * The minimum interval between two recorded uses of a session or app password. Without it, a client could flood the log
+ * by constantly changing its address or gateway.
  */
 const useIntervalMsMin = minuteMs;
 
@@ -95,7 +95,7 @@ export function decideStartSession(
   return ok({ events, outcome: { userId } });
 }
 
-/** Returns the events that end the oldest sessions, so that the account can have one more. */
+/** Returns the events that end an account's oldest sessions to make room for a new session. */
 function endSurplusSessions(tables: TableReader, userId: number): DomainEvent[] {
   const surplus = orderedPage(tables, sessionsSet(userId), { offset: sessionsOfUserMax - 1, limit: sessionsOfUserMax });
   return surplus.map(sessionEndedEvent);
@@ -144,7 +144,7 @@ export function decideEndSession(tables: TableReader, command: CommandOf<"endSes
   return ok({ events: [{ kind: "sessionEnded", tokenSha256 }], outcome: { userId: session.userId } });
 }
 
-/** Returns the events that end an account's sessions and its sign-ins that wait for a second factor. */
+/** Returns the events that end an account's sessions, and any sign-ins that are still waiting for a second factor. */
 export function endSessions(
   tables: TableReader,
   userId: number,

@@ -98,8 +98,8 @@ export function disconnectIdentities(tables: TableReader, userId: number): reado
 }
 
 /**
- * Ends the sessions that were started by a given session at the provider. If the command names no such session, it ends
- * all of the user's sessions from that provider.
+ * Ends the Holdfast sessions that were started from a given session at the sign-in provider. If the command does not
+ * name a provider session, all of the user's sessions from that provider are ended.
  */
 export function decideEndProviderSessions(
   tables: TableReader,

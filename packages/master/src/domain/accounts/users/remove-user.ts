@@ -44,9 +44,9 @@ import { endLinks } from "./links.ts";
 const folderNameBytesMax = 200;
 
 /**
- * Deletes an account. A single small event transfers all its files to the new owner, and `decideAdoptTrash` later
- * transfers its trash in batches. If `endsShares` is set, each call only revokes one batch of shares until no shares
- * are left.
+ * Deletes an account. A single small event transfers all of the account's files to the new owner, and
+ * `decideAdoptTrash` later transfers the trash in batches. If `endsShares` is set and the account still has shares, the
+ * call only revokes one batch of shares and must be repeated.
  */
 export function decideRemoveUser(tables: TableReader, command: CommandOf<"removeUser">): DecideResult {
   const { userId, heirId } = command;

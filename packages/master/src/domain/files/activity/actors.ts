@@ -22,8 +22,9 @@ interface Actor {
 }
 
 /**
- * Returns a sentence in English and in its translatable form. The English sentence calls the reader "you". The
- * translatable one uses the reader's name instead, because other languages would need different verb forms and cases.
+ * Returns a sentence both in English and in a translatable form. The English sentence calls the reader "you". The
+ * translatable form uses the reader's name instead, because "you" would need different verb forms and cases in other
+ * languages.
  */
 export function sentenceFields(
   tables: TableReader,

@@ -26,9 +26,9 @@ export function withItem(
 }
 
 /**
- * Counts an action in a row that is full, under the nearest ancestor folder that the row already mentions. This
- * discloses nothing, because anybody who could read that folder could also read its subfolders. Returns undefined if
- * the row mentions no ancestor folder.
+ * Records an action when the activity row has no room for another item. The action is counted under the nearest
+ * ancestor folder that the row already mentions. Counting it there discloses nothing, because anybody who could read
+ * the ancestor could also read its subfolders. Returns undefined if the row mentions no ancestor folder.
  */
 function withCounted(
   items: readonly ActivityItem[],

@@ -7,10 +7,10 @@ import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
 /**
  * One item in an activity row. An item describes either the actions on one entry or the files added to one folder. Once
- * the row is full, an item may only count actions.
+ * the row is full, further actions may be recorded in items that hold a count but name no entry.
  */
 export interface ActivityItem {
-  /** For added files, this is the first file. For an item that only counts actions, it is 0. */
+  /** The entry's id. For added files, this is the id of the first file. It is 0 if the item only counts actions. */
   readonly entryId: number;
   /** The range of ids of the added files. Both are 0 in other items. */
   readonly firstFileId: number;
@@ -25,18 +25,21 @@ export interface ActivityItem {
   readonly folderId: number;
   /** The ids of the entry and its ancestors that had shares at the time of the action. */
   readonly sharedIds: readonly number[];
-  /** The source folder of a move, and the ids of that folder and its ancestors that had shares. */
+  /**
+   * The source folder of a move. `sourceSharedIds` lists the folders that had shares, out of the source folder and its
+   * ancestors.
+   */
   readonly sourceFolderId: number;
   readonly sourceSharedIds: readonly number[];
   /**
-   * The other person or group that the action involved, and their role. For a move between owners, it is the other
-   * owner.
+   * The other person or group involved in the action, and their role. For a move between owners, `granteeId` identifies
+   * the other owner.
    */
   readonly granteeId: number;
   readonly role: number;
   /** Leader time of the first action. */
   readonly atMs: number;
-  /** The date that is shown for the last action, and that action's position among all actions of this owner. */
+  /** The date shown for the last action, and the position of the last action among all of this owner's actions. */
   readonly datedAtMs: number;
   readonly sequence: number;
 }
@@ -46,7 +49,7 @@ export function isCounter({ entryId }: ActivityItem): boolean {
   return entryId === 0;
 }
 
-/** Returns a copy of an item that counts its actions but no longer names its entry. */
+/** Returns a copy of an item that keeps the action count but no longer names the entry. */
 export function asCounter(item: ActivityItem): ActivityItem {
   return { ...item, entryId: 0, name: "", formerName: "" };
 }

@@ -46,7 +46,7 @@ export function decideTidyActivity(tables: TableReader, atMs: number): Decision 
 }
 
 function namesDeletedEntry(tables: TableReader, { entryId, name }: ActivityItem): boolean {
-  // A file that a delete marker hides can come back, so it keeps its name.
+  // Keep the name of a file that is hidden by a delete marker, because the file can come back.
   if (name === "" || tables.get(entryTable, [entryId])?.hiddenKey !== undefined) return false;
   return locate(tables, entryId) === undefined;
 }

@@ -25,8 +25,8 @@ export interface Asking {
 type KnownFolders = Pick<SeenItem, "folder" | "source">;
 
 /**
- * Filters the activity that happened under one owner. To learn of an action in a folder, the reader must be able to read
- * the folder now. A guest must also have held a share of it at the time of the action.
+ * Filters the activity in one owner's files for a reader. The reader sees an action in a folder only if they can
+ * currently read that folder. A guest must also have held a share of the folder when the action took place.
  */
 export class ActivityFilter {
   readonly #tables: TableReader;
@@ -142,8 +142,8 @@ function isAmongAdded(
 }
 
 /**
- * Returns the item for one file in a range of added files. It gets the lowest sequence number, because a file's
- * creation precedes all its other activity.
+ * Returns the item for one file in a range of added files. The item gets the lowest sequence number, because a file is
+ * created before anything else can happen to it.
  */
 function narrowToFile(item: ActivityItem, { entryId, entry }: LocatedEntry): ActivityItem {
   const name = entryId === item.entryId ? item.name : entry.name;

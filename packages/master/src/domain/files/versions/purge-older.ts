@@ -62,8 +62,8 @@ export function* countOlderVersions(
       if (found?.ownerId !== userId) continue;
       const { entry } = found;
       count.versionCount++;
-      // Versions that were restored from one another share their content, so its size counts only once all of them are
-      // deleted.
+      // A restored version shares its content with the original version. Count the content's size only if every version
+      // that shares the content is being deleted.
       const sharing = contentId === undefined ? [] : [...versionsOf(tables, entry)];
       if (sharing.every((one) => one.contentId !== contentId || seenIds.has(one.versionId))) count.bytes += sizeBytes;
     }

@@ -28,8 +28,8 @@ export interface BucketCheckerOptions {
 }
 
 /**
- * Compares a node's inventory with the replicas that the log expects it to have, bucket by bucket. Each stream has its
- * own checker.
+ * Compares a node's inventory, bucket by bucket, with the replicas that the log records for that node. Each stream has
+ * its own checker.
  */
 export class BucketChecker {
   readonly #options: BucketCheckerOptions;

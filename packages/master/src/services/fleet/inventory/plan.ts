@@ -20,14 +20,16 @@ export interface BucketComparison {
   readonly expectedDigest: number;
 }
 
-/** A bucket that has differed this many times in a row is listed, even if it is still changing. */
+/**
+ * If a bucket's digests differ this many times in a row, the node must list the bucket even if it is still changing.
+ */
 const unsettledCountMax = 6;
 
 /**
- * Decides which buckets the node must list, and returns the new state of each bucket. A bucket with a differing digest
- * is listed in three cases: at the first comparison of a stream, when neither digest has changed since the previous
- * comparison, or after `unsettledCountMax` differences in a row. Listing every difference would be wasteful, because
- * buckets constantly differ for a moment while files are being written.
+ * Decides which buckets the node must list, and returns the new state of each bucket. A bucket whose digests differ is
+ * listed in three cases: at a stream's first comparison, when neither digest has changed since the previous comparison,
+ * or after `unsettledCountMax` differences in a row. Listing a bucket after every difference would be wasteful, because
+ * brief differences are common while files are being written.
  */
 export function planBucketChecks(
   states: ReadonlyMap<number, BucketState>,
@@ -52,9 +54,9 @@ export function planBucketChecks(
 }
 
 /**
- * Returns the state of a bucket after its listing has been processed. Listed replicas that still do not count are
- * ignored from now on. If an expected replica was not listed, the digests still differ, so the bucket will be listed
- * again.
+ * Returns a bucket's state after its listing has been processed. Any listed replica for which `counts` still returns
+ * false is ignored from now on. If an expected replica is missing from the listing, the digests still differ, so the
+ * bucket will be listed again.
  */
 export function stateAfterListing(
   listed: readonly HeldReplica[],
@@ -72,9 +74,9 @@ export function stateAfterListing(
 }
 
 /**
- * Compares a listing with the replicas that were expected when it was requested. An expected replica is missing if it
- * is not listed, or is listed with a different length or generation. Unexpected replicas are returned unchecked,
- * because `decideReplicaReport` checks whether their chunks exist.
+ * Compares a listing with the replicas that were expected when the listing was requested. An expected replica counts as
+ * missing if it is not listed, or is listed with a different length or generation. Unexpected replicas are returned
+ * unchecked, because `decideReplicaReport` checks whether their chunks exist.
  */
 export function reconcileBucket(
   expected: ReadonlyMap<number, { readonly generation: number; readonly lengthBytes: number }>,
@@ -93,8 +95,8 @@ export function reconcileBucket(
 }
 
 /**
- * Buckets that are this close together are read in one range scan, because a second scan costs more than reading the
- * few chunks between them.
+ * The largest gap between two buckets that are read in the same range scan. A second scan would cost more than reading
+ * the few chunks in the gap.
  */
 const bucketGapMax = 16;
 

@@ -9,7 +9,10 @@ import type { Action } from "./actions.ts";
 import { InlineForm } from "./command-form.tsx";
 import { usePrediction } from "./use-prediction.ts";
 
-/** Lists actions as rows that state their effect. Clicking a row opens its form and closes any other. */
+/**
+ * Shows one row per action, with a description of the action's effect. Clicking a row opens that action's form and
+ * closes any other open form.
+ */
 export function ActionList({ actions }: { readonly actions: readonly Action[] }): ReactNode {
   const { isStale } = useAdmin();
   const [openTitle, setOpenTitle] = useState<string>();

@@ -126,7 +126,10 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
   ]);
 }
 
-/** Lists the actions that a machine currently allows. If it has exactly one node, that node's actions are included. */
+/**
+ * Lists the actions currently available for a machine. If the machine has exactly one node, the list includes that
+ * node's actions.
+ */
 export function actionsOfMachine(view: AdminView, machine: Machine): readonly Action[] {
   const { machineId, masterIds, masterRole, nodeIds } = machine;
   const nodes = nodesOf(view, machine);

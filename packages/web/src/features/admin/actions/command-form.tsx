@@ -143,7 +143,10 @@ export function CommandForm(props: CommandFormProps): ReactNode {
   );
 }
 
-/** Returns a function that gives retries of the same command the same request id, so that it is executed only once. */
+/**
+ * Returns a function that assigns request ids. Retrying a command reuses its request id, so the command is executed
+ * only once.
+ */
 function useRequestId(): (command: FleetCommand) => string {
   const last = useRef<{ readonly text: string; readonly id: string }>(undefined);
   return (command) => {

@@ -87,8 +87,8 @@ function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode
 }
 
 /**
- * Shows how much data a node would receive, and how full its disk would become. The percentages are omitted for a disk
- * that is shared with other nodes, because moving replicas between those nodes does not fill it.
+ * Shows how much data a node would receive, and how full its disk would become. The percentages are omitted if the disk
+ * is shared with other nodes, because moving replicas between nodes on the same disk does not change the disk's usage.
  */
 function Receiver({ nodeId, addedBytes }: Prediction["receivers"][number]): ReactNode {
   const { nodesById, cluster } = useAdmin();

@@ -25,7 +25,8 @@ interface StartedReplacement {
 }
 
 /**
- * Replaces a node with a node on another machine or on this one. The old node stays until its replacement has joined.
+ * The form for replacing a node. The new node can run on this machine or on another machine. The old node stays in the
+ * cluster until the new node has joined.
  */
 export function ReplaceForm({ node }: { readonly node: ClusterNode }): ReactNode {
   const { cluster, localNodes, isStale } = useAdmin();

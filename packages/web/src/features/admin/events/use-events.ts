@@ -33,8 +33,8 @@ export interface Events {
 }
 
 /**
- * Loads the newest events that match the filter. To detect new events, it polls for the newest event only, and reloads
- * the list when that event changes.
+ * Loads the newest events that match the filter. To detect new events, the hook polls for just the latest event, and
+ * reloads the list when a different event is returned.
  */
 export function useEvents(filter: EventFilter, pageSize: number): Events {
   const query = useInfiniteQuery<readonly ClusterEvent[], number>({
@@ -66,7 +66,7 @@ async function loadEvents(
   const filter = { machine, node, kinds: [...kinds], text, untilMs: BigInt(untilMs), isClusterOnly: true };
   const answer = await admin.listEvents({ ...filter, beforeIndex: BigInt(beforeIndex), limit }, { signal });
   const events = answer.events.map((event) => plainOf(LoggedEventSchema, event));
-  // Events of one log entry have the same index, so the key adds their position within that entry.
+  // Events from the same log entry share an index, so the key also includes each event's position within the entry.
   return events.map((event, position) => ({
     ...event,
     key: `${event.index}-${position - events.findIndex(({ index }) => index === event.index)}`,

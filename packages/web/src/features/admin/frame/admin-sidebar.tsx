@@ -82,7 +82,9 @@ function PageLink({ to, label, icon: Icon, count }: Page & { readonly count?: nu
   );
 }
 
-/** Links to all machines in their usual order. If there are too many, it lists only those in the worst state. */
+/**
+ * Shows a link to each machine, in the usual order. If there are too many machines, only the least healthy are listed.
+ */
 function MachineLinks({ snapshot }: { readonly snapshot: Snapshot }): ReactNode {
   const { machines } = snapshot.overview;
   const shown = machines.length > machinesShownMax ? machinesWorstFirst(snapshot).slice(0, machinesShownMax) : machines;

@@ -5,9 +5,9 @@ import { isWithin, popups, useWindowEvent } from "../../../ui/use-window-event.t
 const surroundings = "section, [role=region]";
 
 /**
- * Keeps the focus from falling to the body when the focused control is removed or disabled. The nearest remaining
- * section gets the focus instead, so that Tab continues from there. If the control is enabled again, it gets the focus
- * back.
+ * Prevents the focus from moving to the document body when the focused control is removed or disabled. The nearest
+ * remaining section is focused instead, so that Tab continues from there. If the control is enabled again, the focus
+ * returns to the control.
  */
 export function useKeptFocus(): void {
   /** The most recently focused control outside dialogs and menus, followed by its ancestors, nearest first. */

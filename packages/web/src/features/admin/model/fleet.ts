@@ -38,7 +38,7 @@ export interface Weakness extends PlainOf<WeakPoint> {
 
 /**
  * Converts the server's list of weakest points: the disk, node, pair of nodes and zone whose loss would do the most
- * damage. Any that the server did not send are omitted.
+ * damage. A category is omitted if the server sent nothing for it.
  */
 export function weaknessesFromWire(wire: GetWeakestResponse): readonly Weakness[] {
   const { disk, node, pair, zone } = plainOf(GetWeakestResponseSchema, wire);

@@ -23,9 +23,9 @@ export interface FilesAtRisk {
 }
 
 /**
- * Returns the headline of the overview. Its tone is "ok" only if every process is online and every chunk has all its
- * replicas. Less serious warnings are listed elsewhere. Missing replicas are counted in files if `atRisk` lists any,
- * and otherwise in chunks.
+ * Returns the headline of the overview. The tone is "ok" only if every process is online and every chunk has all its
+ * replicas. Less serious warnings are listed elsewhere. If replicas are missing, the headline gives the number of
+ * affected files, or the number of affected chunks if `atRisk` lists no files.
  */
 export function headlineOf(
   { cluster, overview: { problems, capacity } }: Pick<Snapshot, "cluster" | "overview">,

@@ -3,8 +3,8 @@ import type { ClusterNode } from "./cluster.ts";
 /** A chunkserver that `npm start` runs on this machine. */
 export interface LocalNode {
   /**
-   * The node's name on this machine. It can differ from its name in the cluster, where a replacement takes the name of
-   * the node that it replaced.
+   * The node's name on this machine. The name in the cluster can be different, because a replacement node takes over
+   * the old node's name there.
    */
   readonly name: string;
   /** "running", "stopped" or "restarting". */

@@ -17,8 +17,8 @@ export function isUnreachable({ masters }: Pick<Addresses, "masters">): boolean 
 }
 
 /**
- * Guesses the address at which other machines can reach the cluster's only machine. Returns undefined if that machine
- * has no network. The host in the page's URL is not used, because it may belong to a proxy.
+ * Guesses the network address of a single-machine cluster, as seen from other machines. Returns undefined if the
+ * cluster's machine has no network. The host name in the page's URL is not used, because it may belong to a proxy.
  */
 export function guessOwnAddress({ nodes }: Pick<Addresses, "nodes">): string | undefined {
   const reportedIps = nodes.map(({ ip }) => ip).filter((ip) => ip !== "");

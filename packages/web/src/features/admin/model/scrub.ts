@@ -10,7 +10,7 @@ export interface Scrub {
   readonly periodMs: number;
   /** The fraction of the data that was verified within the scrub period. */
   readonly share: number;
-  /** The progress of a pass that an administrator has requested. It is undefined unless one is running. */
+  /** The progress of a scrub pass requested by an administrator, or undefined if no such pass is running. */
   readonly requestedShare: number | undefined;
   /** When the least recently verified replica was checked. It is 0 until every node has finished its first pass. */
   readonly oldestVerifiedAtMs: number;

@@ -3,7 +3,10 @@ import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/m
 import { GetClusterStatusResponseSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { clusterFromWire, type Cluster, type ClusterNode } from "./cluster.ts";
 
-/** The state of the cluster at one time. All figures on a page come from the same snapshot, so that they agree. */
+/**
+ * The state of the cluster at one point in time. All figures on a page come from the same snapshot, so they are
+ * consistent with each other.
+ */
 export interface Snapshot {
   readonly cluster: Cluster;
   readonly overview: GetOverviewResponse;
@@ -35,7 +38,10 @@ export function stateOf(snapshot: Pick<Snapshot, "nodesById">, machine: Machine)
   return nodes.length > 0 && nodes.every(({ liveness }) => liveness === "suspect") ? "suspect" : "live";
 }
 
-/** Returns the times that `stateText` needs for a machine. Its last heartbeat is the newest of any of its nodes. */
+/**
+ * Returns the times that `stateText` needs for a machine. A machine's last heartbeat is the most recent heartbeat from
+ * any of its nodes.
+ */
 export function heartbeatTimesOf(machine: Machine, nodes: readonly ClusterNode[]) {
   const agesMs = nodes.filter(({ isSilent }) => !isSilent).map(({ heartbeatAgeMs }) => heartbeatAgeMs);
   return { heartbeatAgeMs: agesMs.length === 0 ? 0 : Math.min(...agesMs), deadSinceMs: Number(machine.deadSinceMs) };
@@ -47,8 +53,8 @@ export function rankOf(state: State): number {
 }
 
 /**
- * Sorts the machines, worst state first. An online machine with an offline node comes right after the offline machines,
- * because a node's state ranks half a step below the same state of a machine.
+ * Sorts the machines, worst state first. A node's state counts as slightly less serious than the same state in a
+ * machine. For example, an online machine with an offline node comes right after the offline machines.
  */
 export function machinesWorstFirst(snapshot: Pick<Snapshot, "nodesById" | "overview">): readonly Machine[] {
   const rank = (machine: Machine): number =>

@@ -40,9 +40,9 @@ export function fillOf(nodes: readonly ClusterNode[]): TableRow["fill"] {
 }
 
 /**
- * Finds the rows that contain `text`, takes up to `rowsMax` of them in the worst state, and groups them by zone, worst
- * zone first. If `text` is empty, the remaining zones are appended without rows, up to a total of `rowsMax` zones.
- * `foundCount` is the number of all matching rows.
+ * Finds the rows that contain `text`, keeps the `rowsMax` least healthy rows, and groups them by zone, worst zone
+ * first. If `text` is empty, the remaining zones are appended without rows, up to a total of `rowsMax` zones.
+ * `foundCount` is the total number of matching rows.
  */
 export function zonesWorstFirst(
   snapshot: Snapshot,
@@ -84,9 +84,9 @@ function rowsOf(snapshot: Snapshot, machine: Machine): readonly TableRow[] {
 }
 
 /**
- * Ranks a row for sorting: first by state, then by whether it has a note, and then by how full its disks are. Each
- * weight exceeds the sum of the later terms. Free space is measured in tenths, so that rows do not swap places
- * constantly.
+ * Ranks a row for sorting: first by state, then by whether the row has a note, and then by disk usage. The weights
+ * ensure that a later criterion never outweighs an earlier one. Free space is rounded down to tenths, so that rows do
+ * not constantly swap places.
  */
 function rankOfRow({ state, node, fill }: TableRow): number {
   const freeTenths = fill === undefined ? 10 : Math.floor((10 * fill.freeBytes) / Math.max(1, fill.sizeBytes));

@@ -14,8 +14,8 @@ import { usePollingQuery } from "../use-fleet.ts";
 const readEveryMs = 5000;
 
 /**
- * Lists any messages that could not be sent, such as sign-in codes and links. Their texts are loaded only on request,
- * because the server may ask for the password first.
+ * Lists any messages that could not be sent, such as sign-in codes and links. The message text is loaded only on
+ * request, because the server may first ask for the administrator's password.
  */
 export function OutboxSection(): ReactNode {
   const { data: messages, error } = usePollingQuery<readonly KeptMessage[]>({

@@ -33,8 +33,8 @@ function kindOf({ kind, q }: ReturnType<typeof useTimelineSearch>["search"]): Ki
 }
 
 /**
- * Loads the newest events that match the filters in the URL. If they are all later than the chosen moment, the events
- * before that moment are loaded.
+ * Loads the newest events that match the filters in the URL. If all of those events are later than the selected time,
+ * the events leading up to the selected time are loaded.
  */
 export function useEventsAround(): Events {
   const { search } = useTimelineSearch();

@@ -25,14 +25,14 @@ function stateOf({ liveness, intent, isFetching }: NodeSample): LaneState {
 }
 
 /**
- * Returns a node's state in a sample, or undefined if the sample does not say. `isAsked` means that the history was
- * requested for this node. Other nodes are listed in a sample only while they have a problem.
+ * Returns a node's state in a sample, or undefined if the state cannot be determined from the sample. `isAsked` is true
+ * if the history was requested for this node. Other nodes appear in a sample only while they have a problem.
  */
 export function nodeStateIn(sample: Sample, nodeId: number, isAsked: boolean): LaneState | undefined {
   const node = sample.nodes.find((each) => each.nodeId === nodeId);
   if (node !== undefined) return stateOf(node);
   if (isAsked && sample.hasAllNodes) return "absent";
-  // If the sample lists every node that was not online, then a node that it omits was online.
+  // If the sample lists every node that was not online, any unlisted node must have been online.
   const silentCount = sample.nodes.filter(({ liveness }) => liveness !== Number(Liveness.LIVE)).length;
   return silentCount === sample.nodesTotal - sample.nodesLive ? "live" : undefined;
 }

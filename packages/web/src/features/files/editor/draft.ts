@@ -7,7 +7,7 @@ import { tryStorage } from "../../../lib/browser-storage.ts";
 import { after } from "../../../lib/time.ts";
 import type { TextFormat } from "./text-format.ts";
 
-/** A text with everything that is needed to save it, even after its file was deleted. */
+/** The editor's text, plus all the information needed to save the text even if the file has been deleted. */
 export interface Draft {
   readonly entryId: number;
   readonly parentId: number;
@@ -17,8 +17,8 @@ export interface Draft {
   readonly format: TextFormat;
   readonly text: string;
   /**
-   * If the response to a save was lost, this is the SHA-256 (in hex) of the content that was sent. A version with this
-   * content is not a conflict.
+   * If the response to a save was lost, this field holds the SHA-256 (in hex) of the content that was sent. A server
+   * version with the same hash is not treated as a conflict.
    */
   readonly sentSha256?: string | undefined;
 }
@@ -37,7 +37,7 @@ const pauseMs = 1000;
 let kept = readStorage();
 let cancelWrite: (() => void) | undefined;
 
-// This listener is global, so that it also protects the draft on the sign-in page after the session has expired.
+// The listener is global, so the draft is still protected on the sign-in page after the session has expired.
 addEventListener("beforeunload", (event) => {
   if (kept === undefined) return;
   writeStorage();

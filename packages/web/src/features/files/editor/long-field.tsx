@@ -21,8 +21,9 @@ interface LongFieldProps {
 }
 
 /**
- * An editor field for long texts. A `<textarea>` lays out all lines, which takes seconds, whereas CodeMirror renders
- * only the visible lines. The browser's search cannot find the other lines, so the field has its own search panel.
+ * An editor field for long texts. The field uses CodeMirror, which renders only the visible lines, because a
+ * `<textarea>` takes seconds to lay out every line. The browser's search cannot find lines that are not rendered, so
+ * the field has its own search panel.
  */
 export function LongField({ text, onChange }: LongFieldProps): ReactNode {
   const place = useRef<HTMLDivElement>(null);

@@ -22,8 +22,9 @@ interface StoredFile {
 }
 
 /**
- * Uploads a small file in one request. Errors: nameTaken, precondition (the file has a different version), unavailable
- * (the file may or may not have been stored), and the gateway's other errors.
+ * Uploads a small file in one request. Throws `nameTaken` if the name is in use, `precondition` if the server has a
+ * different version of the file, or any other error from the gateway. After `unavailable`, the file may or may not have
+ * been stored.
  */
 export async function putFile({ parentId, name, ifTaken }: Destination, body: Blob): Promise<StoredFile> {
   const isReplacing = typeof ifTaken === "object";

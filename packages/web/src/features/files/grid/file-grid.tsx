@@ -25,8 +25,8 @@ const searchedRowsMax = 2000;
 const nearRows = 20;
 
 /**
- * Shows entries as a list or as a grid of thumbnails. This ARIA grid is virtualised: it renders and loads only the
- * visible rows, so it can show very large folders.
+ * Shows entries as a list or as a grid of thumbnails. The component is a virtualised ARIA grid: only the visible rows
+ * are loaded and rendered, so very large folders can be shown.
  */
 export function FileGrid({ list, isViewing }: { readonly list: List; readonly isViewing: boolean }): ReactNode {
   const { source } = list;
@@ -150,7 +150,7 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
   );
 }
 
-/** Removes entries that have left the list from the selection, and moves the focus to the entry that took their place. */
+/** Deselects entries that are no longer in the list, and moves the focus to the entry that took their place. */
 function useVanishedRows(source: RowSource, focusRow: number | undefined): void {
   const lastRow = useRef(0);
   if (focusRow !== undefined) lastRow.current = focusRow;

@@ -32,7 +32,7 @@ export interface GridItem {
   readonly isTabStop: boolean;
 }
 
-/** Subscribes a row or a cell to its entry, and to the states that affect how it is drawn. */
+/** Subscribes a row or cell to its entry, and to any other state that affects the entry's appearance. */
 export function useItemState(id: number | undefined) {
   const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));

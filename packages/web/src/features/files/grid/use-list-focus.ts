@@ -18,9 +18,9 @@ export function isListCovered(): boolean {
 }
 
 /**
- * Keeps the browser's focus on the list's current row: when the list appears, while the focus is among its rows, and
- * whenever the focused element disappears. An empty list gets the focus itself. The focus is never taken from a text
- * field. Returns a function that moves the focus to the list from anywhere else.
+ * Keeps the browser's focus on the list's current row. The row is focused when the list appears, while the focus is
+ * inside the list, and whenever the focused element disappears. If there are no rows, the list itself is focused. The
+ * focus is never taken from a text field. Returns a function that moves the focus to the list from anywhere else.
  */
 export function useListFocus(grid: RefObject<HTMLElement | null>): () => void {
   const isWanted = useRef(true);

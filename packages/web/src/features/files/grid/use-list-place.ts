@@ -16,7 +16,10 @@ const placesMax = 100;
 const places = new Map<string | undefined, Place>();
 let cameFromId: number | undefined;
 
-/** Makes the next folder that opens scroll to this entry, or to the subfolder that contains it. */
+/**
+ * Sets the entry to reveal when the next folder opens. The list scrolls to the entry, or to the subfolder containing
+ * the entry.
+ */
 export function revealInNextFolder(entryId: number | undefined): void {
   cameFromId = entryId;
 }
@@ -29,8 +32,9 @@ export function scrollingArea(scroller: HTMLElement): HTMLElement {
 }
 
 /**
- * Sets the initial position of a list. Back and Forward restore its scroll position and selection, and going up reveals
- * the folder that the user came from. `heightPx` is the height of all rows, and is undefined until the layout is known.
+ * Sets a list's initial scroll position. The browser's Back and Forward buttons restore the scroll position and
+ * selection. Navigating to a parent folder reveals the folder that the user came from. `heightPx` is the total height
+ * of the rows, and is undefined until the layout is known.
  */
 export function useListPlace(
   source: RowSource,

@@ -9,7 +9,7 @@ import { scrollingArea } from "./use-list-place.ts";
 
 /** The distance that the pointer must move to start a drag selection. A shorter movement counts as a click. */
 const startPx = 5;
-/** The list scrolls while the pointer is within this distance of its top or bottom edge, or outside it. */
+/** The list scrolls while the pointer is within this distance of the list's top or bottom edge, or beyond that edge. */
 const edgePx = 24;
 
 interface Grid {
@@ -18,8 +18,8 @@ interface Grid {
 }
 
 /**
- * Lets the user select rows by dragging a rectangle, the band, over them. Returns the `mousedown` handler that starts
- * it. With Ctrl or Shift, the band adds to the selection.
+ * Lets the user select rows by dragging a rectangle (the selection band) over them. Returns the `mousedown` handler
+ * that starts the drag. If Ctrl or Shift is held, the rows are added to the existing selection.
  */
 export function useSelectionBand(grid: Grid): (event: MouseEvent<HTMLElement>) => void {
   const latest = useRef(grid);

@@ -43,9 +43,9 @@ export class OneMorePlan {
   }
 
   /**
-   * Chooses a node for an additional replica from the partners of the first node that has a replica. It prefers another
-   * zone, and then another rack. Nodes with a warning are used only if there are no others. Returns undefined if no
-   * node can take the replica.
+   * Chooses a node for an additional replica of a chunk. The candidates are the partners of the first node that holds
+   * the chunk. Nodes in another zone are preferred, followed by nodes in another rack. Nodes with a warning are used
+   * only as a last resort. Returns undefined if no node can take the replica.
    */
   draw(request: OneMoreRequest): number | undefined {
     const trusted = this.#candidates(request, (node) => !node.hasWarning);

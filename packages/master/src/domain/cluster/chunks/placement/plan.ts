@@ -52,9 +52,9 @@ export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): 
 }
 
 /**
- * Chooses distinct nodes for each chunk, in different zones if possible. Nodes are weighted by free space and load, and
- * all but the first are chosen from the first node's fixed partners. Refuses with `unavailable` if too few nodes are
- * working, and with `noSpace` if enough nodes are working but they are full.
+ * Chooses distinct nodes for each chunk, in different zones if possible. Nodes are weighted by free space and load.
+ * Once a chunk's first node has been chosen, the other nodes are drawn from that node's fixed partners. Refuses with
+ * `unavailable` if too few nodes are working, or with `noSpace` if the working nodes are full.
  */
 export function planPlacement(request: PlacementRequest): Result<readonly (readonly number[])[], Refusal> {
   assert(
@@ -74,8 +74,8 @@ export function planPlacement(request: PlacementRequest): Result<readonly (reado
 }
 
 /**
- * Returns the nodes that are farthest from the nodes already chosen. It tries nodes in other zones first, then nodes in
- * other racks, and finally all nodes. Within the result, nodes on other disks are preferred.
+ * Returns the nodes that are farthest from the nodes already chosen. Nodes in other zones are tried first, then nodes
+ * in other racks, and finally all nodes. Within that group, nodes on other disks are preferred.
  */
 export function farthest(nodes: readonly PlacementNode[], chosen: readonly PlacementNode[]): readonly PlacementNode[] {
   const far = inOtherDomains(nodes, chosen);
