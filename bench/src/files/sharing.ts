@@ -14,8 +14,8 @@ const fillerCount = 8;
 type Trial = (timed: (request: () => Promise<unknown>) => Promise<void>, round: number) => Promise<void>;
 
 /**
- * Measures the cost of sharing at the gateway: a user with `shareCount` shares, a share with that many users, and a
- * shared folder with a hundred times as many items. Each measurement alternates with its baseline.
+ * Measures the cost of sharing at the gateway in three cases: a user with `shareCount` shares, a share with
+ * `shareCount` users, and a shared folder with 100 × `shareCount` items. Each measurement alternates with its baseline.
  */
 export async function measureSharing(cluster: LocalCluster, shareCount: number): Promise<readonly Measurement[]> {
   const entryCount = shareCount * entriesPerShare;

@@ -284,8 +284,8 @@ function matchesChecksum(layout: ChunkLayout, { frames, crc32: known }: Unverifi
 const forwardedErrorKinds: readonly ErrorKind[] = ["dataLoss", "unavailable"];
 
 function noReadableReplica({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {
-  // If the chunk's nodes are offline, the read still tries them, but their errors are not passed on, because it is more
-  // useful to tell the user that the nodes are offline.
+  // The read tries a chunk's nodes even if they are known to be offline. In that case, the user is told that the nodes
+  // are offline, which is more useful than the last read error.
   if (lastError !== undefined && unreadableReason(unreadable) !== "away") {
     if (lastError.kind === "tooBusy") return nodesBusyError(lastError);
     if (forwardedErrorKinds.includes(lastError.kind)) return lastError;

@@ -10,8 +10,8 @@ import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 /**
- * The size of the data frames of a write. Large frames are cheapest per byte, but a chunk needs several so that the
- * nodes of a chain can work in parallel.
+ * The size of each data frame in a write. Large frames cost the least per byte, but a chunk must span several frames
+ * for the nodes in a chain to work in parallel.
  */
 const frameBytes = 512 * 1024;
 
@@ -177,8 +177,8 @@ class SendOnce {
 
   #takeAck(chain: Chain, ack: WriteChunkResponse): void {
     this.#noteProgress();
-    // A different node may now be running at this address. The masters did not grant it a replica, so its answer does
-    // not count.
+    // A different node may now be running at this address. Ignore an acknowledgement from such a node, because the
+    // masters did not assign the replica to it.
     if (!chain.some(({ nodeId }) => nodeId === ack.nodeId)) this.#failFirstUnanswered(chain, wrongNodeAnswered);
     else if (ack.isDurable) {
       this.#confirmed.add(ack.nodeId);
@@ -207,8 +207,8 @@ class SendOnce {
   }
 
   /**
-   * Marks the first node of a chain that has not answered as failed. The nodes after it may be healthy, because their
-   * acknowledgements have to pass through the failed node.
+   * Finds the first node in the chain that has not answered, and marks it as failed. Later nodes are not marked,
+   * because their acknowledgements have to pass through the failed node, so they may be silent but healthy.
    */
   #failFirstUnanswered(chain: Chain, errorOf: () => HoldfastError): void {
     const stopped = chain.find(({ nodeId }) => !this.#confirmed.has(nodeId) && !this.#failures.has(nodeId));

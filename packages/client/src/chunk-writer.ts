@@ -132,8 +132,8 @@ export class ChunkWriter {
   }
 
   /**
-   * Writes a compacted pack to all nodes that store the pack it replaces, using their reserved space if necessary.
-   * There is only one attempt, because no other nodes can be used. Throws the same errors as `write`.
+   * Writes a compacted pack to all nodes that store the original pack, using the nodes' reserved space if necessary.
+   * Only one attempt is made, because no other nodes can be used. Throws the same errors as `write`.
    */
   async writeInPlaceOf(
     packId: bigint,

@@ -76,8 +76,8 @@ export async function compactPacks(options: CompactionOptions, signal: AbortSign
 }
 
 /**
- * Whether a pack on a node that is low on space is waiting for compaction. Returns false if the masters cannot be
- * asked, so that the caller reports its original `noSpace` error.
+ * Returns true if a node that is low on space has a pack waiting for compaction. Returns false if the query to the
+ * masters fails, so that the caller reports its original `noSpace` error.
  */
 export async function isCompactionPending(masters: MasterClient, scope: RequestScope): Promise<boolean> {
   try {

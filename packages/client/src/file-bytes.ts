@@ -68,8 +68,8 @@ export interface FileBytes {
    */
   release(chunks: readonly WrittenChunk[]): void;
   /**
-   * Discards unused grants. Call it when the nodes or the replication factor have changed, because earlier grants may
-   * have too few nodes, or all of them on one machine.
+   * Discards unused grants. Call this when the set of nodes or the replication factor has changed, because an earlier
+   * grant may list too few nodes, or only nodes on the same machine.
    */
   dropGrants(): void;
   /** CRC-32 of a whole file. Read errors are passed on. */

@@ -83,7 +83,8 @@ class Upload {
     const { chunkSizeBytes } = await this.#options.clusterInfo.get();
     for await (const pieces of cutIntoChunks(source, chunkSizeBytes, this.#options.buffers)) {
       this.#throwIfStopped();
-      // A stream that is shorter than a chunk has the same hash as its only chunk, so it needs no second hash.
+      // A stream that is shorter than one chunk has the same hash as its only chunk, so a separate hash of the stream
+      // is started only once a chunk is full.
       if (this.#options.isHashedByCaller !== true && lengthOf(pieces) === chunkSizeBytes)
         this.#streamHash ??= createHash("sha256");
       const { tryReserve } = this.#options;

@@ -47,8 +47,8 @@ interface Waiter {
 }
 
 /**
- * Requests chunk ids in advance. The batch size doubles when writers have to wait and shrinks when grants expire
- * unused. New grants avoid nodes that failed recently, and grants that name them are dropped.
+ * Requests chunk ids in advance. The batch size doubles when writers have to wait, and shrinks when grants expire
+ * unused. When a node fails, unused grants that include the node are dropped, and new grants avoid it for a while.
  */
 export class GrantPool {
   readonly #options: GrantPoolOptions;
@@ -103,7 +103,7 @@ export class GrantPool {
     }
   }
 
-  /** Drops grants that name this node, and avoids it in new ones for a while. */
+  /** Drops the unused grants that include this node, and keeps the node out of new grants for a while. */
   noteFailed(nodeId: number): void {
     this.#avoidUntilMs.set(nodeId, this.#options.clock.monotonicMs() + avoidMs);
     this.#free = this.#free.filter(({ places }) => places.every((place) => place.nodeId !== nodeId));

@@ -22,7 +22,9 @@ const packBytesMax = 2 * 1024 * 1024;
 /** The largest file that is stored in a pack. For larger files, the overhead of a separate chunk is negligible. */
 const packedFileBytesMax = 128 * 1024;
 
-/** A file counts as part of a series if it arrives within this time after the previous one was answered. */
+/**
+ * A file counts as part of a series if it arrives within this many milliseconds of the response to the previous file.
+ */
 const seriesGapMsMax = 100;
 /** The maximum number of actors for which the time of the last response is remembered. */
 const seriesCountMax = 1024;
@@ -78,7 +80,8 @@ export class GroupWriter {
     const sizeBytes = content.length;
     const bytesMax = sizeBytes === 0 ? 0 : Math.min(packBytesMax, (await clusterInfo.get()).chunkSizeBytes);
     const member = { command, options, content, sizeBytes, answer: Promise.withResolvers<ExecuteResponse>() };
-    // Commands without content form separate groups, so that they do not wait for nodes or fail with them.
+    // Commands without content are grouped separately, so that a slow or failed node cannot delay them or make them
+    // fail.
     const key = `${options.actor} ${sizeBytes > 0}`;
     this.#queue.add(key, member, { itemsMax, bytesMax });
     return member.answer.promise;

@@ -86,9 +86,9 @@ export interface MasterClientOptions extends Omit<LeaderCallerOptions, "isLeadin
 }
 
 /**
- * The timeout of a command, including all retries. It is long because a client would rather wait than upload its data
- * again, and on an overloaded machine three attempts can take 15 s. It stays below the timeouts of reverse proxies: 50
- * s for HAProxy in Debian, and 60 s for nginx.
+ * The timeout for a command, including all retries. The timeout is long because a client would rather wait than upload
+ * its data again, and three attempts can take 15 s on an overloaded machine. It is still shorter than the timeouts of
+ * reverse proxies: 50 s for HAProxy in Debian, and 60 s for nginx.
  */
 const commandTimeoutMs = 40_000;
 const queryTimeoutMsDefault = 15_000;

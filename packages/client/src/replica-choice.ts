@@ -47,9 +47,9 @@ export class ReplicaChoice {
   }
 
   /**
-   * Sorts the replicas, best first. Local nodes come first unless they are slow. Their order is always the same for a
-   * given chunk, so that only one of its replicas uses the page cache. Other nodes of equal cost keep the order that
-   * the masters gave.
+   * Sorts the replicas, best first. Local nodes come first unless they are slow. For a given chunk, local nodes are
+   * always in the same order, so that only one replica of the chunk occupies the page cache. Other nodes of equal cost
+   * stay in the order in which the masters listed them.
    */
   order({ chunkId, places }: Pick<ChunkLayout, "chunkId" | "places">): ChunkPlace[] {
     const nowMs = this.#clock.monotonicMs();

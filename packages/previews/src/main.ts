@@ -7,8 +7,8 @@ import { isDocumentJob, type Wanted } from "./jobs.ts";
 import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/frames.ts";
 
 /**
- * The worker process that decodes files, one at a time. A gateway starts it, talks to it through file descriptor 3, and
- * kills it if it uses too much time or memory. It exits when the gateway disconnects.
+ * The worker process that decodes files, one at a time. A gateway starts the worker and communicates with it through
+ * file descriptor 3. The worker is killed if it uses too much time or memory, and exits when the gateway disconnects.
  */
 const channel = new Socket({ fd: 3 });
 const headBytes = 64 * 1024;

@@ -62,7 +62,10 @@ export interface Thumbnails {
    * create thumbnails), and dataLoss or unavailable (the file cannot be read).
    */
   get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome>;
-  /** Returns the jobs that this machine can run. It checks for the optional programs at most every five minutes. */
+  /**
+   * Returns the kinds of job that this machine can run. The check for optional programs is repeated at most once every
+   * five minutes.
+   */
   capabilities(): Promise<Capabilities>;
   /** Stops all work and the worker processes. */
   stop(): Promise<void>;

@@ -115,7 +115,7 @@ describe("a follower that lost entries of its log", () => {
     cluster.step(1, { kind: "changeConfiguration", ref: cluster.newRef(), change });
     for (const text of ["a", "b"]) cluster.propose(1, text);
     cluster.tick(2);
-    // 2 has two entries that no other member has. It loses the last of them, which is the change.
+    // Member 2 gets two entries that no other member has (5 and 6). Entries 2 and 6 are then damaged.
     const node = cluster.node(2);
     node.flush();
     node.crash();

@@ -146,7 +146,10 @@ export class SimCluster {
     return member;
   }
 
-  /** Starts a member without waiting for it. Rejects if it can't start; never settles if it crashes meanwhile. */
+  /**
+   * Starts a member in the background. The promise rejects if the member cannot start, and never settles if the member
+   * crashes during startup.
+   */
   async startInBackground(id: PeerId): Promise<SimMember> {
     const process = this.world.machine(nameOf(id)).startProcess();
     const member = await this.#boot(id, process);

@@ -6,7 +6,9 @@ export interface IntervalPorts {
   readonly clock: Pick<Clock, "monotonicMs">;
 }
 
-/** Timers count whole milliseconds, so one can fire this much earlier than the clock says it should. */
+/**
+ * Timers count in whole milliseconds, so a timer can fire up to this many milliseconds early according to the clock.
+ */
 const earlyMsMax = 2;
 
 /** The time until the next multiple of the interval on the monotonic clock. */

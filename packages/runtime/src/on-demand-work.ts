@@ -32,8 +32,9 @@ export class OnDemandWork {
   #running: Promise<void> | undefined;
 
   /**
-   * `work` returns the delay in milliseconds after which it must run again even without a wake-up: 0 if work remains,
-   * or `untilWoken`. It must handle its own errors; an error that it throws is a bug and ends the process.
+   * `work` returns the delay in milliseconds after which it must run again even without a wake-up. Return 0 if there is
+   * more to do, or `untilWoken` to wait for a wake-up. `work` must handle its own errors, because an uncaught error is
+   * treated as a bug and ends the process.
    */
   constructor(options: OnDemandWorkOptions, work: () => Promise<number>) {
     this.#options = options;
@@ -48,9 +49,9 @@ export class OnDemandWork {
   }
 
   /**
-   * Requests a run because something that the job depends on has changed. It is cheap enough to call for every request.
-   * The run waits for the next multiple of the interval, so that it does not delay the request and several jobs share
-   * one wake-up of the process.
+   * Requests a run because something that the job depends on has changed. This method is cheap enough to call for every
+   * incoming request. The run starts at the next multiple of the interval, so that the request is not delayed and
+   * several jobs can share one process wake-up.
    */
   wake(): void {
     if (this.#isWoken) return;

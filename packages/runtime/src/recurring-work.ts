@@ -9,7 +9,7 @@ export class RecurringWork {
   #timer: Timer | undefined;
   #running: Promise<void> | undefined;
 
-  /** `work` must handle its errors; an error that it throws is a bug and ends the process. */
+  /** `work` must handle its own errors, because an uncaught error is treated as a bug and ends the process. */
   constructor(ports: IntervalPorts, intervalMs: number, work: () => Promise<void>) {
     this.#ports = ports;
     this.#intervalMs = intervalMs;

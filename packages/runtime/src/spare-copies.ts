@@ -20,8 +20,8 @@ export function sparePathOf(path: string): string {
 
 /**
  * Protects small, irreplaceable files that have no checksum of their own, such as keys and identities (ADR 37). Each
- * gets a spare copy with a checksum, so it is always clear which of the two is damaged. Errors from `files` are passed
- * on.
+ * file gets a spare copy with a checksum, so if the two differ, it is always clear which is damaged. Errors from
+ * `files` are passed on.
  */
 export class SpareCopies {
   readonly #files: TextFiles;
@@ -48,8 +48,8 @@ export class SpareCopies {
   }
 
   /**
-   * Repairs a file that is missing or differs from its spare copy, and returns whether the file was changed. Does
-   * nothing without an intact spare. It must not overlap with a `write` of the same file.
+   * Repairs a file that is missing or differs from its spare copy, and returns true if the file was changed. Does
+   * nothing if there is no intact spare copy. Do not call this method while a `write` to the same file is in progress.
    */
   async repair(path: string, reconcile: Reconcile = (_found, spare) => spare): Promise<boolean> {
     const spare = await this.#readSpare(path);

@@ -21,7 +21,10 @@ export interface ClusterIdentity {
   readonly format: number;
   /** 32 random hex digits. Every node's identity and every chunk's footer contain it. */
   readonly clusterId: string;
-  /** The number of masters that the cluster was founded with here: 1, 3 or 5. It is 0 on a machine that joined. */
+  /**
+   * The number of masters with which the cluster was founded on this machine: 1, 3 or 5. The value is 0 on a machine
+   * that joined an existing cluster.
+   */
   readonly masters: number;
   /** The size of a full chunk. It cannot be changed after the first start. */
   readonly chunkSizeBytes: number;
@@ -159,8 +162,9 @@ async function readOrCreateIdentity(
 }
 
 /**
- * Records the format of the masters' data in the identity (docs/reference/formats/projections.md). Masters of an older
- * version would refuse a newer format anyway, but the supervisor can report it in one clear message.
+ * Records the masters' data format in the identity file (docs/reference/formats/projections.md). Masters from an older
+ * release would refuse a newer format anyway, but recording the format lets the supervisor report the problem in one
+ * clear message.
  */
 async function saveFormat(dataPath: string, identity: ClusterIdentity): Promise<ClusterIdentity> {
   const format = Math.max(identity.format, ...(await readMasterFormats(dataPath)));
@@ -187,8 +191,8 @@ async function readMasterFormats(dataPath: string): Promise<readonly number[]> {
 }
 
 /**
- * Refuses data in a format that is too old. The masters would refuse it too, but only after the other roles had started
- * and written to their folders.
+ * Throws if the data is in a format that is too old. The masters would also refuse the data, but by then the other
+ * roles would have started and written to their folders.
  */
 async function refuseOlder(dataPath: string): Promise<void> {
   const format = Math.min(...(await readMasterFormats(dataPath)));

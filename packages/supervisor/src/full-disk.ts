@@ -12,9 +12,9 @@ import { toDiskError } from "@holdfast/runtime/node";
 const startBytes = 256 * 1024;
 
 /**
- * Frees space if the disk is too full for Holdfast to start. It first deletes the ballast files, thumbnails, the search
- * index and rotated logs, and deletes the current logs only if that is not enough. Call it only while no process is
- * using the data directory.
+ * Frees space if the disk is too full for Holdfast to start. The ballast files, thumbnails, search index and rotated
+ * logs are deleted first. The current logs are deleted only if more space is still needed. Call this function only
+ * while no process is using the data directory.
  */
 export async function makeRoomToStart(dataPath: string, report: (line: string) => void): Promise<void> {
   if (await hasRoomToStart(dataPath)) return;

@@ -11,8 +11,9 @@ const keyFilePatterns = [
 ];
 
 /**
- * Returns the sorted paths of the key files that other users can read. Holdfast creates them with mode 0600, but some
- * file systems do not store modes, and copying can change them. The result is empty on Windows, which has no modes.
+ * Returns the sorted paths of any key files that other users can read. Holdfast creates key files with mode 0600, but
+ * some file systems do not store modes, and copying a file can change its mode. The result is always empty on Windows,
+ * which has no file modes.
  */
 export async function findOpenKeyFiles(dataPath: string): Promise<string[]> {
   if (process.platform === "win32") return [];

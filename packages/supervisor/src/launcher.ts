@@ -4,7 +4,7 @@ import type { EnvironmentSettings } from "@holdfast/runtime/node";
 /** The exit code after an uncaught error. `tools/launch.mjs` treats every code above 2 as a crash. */
 const exitCrashed = 70;
 
-/** Ends this process at an uncaught error, with an exit code that differs from that of a refused start. */
+/** Makes this process exit when an error is not caught. The exit code distinguishes a crash from a refusal to start. */
 export function crashOnUncaught(report: (line: string) => void): void {
   process.on("uncaughtException", (error) => {
     report(`Holdfast crashed. All stored data is safe. ${inspect(error)}`);

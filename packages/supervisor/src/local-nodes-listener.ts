@@ -19,8 +19,9 @@ export interface LocalNodesListenerDeps {
 }
 
 /**
- * Serves `LocalNodesService` on loopback. It uses a certificate, so that the gateway does not send the secret to
- * another program on this port. Errors: precondition (the port is taken).
+ * Serves `LocalNodesService` on the loopback interface. The listener presents a certificate, so that the gateway never
+ * sends its secret to another program that happens to use this port. Throws `precondition` if the port is already in
+ * use.
  */
 export async function listenForGateway(
   address: string,

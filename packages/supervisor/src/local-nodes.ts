@@ -64,9 +64,10 @@ export class LocalNodes {
   }
 
   /**
-   * Starts a stopped node, or a new one if `name` is empty, and returns its name. A new node may get the secret of a
-   * join token. Does nothing if the node runs. Errors: tooBusy (too many nodes), notFound, invalidArgument (a join
-   * secret for an existing node, or a malformed one), unavailable (the cluster is stopping).
+   * Starts a stopped node, or a new node if `name` is empty, and returns the node's name. For a new node, `joinSecret`
+   * may be the secret from a join token. Does nothing if the node is already running. Errors: tooBusy (too many nodes),
+   * notFound, invalidArgument (the join secret is malformed or was given for an existing node), unavailable (the
+   * cluster is stopping).
    */
   start(name: string, joinSecret = ""): Promise<string> {
     return this.#change(async () => {

@@ -16,8 +16,9 @@ export function keepLogsShort(runPath: string): () => void {
 }
 
 /**
- * Copies long logs to NAME.log.1 and truncates them. They cannot be renamed, because their processes have them open.
- * Never rejects; if there is no space for the copy, the old lines are lost.
+ * Copies each long log file to NAME.log.1 and then truncates the original. Log files cannot be renamed, because the
+ * running processes hold them open. If there is no space for the copy, the old lines are lost. This function never
+ * rejects.
  */
 export async function shortenLogs(runPath: string): Promise<void> {
   const names = (await readdir(runPath).catch(ignoreSystemError)) ?? [];

@@ -14,7 +14,10 @@ export interface PortRegistryOptions {
   readonly reserved?: readonly number[];
 }
 
-/** Assigns ports to processes and stores them in `run/ports.json`, so that they stay the same over restarts. */
+/**
+ * Assigns ports to processes and stores the assignments in `run/ports.json`, so that each process keeps its port across
+ * restarts.
+ */
 export class PortRegistry {
   readonly #file: string;
   readonly #options: PortRegistryOptions;

@@ -133,8 +133,9 @@ function portsFrom(basePort: number, name: string, previous: Readonly<Record<str
 }
 
 /**
- * Lists the previous port, then random ones, and finally 0, which lets the system choose. Older versions chose ports in
- * the range of outgoing connections; such a port is kept only if other machines know it.
+ * Returns the ports to try, in order: the previous port, some random ports, and finally 0, which lets the system
+ * choose. Older versions chose ports from the range used for outgoing connections. A previous port in that range is
+ * kept only if other machines already know it.
  */
 function anyPorts(previous: number | undefined, isKnownElsewhere: boolean): number[] {
   const isKept = previous !== undefined && (previous < randomPorts.end || isKnownElsewhere);

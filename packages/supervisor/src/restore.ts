@@ -74,8 +74,8 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     const state = await readMachineState(dataPath);
     const own = (await readKnownAddresses(dataPath, [])).masters.filter(({ id }) => state?.masterIds.includes(id));
     const oldPorts = preferredPorts(own, addresses, host);
-    // The keys on this machine may be newer than the backup's. They come first, because the first key is the active
-    // one.
+    // The keys on this machine may be newer than the keys in the backup. This machine's keys are therefore listed
+    // first, because the first key is the active one.
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
     for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, oldPorts))) {
       if (text === "") continue;
@@ -120,8 +120,8 @@ export async function markRolledBack(dataPath: string, report: (line: string) =>
 }
 
 /**
- * Refuses to found a new cluster for nodes whose masters are lost. New masters would reuse the ids of the nodes'
- * chunks, and delete the chunks as unreferenced. Errors: `precondition`.
+ * Throws `precondition` instead of founding a new cluster if there are nodes whose masters have been lost. New masters
+ * would reuse the ids of the nodes' chunks, and would delete the existing chunks as unreferenced.
  */
 export async function refuseLostMasters(dataPath: string): Promise<void> {
   const { masterIds = [] } = (await readMachineState(dataPath)) ?? {};

@@ -44,8 +44,9 @@ const guessable: Readonly<Record<string, Encoding>> = {
 };
 
 /**
- * Detects the encoding of a file from its bytes or its first bytes, which may end within a character. Returns undefined
- * if the file is not text. ASCII counts as UTF-8, and so does UTF-8 with a few invalid characters.
+ * Detects a file's encoding. `bytes` can be the whole file or just its beginning, and may end in the middle of a
+ * character. Returns undefined if the file is not text. ASCII is reported as UTF-8, and so is UTF-8 with a few invalid
+ * characters.
  */
 export async function detectEncoding(bytes: Uint8Array): Promise<Encoding | undefined> {
   const marked = byteOrderMarks.find(([, mark]) => mark.every((byte, at) => bytes[at] === byte));
@@ -108,8 +109,9 @@ function isUtf8(bytes: Uint8Array): boolean {
   const writtenCount = countOf(createDecoder("windows-1252").decode(bytes), /ï¿½/g);
   const brokenCount = countOf(text, /\ufffd/g) - writtenCount;
   const nonAsciiCount = countOf(text, /\P{ASCII}/gu);
-  // The only non-ASCII bytes are an incomplete character at the end. In a long sample it was probably cut off, but a
-  // short one is more likely a word such as "café" in Windows-1252.
+  // The only non-ASCII bytes form an incomplete UTF-8 character at the end of the sample. In a long sample, the
+  // character was probably just cut off. A short sample is more likely to be Windows-1252 text that ends with a word
+  // such as "café".
   if (nonAsciiCount === 0) return bytes.length > 1024;
   return brokenCount <= nonAsciiCount / 5;
 }

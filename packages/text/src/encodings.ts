@@ -45,8 +45,9 @@ interface Decoder {
 }
 
 /**
- * Like `new TextDecoder`, but also for UTF-32, whose pieces must be multiples of four bytes. Invalid bytes become U+FFFD.
- * A byte order mark (BOM) is dropped, unless `ignoreBOM` keeps it as U+FEFF.
+ * Like `new TextDecoder`, but also supports UTF-32. For UTF-32, the length of each piece of input must be a multiple of
+ * four bytes. Invalid bytes become U+FFFD. A byte order mark (BOM) is dropped unless `ignoreBOM` is set, in which case
+ * it is kept as U+FEFF.
  */
 export function createDecoder(encoding: Encoding, { ignoreBOM = false } = {}): Decoder {
   if (encoding !== "utf-32le" && encoding !== "utf-32be") return new TextDecoder(encoding, { ignoreBOM });

@@ -61,8 +61,9 @@ export function isSoundAuthorityCertificate(text: string): boolean {
 }
 
 /**
- * Whether a private key belongs to a certificate (both in PEM). It checks this with a test signature. Comparing public
- * keys would not detect damage to the private part, because a key file stores the public key separately.
+ * Returns true if a private key belongs to a certificate (both in PEM format). The check creates and verifies a test
+ * signature. Comparing public keys would not detect damage to the private part, because a key file stores the public
+ * key separately.
  */
 export function isKeyOf(certificate: string, privateKey: string): boolean {
   try {

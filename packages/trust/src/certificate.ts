@@ -119,8 +119,9 @@ function extensionsFor(purpose: CertificatePurpose): readonly Der[] {
 }
 
 /**
- * Limits an authority to these hosts and their subdomains (RFC 5280, 4.2.1.10). A type of name that is not listed would
- * be unrestricted, so the list always includes a DNS name and an IP address that nobody uses.
+ * Limits an authority to these hosts and their subdomains (RFC 5280, 4.2.1.10). If the list contained no DNS names or
+ * no IP addresses, names of that type would be unrestricted. The list therefore always includes a DNS name and an IP
+ * address that nobody uses.
  */
 function nameConstraints(hosts: readonly string[]): Der {
   const subtrees = [...hosts, "invalid", "0.0.0.0"].map((host) => sequence(hostName(host, [255, 255, 255, 255])));

@@ -1,7 +1,10 @@
 import type { PeerIdentity } from "@holdfast/rpc";
 import type { NetworkSecurity, TlsCredentials } from "@holdfast/rpc/node";
 
-/** The certificates of this process and the peers it refuses. Both can change while it runs. */
+/**
+ * Holds this process's certificates and the list of peers that it refuses. Both can change while the process is
+ * running.
+ */
 export class ClusterTrust implements NetworkSecurity {
   readonly clusterId: string;
   readonly #listeners: (() => void)[] = [];

@@ -17,8 +17,8 @@ export function renewalAtMs(certificate: string): number {
 }
 
 /**
- * Checks the certificate at the start and every five minutes, and renews it in time. Failures are logged and retried at
- * the next check. Returns a function that stops it.
+ * Checks the certificate at startup and every five minutes, and renews it before it expires. A failed renewal is logged
+ * and retried at the next check. Returns a function that stops the checks.
  */
 export function keepRenewed(
   trust: ClusterTrust,

@@ -7,8 +7,8 @@ import { pemOfKey } from "./pem.ts";
 const authorityLifetimeMs = 30 * 365 * dayMs;
 
 /**
- * Creates an authority that people can trust in their browsers: it can vouch only for `hosts` (DNS names or IPv4
- * addresses). Returns its certificate and private key in PEM.
+ * Creates a certificate authority that is safe to trust in a browser, because it can vouch only for `hosts` (DNS names
+ * or IPv4 addresses). Returns the authority's certificate and private key in PEM format.
  */
 export function createSiteAuthority(hosts: readonly string[], nowMs: number): string {
   // A common name has at most 64 characters.

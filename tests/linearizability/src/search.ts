@@ -100,7 +100,10 @@ class OrderSearch<State, Input, Output> {
     }
   }
 
-  /** Returns the known operations that can come next: those called before any other remaining one has returned. */
+  /**
+   * Returns the known operations that can come next in the order. An operation qualifies if it was called before any
+   * other remaining operation returned.
+   */
   #candidates(at: Beginning<State>): { readonly candidates: number[]; readonly firstReturn: number } {
     const candidates: number[] = [];
     let firstReturn = Infinity;

@@ -1,6 +1,7 @@
 /**
- * An independent model of the rules for sharing (ADR 46 and 47) and for locks. It keeps one tree and searches it for
- * every answer. It shares no code with the product, and does not model names, groups or team folders.
+ * An independent model of the rules for sharing (ADR 46 and 47) and for locks. The model keeps a single tree, and
+ * answers every request by searching that tree. It shares no code with the product, and does not cover names, groups or
+ * team folders.
  */
 import { isInConflict, judgeChange, locksCovering, type LockableEntry } from "./lock-rules.ts";
 import { refusedStep, type Model } from "./model.ts";
@@ -279,7 +280,7 @@ class Drive {
     const moved = this.entries.filter((one) => this.#lineage(one).includes(entry));
     const isShared = moved.some(({ shares, links }) => Object.keys({ ...shares, ...links }).length > 0);
     if (isShared && this.#role(folder) < manager) return undefined;
-    // Entries that were moved to the trash from this folder stay with their owner, and are no longer restored into it.
+    // Entries trashed from the moved folder stay with their owner, and can no longer be restored into that folder.
     for (const one of this.entries)
       if (one.trashedBy !== undefined && moved.some(({ key }) => key === one.parent)) one.parent = "gone";
     for (const one of moved) one.owner = folder.owner;

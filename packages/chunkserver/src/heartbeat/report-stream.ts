@@ -17,8 +17,8 @@ const bucketsPerReportMax = 16;
 /** The stream is closed when this many reports are waiting for the master to read them. */
 const waitingReportsMax = 5;
 /**
- * A report counts as received once this many later reports have been sent on the same stream. If it had been lost, the
- * stream would have broken by then, and the bucket digests would also reveal the difference.
+ * A report counts as received once this many later reports have been sent on the same stream. If the report had been
+ * lost, the stream would have broken by then. The bucket digests would also reveal any missing change.
  */
 const confirmAfterReports = 15;
 

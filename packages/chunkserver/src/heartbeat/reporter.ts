@@ -182,7 +182,7 @@ export class Reporter {
     return kind === "unavailable" ? "broken" : "refused";
   }
 
-  /** Returns false if this node rejects the leader or cannot store the identity that it assigned. */
+  /** Returns false if this node rejects the leader or cannot store the identity that the leader assigned. */
   async #welcome(welcome: Welcome): Promise<boolean> {
     try {
       return await this.#commands.welcome(welcome);

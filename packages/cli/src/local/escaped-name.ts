@@ -53,8 +53,8 @@ export function unescapeName(name: string): Buffer {
 }
 
 /**
- * Like `unescapeName`, for a name that is about to be written to a local folder. An honest server never sends a name such
- * as "../x", but a malicious one must not be able to write outside that folder. Errors: `invalidArgument`.
+ * Like `unescapeName`, but for a name that is about to be written to a local folder. Throws `invalidArgument` for a
+ * name such as "../x", so that a malicious server cannot write outside that folder.
  */
 export function safeLocalName(name: string): Buffer {
   if (!/[/\0]/.test(name) && name !== "" && name !== "." && name !== "..") return unescapeName(name);

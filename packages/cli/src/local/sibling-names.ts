@@ -43,8 +43,8 @@ function nameOf(localPath: Buffer): Buffer {
 }
 
 /**
- * Tests whether the file system treats two names as one, by creating both in a temporary folder next to them. The test
- * runs in that place because the rules can differ from folder to folder.
+ * Tests whether the file system treats two names as the same name, by creating both in a temporary folder beside the
+ * target files. The test has to run there because naming rules can differ from folder to folder.
  */
 async function areOneName(one: Buffer, other: Buffer): Promise<boolean> {
   if (one.equals(other)) return true;

@@ -114,9 +114,10 @@ export class ChangeFeed {
   }
 
   /**
-   * Registers a watcher for all messages after `fromIndex`, or for all future messages if that is 0. If the feed no
-   * longer has all of them, the first message is a reset. Call `leave` at the end. Errors: tooBusy. The mailbox fails
-   * with the same error if the watcher is later disconnected to make room for another client.
+   * Registers a watcher for all messages after `fromIndex`, or for all future messages if `fromIndex` is 0. If the feed
+   * has already discarded some of these messages, the watcher first receives a reset. Call `leave` when the watcher is
+   * finished. This method can throw `tooBusy`, and the mailbox fails with the same error if the watcher is later
+   * disconnected to make room for another client.
    */
   join(client: ClientId, fromIndex: bigint, isWanted: (message: WatchResponse) => boolean): Mailbox<WatchResponse> {
     const lastIndex = this.#lastIndex;

@@ -17,8 +17,8 @@ export function startCompaction(
   intervalMs: number,
   signal: AbortSignal,
 ): Pick<RecurringWork, "stop"> {
-  // Compaction and salvage have separate timers, so that a delay or failure in one does not affect the other. If a run
-  // is postponed repeatedly for the same reason, that is logged only once.
+  // Compaction and salvage have separate timers, so that a delay or failure in one does not affect the other. If
+  // several runs in a row are postponed for the same reason, the reason is logged only once.
   const repeat = (run: () => Promise<void>, logPostponed: (reason: string) => void): RecurringWork => {
     let lastReason: string | undefined;
     const work = new RecurringWork({ timers, clock }, intervalMs, async () => {

@@ -2,7 +2,10 @@ import { accountClient } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { CrowdedReads } from "./crowded-reads.ts";
 
-/** Fetches 200 pieces on a clock that advances only through work and waits, and returns the time that this took. */
+/**
+ * Fetches 200 pieces and returns the elapsed time on a simulated clock, which advances only while the code works or
+ * waits.
+ */
 async function fetchAll({ workMs = 0, diskMs = 0, isOtherwiseBusy = false }): Promise<number> {
   const time = { nowMs: 0, busyMs: 0 };
   const due = new Set<{ readonly atMs: number; readonly callback: () => void }>();

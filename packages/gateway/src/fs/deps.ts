@@ -27,7 +27,8 @@ export interface FileSystemDeps {
   /** The memory of all uploads, in bytes. */
   readonly uploadMemory: FairBudget;
   /**
-   * The download slots. Every read except a short one needs a slot, which allows it to fetch one small piece at a time.
+   * The download slots. Every read, unless it is short, must hold a slot. A slot allows the read to fetch one small
+   * piece at a time.
    */
   readonly downloadSlots: FairBudget;
   /** Paces the clients that have very many downloads. */
@@ -45,8 +46,8 @@ export interface FileSystemDeps {
   /** Largest size of a part of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;
   /**
-   * Longer files are stored in parts of this size, because chunk grants expire after minutes and a long upload can take
-   * hours. It is a multiple of the chunk size.
+   * Files larger than this size are stored in parts of this size, because chunk grants expire within minutes, whereas a
+   * large upload can take hours. The value is a multiple of the chunk size.
    */
   readonly segmentBytes: number;
 }

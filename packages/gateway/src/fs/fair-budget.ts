@@ -47,7 +47,10 @@ interface Waiting extends Holding {
   readonly settle: (outcome: Lease | HoldfastError) => void;
 }
 
-/** A lease is never reclaimed within this time. A transfer that makes no progress for this long counts as stalled. */
+/**
+ * The grace period during which a new lease cannot be reclaimed. A transfer also counts as stalled once it has made no
+ * progress for this long.
+ */
 const graceMs = 5000;
 const reclaimIntervalMs = 1000;
 /** Bounds the work of one round of reclaiming. */

@@ -59,9 +59,9 @@ export interface MkdirOptions extends SavingRules {
 }
 
 /**
- * `isPermanent` deletes the entry instead of moving it to the trash. It cannot be combined with `onlyIfEmpty`; pass the
- * ETag of the empty folder instead. `bypassesTrash` deletes it permanently if the caller may do so, and otherwise
- * trashes it.
+ * `isPermanent` deletes the entry instead of moving it to the trash. This option cannot be combined with `onlyIfEmpty`,
+ * so pass the ETag of the empty folder instead. `bypassesTrash` deletes the entry permanently if the caller is allowed
+ * to, and otherwise moves it to the trash.
  */
 export type RemoveOptions = SavingRules & { readonly ifEtag?: string | undefined; readonly bypassesTrash?: boolean } & (
     | { readonly isPermanent?: false; readonly onlyIfEmpty?: boolean; readonly onlyIfTrashed?: never }
@@ -150,9 +150,10 @@ export class FileSystem {
   }
 
   /**
-   * Lists a consistent snapshot of a folder in one or more pages. A root folder includes "Shared with me" if that
-   * folder has content. Errors: notFound (by default also for a file), unavailable. Errors are thrown before the first
-   * page, unless the folder has more than 100,000 entries or the gateway is short of memory.
+   * Lists a consistent snapshot of a folder in one or more pages. The listing of a root folder includes "Shared with
+   * me" unless "Shared with me" is empty. Throws `unavailable` or `notFound`; by default, a reference to a file also
+   * gives `notFound`. Errors are thrown before the first page, unless the folder has more than 100,000 entries or the
+   * gateway is short of memory.
    */
   list(folder: Ref, options: ListOptions = {}): AsyncGenerator<ListingPage> {
     return listFolder(this.#deps, this.#requester, folder, options);
@@ -295,9 +296,9 @@ export class FileSystem {
   }
 
   /**
-   * Streams the caller's changes after `fromIndex`, or all future changes if that is 0. The first message has the
-   * starting index, and an idle stream sends an empty message every 5 seconds. A message with `isReset` means that
-   * changes were missed and the client must reload everything. Errors: tooBusy.
+   * Streams the changes that the caller may see, starting after `fromIndex`, or from now on if `fromIndex` is 0. The
+   * first message contains the starting index, and an idle stream sends an empty message every 5 seconds. A message
+   * with `isReset` means that changes were missed and the client must reload everything. Errors: tooBusy.
    */
   watch(fromIndex: bigint): AsyncIterable<WatchResponse> {
     return watchChanges(this.#deps, this.#requester, fromIndex);

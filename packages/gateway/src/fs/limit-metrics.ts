@@ -12,7 +12,7 @@ export type LimitedResource =
   | "watches"
   | "password_checks";
 
-/** Counts the requests that a limit has refused, and the resources that it has reclaimed. */
+/** The counters for one limit: the number of requests refused and the number of resources reclaimed. */
 export interface LimitCounters {
   readonly refused: Counter;
   readonly reclaimed: Counter;

@@ -48,9 +48,9 @@ const attemptsMax = 3;
 const unpackedEntriesMax = 200;
 
 /**
- * Implements `FileSystem.list`. The leader reads all pages from one snapshot. The gateway fetches pages ahead of the
- * client, so that the leader can release the snapshot early however slow the client is, and so that a listing can
- * restart after a leader change without the client noticing.
+ * Implements `FileSystem.list`. The leader reads all pages from one snapshot, and the gateway fetches them ahead of the
+ * client. As a result, the leader can release the snapshot early even if the client is slow, and a listing can restart
+ * after a leader change without the client noticing.
  */
 export async function* listFolder(
   deps: FileSystemDeps,

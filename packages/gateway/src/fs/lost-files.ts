@@ -1,9 +1,9 @@
 import type { Change } from "@holdfast/proto/master/v1/watch";
 
 /**
- * Returns the id of the owner whose files a change may have deleted or transferred. Returns "anybody" if it could be
- * any owner, and undefined if the change removes no files. The feed does not name the files in a deleted folder or an
- * emptied trash, so a cache has to check all of that owner's files with the masters.
+ * Returns the id of the owner whose files may have been deleted or transferred by a change. Returns "anybody" if any
+ * owner could be affected, and undefined if the change removes no files. The feed does not list the files in a deleted
+ * folder or an emptied trash, so a cache has to ask the masters about each file that it holds for that owner.
  */
 export function whoMayHaveLostFiles({ change }: Change): number | "anybody" | undefined {
   if (change.case === "entryGone" || change.case === "trashGone") return Number(change.value.ownerId);

@@ -7,8 +7,8 @@ import type { Requester } from "./requester.ts";
 export type OwnUsage = Omit<GetUsageResponse, "$typeName" | "$unknown" | "index"> & { readonly usedBytes: bigint };
 
 /**
- * Returns the space that the caller's files use, and the free space within both the cluster and the caller's quota. A
- * caller who is limited to one folder is told only that folder's usage.
+ * Returns the space used by the caller's files and the space still available, which is limited by both the cluster's
+ * free space and the caller's quota. A caller who is restricted to one folder sees only that folder's usage.
  */
 export async function readOwnUsage({ query, caller }: Requester): Promise<OwnUsage> {
   const usage = await query("getUsage", {});

@@ -20,13 +20,13 @@ const none: Permissions = { mayAdd: false, mayEdit: false, mayMove: false, mayRe
 const sharedFolderId = BigInt(sharedWithMeId);
 
 /**
- * Predicts what the masters would let a caller do with the entries of one folder. It applies the masters' own rules
- * without sending a request. `parent` is the folder that contains the entries, or undefined if the entry is the
- * caller's top folder itself.
+ * Predicts which actions the masters would allow a caller to perform on the entries of one folder. The prediction uses
+ * the masters' own rules and sends no request. `parent` is the folder that contains the entries. Pass undefined to get
+ * the permissions for the caller's top folder itself.
  */
 export function permissionsIn(caller: Caller, parent: Entry | undefined): (entry: Entry) => Permissions {
   if (caller.access.isReadOnly || caller.visitor !== undefined) return () => none;
-  // Within one folder, permissions depend only on an entry's kind and role, so they are cached by those.
+  // Within one folder, permissions depend only on an entry's kind and role, so they are cached by kind and role.
   const byRole = { folder: [] as Permissions[], file: [] as Permissions[] };
   return (entry) => {
     if (entry.entryId === sharedFolderId) return none;

@@ -150,7 +150,7 @@ const leanPieceBytes = 256 * 1024;
  */
 const fullSpeedDownloadsMax = 4;
 /**
- * A client with more downloads than this reads small pieces instead of whole chunks, because each of its downloads
+ * If a client has more downloads than this limit, they read small pieces instead of whole chunks, because each download
  * would send only a small part of a chunk before pausing.
  */
 const chunkwiseDownloadsMax = 32;

@@ -19,9 +19,9 @@ export interface Target {
 
 export interface SavingRules {
   /**
-   * Set by mounts, where a change may be one of the steps in which an application saves a file (ADR 57). If a file is
-   * deleted or renamed to a backup and then stored again within moments, it keeps its identity. Temporary files leave
-   * no trace.
+   * Mounts set this flag because a change may be just one of several steps that an application takes to save a file
+   * (ADR 57). If a file is deleted, or renamed as a backup, and is then stored again moments later, it keeps its
+   * identity. Temporary files leave no trace.
    */
   readonly isSaving?: boolean;
 }
@@ -35,8 +35,8 @@ export interface TargetRules extends SavingRules {
 
 export interface WriteRules extends TargetRules {
   /**
-   * Replaces the file only if it has this version, which is taken from its ETag. The value 0 matches any existing
-   * version. This rule overrides `onConflict`.
+   * Replaces the file only if its current version has this id, which comes from the file's ETag. The value 0 matches
+   * any existing version. This rule overrides `onConflict`.
    */
   readonly ifVersionId?: bigint | undefined;
 }
@@ -121,8 +121,8 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
 }
 
 /**
- * Returns the normalised name. It is checked here so that the masters do not refuse it after a long upload. Errors:
- * invalidArgument.
+ * Returns the normalised name, or throws `invalidArgument` if the name is invalid. The gateway checks the name first,
+ * so that a long upload is not refused by the masters at the very end.
  */
 export function validName(typed: string): string {
   const name = normaliseName(typed);

@@ -5,8 +5,8 @@ import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/
 const sharedChunksMin = 64;
 
 /**
- * Lets all open downloads of a large file use one list of its chunks. The list of a 20 GB file takes several megabytes,
- * and downloads keep it while they wait or pause.
+ * Lets all open downloads of a large file share one copy of the file's chunk list. For a 20 GB file, the list takes
+ * several megabytes, and it stays in memory even while a download is waiting or paused.
  */
 export class SharedLayouts {
   readonly #byKey = new Map<string, WeakRef<ChunkLayout[]>>();

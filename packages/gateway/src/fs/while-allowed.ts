@@ -56,9 +56,9 @@ export async function refusalBy(check: () => Promise<unknown>): Promise<Refusal 
 }
 
 /**
- * Wraps the permission check for a download by the file's owner, who can lose access through a transfer of ownership.
- * The wrapper throws only after the masters have refused. While they are slow or unreachable, the download continues
- * with one check pending.
+ * Wraps the permission check that runs while an owner downloads their own file. The check is needed because an owner
+ * can lose access through an ownership transfer. The wrapper throws only after the masters have refused access. While
+ * the masters are slow or unreachable, the download continues with one check pending.
  */
 export function checkOfOwner(check: () => Promise<unknown>, timers: Timers): () => Promise<void> {
   let refusal: Refusal | undefined;

@@ -1,7 +1,7 @@
 /**
- * Tries every operation on a bucket with keys that must not have access to it. Each request is well-formed, which the
- * last test proves by sending it with the owner's key. When you add an operation that needs a body, add that body to
- * `bodies`.
+ * Tries every bucket operation with keys that must not have access to the bucket. The last test proves that each
+ * request is well-formed, by sending it with the owner's key. When you add an operation that needs a request body, add
+ * the body to `bodies`.
  */
 import { hash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";

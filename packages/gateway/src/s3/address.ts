@@ -19,8 +19,8 @@ export interface Address {
 const noQuery: ReadonlyMap<string, string> = new Map();
 
 /**
- * Returns the domains under which a subdomain is a bucket name, longest first. `s3.NAME` is included because it is the
- * usual name of a proxy, and "s3" is too short to be a bucket name.
+ * Returns the domains whose subdomains are treated as bucket names, longest first. `s3.NAME` is included because
+ * proxies commonly use that host name. There is no ambiguity, because "s3" is too short to be a bucket name.
  */
 export function serviceNamesOf(ownNames: readonly string[]): readonly string[] {
   return [...ownNames, "localhost"].flatMap((name) => [`s3.${name}`, name]).sort((a, b) => b.length - a.length);

@@ -48,8 +48,8 @@ export async function createBucket(request: S3Request): Promise<void> {
     await files.bucket(address.bucket).create({ hasObjectLock });
   } catch (thrown) {
     if (!isHoldfastError(thrown) || thrown.reason !== "BucketAlreadyOwnedByYou") throw thrown;
-    // If Object Lock was requested but the existing bucket does not have it, fail the request. Otherwise the client
-    // would believe that its objects are protected.
+    // Fail the request if it asks for Object Lock but the existing bucket does not have Object Lock enabled. Otherwise,
+    // the client would believe that its objects are protected.
     if (hasObjectLock && (await files.bucket(address.bucket).stat()).versioning?.hasObjectLock !== true) throw thrown;
   }
   response.setHeader("Location", `/${encodeURIComponent(address.bucket)}`);

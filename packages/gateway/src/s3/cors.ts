@@ -95,9 +95,9 @@ export async function allowOrigin(request: S3Request): Promise<void> {
 }
 
 /**
- * Answers a browser's preflight request. Different accounts can use the same bucket name, so the bucket's rules can be
- * found only if the URL is presigned. All other preflight requests are granted. Granting them reveals nothing, because
- * the actual request needs a signature, and the web page can read the response only if the bucket's rules allow it.
+ * Answers a browser's preflight request. Different accounts can use the same bucket name, so the bucket's CORS rules
+ * can be found only if the URL is presigned. Every other preflight request is allowed. This reveals nothing, because
+ * the actual request needs a signature, and the web page can read the response only if the bucket's rules permit it.
  */
 export async function preflight(exchange: S3Exchange): Promise<void> {
   const { address, headers, gateway, ip, scope } = exchange;

@@ -49,7 +49,8 @@ export async function getObject(request: S3Request): Promise<void> {
     const lastByte = piece.offsetBytes + piece.lengthBytes - 1;
     response.setHeader("Content-Range", `bytes ${piece.offsetBytes}-${lastByte}/${sizeBytes}`);
   }
-  // Without this header, nginx reads faster than its client does, and buffers the difference on its disk.
+  // Without this header, nginx would read the response faster than the client downloads it, and would buffer the excess
+  // on disk.
   if (range.lengthBytes >= unbufferedBytesMin) response.setHeader("X-Accel-Buffering", "no");
   response.setHeader("Content-Length", range.lengthBytes);
   // Node corrupts non-ASCII bytes in `Content-Disposition` if it writes the headers together with the whole body, so

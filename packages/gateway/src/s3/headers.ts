@@ -62,9 +62,10 @@ const allowedValues = new Map([
 const meaningfulInHttp = new Set(["if-match", "if-none-match", "if-unmodified-since", "content-range"]);
 
 /**
- * Refuses a write with a header that could change its meaning, unless the operation supports that header. Unknown
- * headers are refused because Amazon keeps adding headers. For example, a server that ignored the header for appending
- * would overwrite the object with the appended data. Errors: NotImplemented.
+ * Throws NotImplemented if a write request contains a header that the operation does not support and that could change
+ * the request's meaning. This includes unknown `x-amz-` headers, because Amazon keeps adding new ones and ignoring them
+ * can destroy data. For example, a server that ignored Amazon's append header would overwrite the object instead of
+ * appending to it.
  */
 export function requireObeyed(headers: S3Headers, obeyed: readonly string[] = []): void {
   for (const name in headers) {

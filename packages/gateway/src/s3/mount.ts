@@ -12,8 +12,8 @@ import { createRouter, isReading } from "./routing.ts";
 import { sendS3Error } from "./xml.ts";
 
 /**
- * Browsers send the web app's cookies to every port of its host, and let pages on the S3 port set those cookies. A file
- * that is served here must therefore not be able to run a script or submit a form.
+ * Cookies are not separated by port: browsers send the web app's cookies to the S3 port too, and let pages on the S3
+ * port set them. A file served from the S3 port must therefore not be able to run a script or submit a form.
  */
 const sandboxPolicy = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:";
 

@@ -118,9 +118,9 @@ export async function copyObject(request: S3Request): Promise<void> {
 }
 
 /**
- * If a copy requests a checksum that its source lacks, reads the source to compute the checksum. The copy then succeeds
- * only if the source still has the content that was read. Errors: PreconditionFailed, InvalidRequest, and the errors of
- * `Bucket.open`.
+ * Reads the source object to compute a checksum, if the copy request asks for a checksum that the source does not have.
+ * The copy then succeeds only if the source has not changed since it was read. Throws PreconditionFailed or
+ * InvalidRequest, and passes on errors from `Bucket.open`.
  */
 async function newChecksumRulesOf({ headers, files, scope }: S3Request, source: CopySource): Promise<CopyRules> {
   const name = headers["x-amz-checksum-algorithm"];

@@ -33,7 +33,10 @@ export interface S3Request extends S3Exchange {
 export type Operation = Route & {
   /** The name in S3's API reference, which logs and metrics show. */
   readonly name: string;
-  /** The headers that a write supports beyond those that `requireObeyed` always allows, such as conditions. */
+  /**
+   * The extra headers that this write operation supports, such as conditional headers. Headers that `requireObeyed`
+   * always allows do not need to be listed.
+   */
   readonly obeys?: readonly string[];
 } & (
     | { readonly serve: (request: S3Request) => Promise<void> }

@@ -55,7 +55,7 @@ export function wrongSignature(): S3Error {
 }
 
 /**
- * Checks the time of a request that is signed in a header. Throws AccessDenied if the time is NaN, and
+ * Checks the timestamp of a request whose signature is in a header. Throws AccessDenied if the timestamp is NaN, and
  * RequestTimeTooSkewed if it is too far from the current time.
  */
 export function requireRecent(signedAtMs: number, nowMs: number): void {

@@ -17,7 +17,7 @@ export function parseUploadId(shown = ""): { readonly uploadId: string; readonly
   return { uploadId, algorithm };
 }
 
-/** The upload that a request names, and the algorithm of its parts' checksums if it has one. */
+/** Returns the multipart upload that a request refers to, and the checksum algorithm for the upload's parts, if any. */
 export function uploadOf({ address, files }: S3Request): {
   readonly upload: MultipartUpload;
   readonly algorithm: ChecksumAlgorithm | undefined;

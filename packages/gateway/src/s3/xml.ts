@@ -76,7 +76,8 @@ export function element(name: string, ...children: readonly string[]): string {
 }
 
 /**
- * Formats a time in milliseconds since 1970. It is cut to whole seconds, so that it equals the `Last-Modified` header.
+ * Formats a time, given in milliseconds since 1970, as an XML element. The time is truncated to whole seconds so that
+ * it matches the `Last-Modified` header.
  */
 export function timeField(name: string, atMs: number | bigint): string {
   return `<${name}>${isoDateTimeOf(atMs)}.000Z</${name}>`;

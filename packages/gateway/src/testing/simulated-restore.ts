@@ -5,8 +5,8 @@ import { once } from "../fs/incoming-bytes.ts";
 import type { SimulatedGateway } from "./simulated-gateway.ts";
 
 /**
- * Creates a backup. The returned function destroys the master, restores it from that backup without any recovery
- * records, and starts it. Such a restore suspends all sessions, links and keys.
+ * Creates a backup, and returns a function that destroys the master, restores the backup without any recovery records,
+ * and starts the restored master. A restore without recovery records suspends all sessions, links and keys.
  */
 export async function backUp(simulated: SimulatedGateway): Promise<() => Promise<void>> {
   const backup = await simulated.readAll(simulated.masters.backup("", new AbortController().signal));

@@ -163,8 +163,8 @@ export class CachedStore implements KeyValueStore, LayeredView {
   }
 
   /**
-   * Updates a row that is already cached. New rows are not cached until they are read, because most of them are never
-   * read and caching them would slow down garbage collection.
+   * Updates a row that is already cached. A new row is not cached until it is read, because most new rows are never
+   * read and would only slow down garbage collection.
    */
   private refresh(text: string, value: Uint8Array | undefined): void {
     if (this.young.get(text) !== undefined) return this.remember(text, value);

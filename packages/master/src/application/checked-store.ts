@@ -44,8 +44,8 @@ export class CheckedStore implements KeyValueStore {
   }
 
   /**
-   * Opens the store by reading its rows and comparing them with their stored digest. Throws `dataLoss` if they do not
-   * match, and passes on the underlying store's errors. The underlying store stays open after an error.
+   * Opens the store, reads all rows and checks them against the stored digest. Throws `dataLoss` if the digest does not
+   * match, and passes on errors from the underlying store. The underlying store stays open after an error.
    */
   static async open(store: KeyValueStore, options: CheckedStoreOptions): Promise<CheckedStore> {
     const checked = new CheckedStore(store, options.random);

@@ -70,10 +70,10 @@ interface Group {
 }
 
 /**
- * Executes commands at the leader, one synchronous decision after another. For each command it looks for the outcome of
- * an earlier attempt, decides against the applied state plus the batches in flight, and proposes the events to Raft. If
- * a batch fails, all later batches in flight are void on every master (`foldEntry`), and new commands are refused until
- * all of them are settled.
+ * Executes commands on the leader, deciding them synchronously and one at a time. For each command, the handler looks
+ * for the outcome of an earlier attempt, decides the command against the applied state plus the batches in flight, and
+ * proposes the resulting events to Raft. If a batch fails, every later batch in flight is void on all masters (see
+ * `foldEntry`), and new commands are refused until those batches have settled.
  */
 export class CommandHandler implements Submitter {
   private readonly options: CommandHandlerOptions;
@@ -120,8 +120,8 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Puts everything that `submitAll` submits before it returns into one log entry. The submissions
-   * must be small, and have request ids and one actor.
+   * Calls `submitAll` and combines all commands that it submits synchronously into one log entry. The commands must be
+   * small, must have request ids, and must all come from the same actor.
    */
   inOneEntry<T>(submitAll: () => T): T {
     const { promise: done, resolve, reject } = Promise.withResolvers<number>();
@@ -230,9 +230,9 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Returns the result of a command that was refused or produced no events. The decision may depend on batches in
-   * flight, and a deposed leader must not answer, so this method first waits for the last batch in flight or confirms
-   * its leadership with Raft.
+   * Returns the result of a command that was refused or produced no events. Before returning, the method either waits
+   * for the last batch in flight or has Raft confirm that this master is still the leader. This is necessary because
+   * the decision may depend on batches in flight, and because a deposed leader must not answer.
    */
   private async settleWithoutEvents(decided: Result<Decision, Refusal>): Promise<SubmitResult> {
     const { tail } = this;
@@ -265,8 +265,8 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Applies a batch's events, but not its outcome, before the batch is proposed. If applying the events throws an
-   * exception, the batch is not in the log yet, so it cannot crash the other masters.
+   * Applies a batch's events, but not its outcome, before the batch is proposed. If applying an event throws an
+   * exception, the faulty batch never enters the log and therefore cannot crash the other masters.
    */
   private evolveAhead(tables: Tables, batch: EventBatch): void {
     const { atMs, actor } = batch;

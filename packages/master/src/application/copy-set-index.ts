@@ -14,8 +14,9 @@ export interface CopySetSource {
 }
 
 /**
- * All copy sets in memory. The planners, health counts and forecasts read all of them up to every second, and a
- * large cluster has tens of thousands. They are loaded on first use and then updated by every batch of changes.
+ * Keeps all copy sets in memory, because a large cluster has tens of thousands, and the planners, health counts and
+ * forecasts read the whole list as often as once a second. The index is loaded on first use and is then updated by
+ * every batch of changes.
  */
 export class CopySetIndex implements CopySetSource {
   #rows: Map<string, CountedSet> | undefined;

@@ -20,9 +20,9 @@ export function areSumsFilled(tables: TableReader): boolean {
 }
 
 /**
- * Recomputes the sums of all folders, trashes and uploads, for tables that version 0.1.0 has written. Nothing else may write
- * meanwhile; later events keep the sums up to date. After a crash it starts again, because only the last batch marks the
- * sums as complete.
+ * Recomputes the sums for all folders, trashes and uploads in tables written by version 0.1.0. Nothing else may write
+ * to the store while this function runs. Afterwards, events keep the sums up to date. A crash causes the computation to
+ * start again from the beginning, because only the last batch marks the sums as complete.
  */
 export async function fillSums(store: KeyValueStore): Promise<void> {
   const output = new BatchedOutput(store);

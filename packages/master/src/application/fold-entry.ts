@@ -35,8 +35,8 @@ export interface FoldedEntry {
   /** True if the entry changed nothing, because it depends on an earlier batch that never reached the log. */
   readonly isVoid: boolean;
   /**
-   * The tables after this entry was applied, with the rows that it touched already decoded. They are valid until the
-   * next entry is applied.
+   * The state of the tables after this entry was applied. The rows that the entry touched are already decoded. This
+   * view is valid only until the next entry is applied.
    */
   readonly tables: TableReader;
 }

@@ -13,11 +13,12 @@ export interface TimeSource extends Clock {
 
 /**
  * Leader time: the clock that provides batch timestamps. It follows the masters' common clock, but never falls behind
- * the newest timestamp in the log. If the log is ahead, because most clocks were fast and were then set back, leader
- * time runs at half speed until the clock catches up, as with adjtime(3). It must not stop, or all events in that
- * period would have the same timestamp, and two nodes that failed an hour apart would look like one broken switch.
- * Until this master's clock has been compared with the other masters' clocks, leader time continues from the newest
- * timestamp, because a single wrong clock would otherwise expire sessions, uploads and tokens.
+ * the newest timestamp in the log. The log can get ahead if most masters' clocks were fast and were then set back.
+ * Leader time then runs at half speed until the common clock catches up, as with adjtime(3). Stopping instead would
+ * give all events in that period the same timestamp, so two nodes that failed an hour apart would appear to have failed
+ * together, as if a switch had broken. Until this master's clock has been compared with the other masters' clocks,
+ * leader time continues from the newest timestamp, because a single wrong clock would otherwise expire sessions,
+ * uploads and tokens.
  */
 export class LogClock implements Clock {
   readonly #machine: TimeSource;

@@ -20,8 +20,9 @@ export class NodeDigests {
   }
 
   /**
-   * Loads a node's digests, so that `digestOf` needs no read. Loads one node at a time: after an election a thousand
-   * nodes ask at once, and reading all their rows together would delay heartbeats.
+   * Loads a node's digests into memory, so that `digestOf` does not have to read from the store. Nodes are loaded one
+   * at a time, because a thousand nodes may need their digests right after an election, and reading all their rows at
+   * once would delay heartbeats.
    */
   async ready(nodeId: number): Promise<void> {
     if (this.#byNode.has(nodeId)) return;

@@ -9,8 +9,9 @@ interface OverlayRow {
 }
 
 /**
- * The changes of the leader's batches in flight, on top of the applied state. Decisions read through it and so see all
- * earlier decisions. A row stays until the last batch that wrote it is applied.
+ * Layers the changes from the leader's in-flight batches on top of the applied state. Each decision reads through the
+ * overlay, and therefore sees the effects of all earlier decisions. A row stays in the overlay until the last batch
+ * that wrote the row has been applied.
  */
 export class Overlay implements LayeredView {
   private readonly readBase: LayeredView["getText"];

@@ -45,7 +45,8 @@ export function listSparsePacks(
 const damagedChunksMax = 500;
 
 /**
- * Returns the extents of the next pack that has only damaged replicas, located on the nodes that hold those replicas.
+ * Finds the next pack whose replicas are all damaged, and returns its extents. The locations in the result are the
+ * nodes that hold the damaged replicas.
  */
 export async function findDamagedPack(
   store: KeyValueStore,

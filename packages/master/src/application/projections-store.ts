@@ -30,7 +30,10 @@ const formatTable = defineTable({
   value: record<{ readonly format: number }>({ format: uint }),
 });
 
-/** Where the projections are stored: two folders, of which one is active, and a file that names the active one. */
+/**
+ * The location of the projections: two folders, only one of which is active, and a pointer file that names the active
+ * folder.
+ */
 export interface ProjectionsPlace {
   readonly disk: Disk;
   readonly data: string;
@@ -57,9 +60,9 @@ export interface Replacement {
   write(changes: readonly KeyValueChange[]): Promise<void>;
   get(key: Uint8Array): Uint8Array | undefined;
   /**
-   * Makes the added rows the active state, durably and atomically. `onSwap` is called at the moment when they become
-   * visible to readers. Errors: `precondition` when it was cancelled, `dataLoss` when the rows do not match their digest,
-   * `invalidArgument` when they are from before version 0.1.0.
+   * Makes the added rows the active state, durably and atomically. `onSwap` is called at the moment the rows become
+   * visible to readers. Throws `precondition` if the replacement was cancelled, `dataLoss` if the rows do not match
+   * their digest, and `invalidArgument` if the rows were written before version 0.1.0.
    */
   activate(onSwap: () => void): Promise<void>;
   /** Deletes the added rows. Does nothing if the replacement has already been cancelled or activated. */
@@ -67,9 +70,9 @@ export interface Replacement {
 }
 
 /**
- * The store that holds the projections. Its entire content can be replaced: the new state is written to the inactive
- * folder, and renaming one file makes it active. A crash leaves either the complete old state or the complete new one.
- * All reads are verified by `CheckedStore`.
+ * The store that holds the projections. The entire state can be replaced by writing the new state to the inactive
+ * folder, which is then activated by renaming a single file. A crash therefore leaves either the complete old state or
+ * the complete new state. All reads are verified by `CheckedStore`.
  */
 export class ProjectionsStore implements KeyValueStore {
   readonly #place: ProjectionsPlace;
@@ -94,8 +97,8 @@ export class ProjectionsStore implements KeyValueStore {
   }
 
   /**
-   * Opens the active folder; `onDamage` is called if damage is found later. Errors: `dataLoss` when the rows are
-   * damaged, `invalidArgument` when their data format is too new or too old, and those of `openStore`.
+   * Opens the active folder. `onDamage` is called if damage is found later. Throws `dataLoss` if the rows are damaged
+   * and `invalidArgument` if their data format is too new or too old. Errors from `openStore` are passed on.
    */
   static async open(place: ProjectionsPlace, onDamage: OnDamage): Promise<ProjectionsStore> {
     const written = await readPointer(place);
@@ -215,7 +218,10 @@ export class ProjectionsStore implements KeyValueStore {
     this.#clearing = clear(this.#inactive).catch(ignore);
   }
 
-  /** Ends the replacement, so that it can no longer write to its folder, which is now the active one. */
+  /**
+   * Marks the replacement as finished. Its folder is now the active folder, so the replacement must not write any more
+   * rows there.
+   */
   #swapped(id: symbol, onSwap: () => void): void {
     if (this.#replacementId === id) this.#replacementId = undefined;
     onSwap();

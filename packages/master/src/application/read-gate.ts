@@ -10,9 +10,9 @@ export interface ReadRequest {
 }
 
 /**
- * Decides when the applied state may be read. Under the leader's lease, reads pass immediately. Otherwise linearizable
- * reads share a ReadIndex round. Reads that arrive during a round wait for the next one, because the current round may
- * have read its index before they began.
+ * Decides when the applied state may be read. While the leader holds its lease, reads proceed immediately. Otherwise,
+ * concurrent linearizable reads share a ReadIndex round. A read that arrives during a round waits for the next round,
+ * because the current round may have obtained its index before the read began.
  */
 export class ReadGate {
   private readonly raft: RaftNode;

@@ -8,10 +8,10 @@ import type { Random } from "@holdfast/runtime";
 const smallValueBytesMax = 64;
 
 /**
- * Returns the checksum of a row, or of its absence if the value is undefined. The checksum has 32 bits, is never 0, and
- * is the same on every master. Like all numbers in this file it is signed, because V8 allocates memory for integers of
- * 2^31 and above. CRCs are linear, so their bits are mixed. Otherwise, identical damage to two rows could cancel out in
- * a sum.
+ * Returns a checksum for a row, or for a missing row if the value is undefined. The checksum has 32 bits, is never 0,
+ * and is the same on every master. Like all numbers in this file, it is signed, because V8 allocates memory for
+ * integers of 2^31 and above. The bits of the CRC are mixed because CRCs are linear, so identical damage to two rows
+ * could otherwise cancel out in a sum.
  */
 export function checksumOfRow(key: Uint8Array, value: Uint8Array | undefined): number {
   const ofKey = mix(crc32OfSmall(key));
@@ -27,7 +27,8 @@ function mix(input: number): number {
 }
 
 /**
- * The number of shards, which must be a power of two. They grow one at a time, so that growth never blocks for long.
+ * The number of shards, which must be a power of two. Each shard grows separately, so that resizing never blocks for
+ * long.
  */
 const shardCount = 1024;
 /** A slot holds the two halves of the key's hash and the row's checksum, which is 0 in a free slot. */

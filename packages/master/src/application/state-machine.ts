@@ -19,8 +19,8 @@ import { WriteBuffer } from "./write-buffer.ts";
 const stepRowsMax = 1024;
 const stepEntriesMax = 256;
 /**
- * The number of void log entries that are remembered, so that the commands that proposed them can be told that they had
- * no effect.
+ * The maximum number of void log entries to remember. They are remembered in order to report that the commands in those
+ * entries had no effect.
  */
 const voidIndexesMax = 10_000;
 
@@ -39,7 +39,10 @@ export interface ProjectionsOptions {
   readonly formats?: { readonly format: number; raiseFormat(format: number): Promise<void> };
   /** Records state hashes for the comparison with other masters. */
   readonly hashes?: StateHashes;
-  /** Replaces the whole state with that of another master. Without it, this master can't receive snapshots. */
+  /**
+   * The hooks for replacing the whole state with another master's state. If they are omitted, this master cannot
+   * receive snapshots.
+   */
   readonly replacing?: {
     readonly begin: () => Promise<Replacement>;
     /** Drops all caches in front of the store. */
@@ -47,7 +50,7 @@ export interface ProjectionsOptions {
   };
 }
 
-/** Called when a snapshot replaced the state. The changes up to this index are not reported one by one. */
+/** Called after a snapshot has replaced the state. The changes up to `index` are not reported individually. */
 export type ReplacedListener = (index: number) => void;
 
 /** Derives additional rows from applied batches, with tags from 0x60 to 0x7f. `evolve` does not read them. */
@@ -189,8 +192,8 @@ export class ProjectionsStateMachine implements StateMachine {
   }
 
   /**
-   * Whether the stored usage sums are up to date. Below feature level 10 they may not be, because a release that does
-   * not count metadata may have written to the tables since the sums were computed.
+   * Returns true if the stored usage sums are up to date. Below feature level 10, the sums may be stale, because a
+   * release that does not count metadata may have written to the tables since the sums were computed.
    */
   private areSumsCurrent(): boolean {
     const tables = readerOf(this.options.store);

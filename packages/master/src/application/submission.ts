@@ -50,7 +50,7 @@ export interface AppliedBatch {
 }
 
 /**
- * Called synchronously when a batch is applied. Its changes are written in the same turn of the event loop, so a
- * listener can't cause a read of older state. Must not throw.
+ * Called synchronously when a batch is applied. The batch's changes are written in the same turn of the event loop, so
+ * any read that the listener triggers will see them. The listener must not throw.
  */
 export type AppliedListener = (batch: AppliedBatch) => void;

@@ -12,7 +12,10 @@ export function isDigestKey(key: Uint8Array): boolean {
 
 const sumModulus = 2 ** 48;
 
-/** The remainder of a sum that is less than one modulus out of range; `%` is slow for numbers this large. */
+/**
+ * Returns `sum` modulo `sumModulus`, provided that `sum` is out of range by less than one modulus. The `%` operator is
+ * avoided because it is slow for numbers this large.
+ */
 function wrap(sum: number): number {
   return sum < 0 ? sum + sumModulus : sum >= sumModulus ? sum - sumModulus : sum;
 }

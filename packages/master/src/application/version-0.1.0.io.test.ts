@@ -17,7 +17,10 @@ interface RecordedLog {
   readonly entries: readonly (Omit<CommittedEntry, "data"> & { readonly data: string })[];
 }
 
-/** The log of a cluster that commit 121fa5ba founded, with the state hash that it computed. Never record it again. */
+/**
+ * The log of a cluster founded by the build from commit 121fa5ba, together with the state hash that this build
+ * computed. Never re-record this file.
+ */
 const recorded = JSON.parse(
   readFileSync(new URL("../../testdata/logs/0.1.0.json", import.meta.url), "utf8"),
 ) as RecordedLog;

@@ -128,10 +128,11 @@ export class FleetObserver {
   }
 
   /**
-   * Returns the reason why a stream may not be opened, or undefined if it may. While a node's process is live, a second
-   * process with the same identity is refused, because it must be using a copy of the data folder. If the second
-   * process has the same address, however, the older process must have exited. A new leader has not heard from any node
-   * yet, so a process whose address differs from the logged address must wait until the node has had time to reconnect.
+   * Returns a refusal if a node may not open a stream, and undefined otherwise. While a node's process is live, a
+   * second process with the same identity is refused, because it must be running on a copy of the data folder. The
+   * exception is a second process at the same address, which shows that the older process has exited. A new leader has
+   * not heard from any node yet, so a process whose address differs from the logged address must wait until the node
+   * has had time to reconnect.
    */
   doubtOf(claim: StreamClaim): Refusal | undefined {
     const present = this.#observed.get(claim.nodeId);
@@ -211,8 +212,9 @@ export class FleetObserver {
   }
 
   /**
-   * Updates the warnings, and detects changes of liveness that are due to time alone. The liveness controller calls it
-   * in every step, with the leader time. Returns for how many milliseconds the result stays valid if nothing changes.
+   * Updates the warnings, and detects liveness changes that are caused only by the passage of time. The liveness
+   * controller calls this method in every step and passes the leader time. Returns the number of milliseconds for which
+   * the result stays valid if nothing else changes.
    */
   judge(tables: TableReader, rows: readonly NodeRow[], atMs: number): number {
     const limits = this.#warningLimits;
@@ -255,7 +257,8 @@ export class FleetObserver {
   observedNodes(): ReadonlyMap<number, ObservedNode> {
     const nowMs = this.#clock.monotonicMs();
     if (this.#cache !== undefined && nowMs - this.#cache.atMs < cacheMs) {
-      // The caller may be a controller that was woken by a change that is not in the cache yet, so wake it again.
+      // The caller may be a controller that was woken by a change which the cache does not include yet. Signal the
+      // change again, so that the controller gets another chance to see it.
       if (this.#cache.isOutdated) this.#noteChange();
       return this.#cache.nodes;
     }

@@ -16,8 +16,9 @@ export const wireLiveness = {
 } as const satisfies Record<ObservedLiveness, Liveness>;
 
 /**
- * A node for the status. The leader passes its observer, which adds liveness, load and the age of the last report.
- * Followers only know whether the node is down according to the log.
+ * Converts a node's row to the message used in the cluster status. The leader passes its observer, which supplies the
+ * node's liveness, its load and the age of its last report. A follower knows only whether the log records the node as
+ * down.
  */
 export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObserver | undefined): Node {
   const last = observer?.lastReport(row.nodeId);
@@ -30,7 +31,8 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
   const observed = observer?.observedNodes().get(row.nodeId);
   const room = isSilent ? undefined : observed;
   const latency = isSilent ? undefined : last?.details?.latency;
-  // `create` is avoided, because V8 turns an object that gets this many fields one by one into a slow dictionary.
+  // An object literal is used instead of `create`, because V8 turns an object into a slow dictionary when this many
+  // fields are added one at a time.
   return {
     $typeName: NodeSchema.typeName,
     nodeId: row.nodeId,

@@ -73,8 +73,8 @@ function isEmpty({ versionId, changeNumber }: RecoveryPosition): boolean {
 }
 
 /**
- * Yields, in groups, the recovery records that bring a position up to the state of a snapshot. Unless the position is
- * empty, the cost depends on the number of changes and not on the number of files.
+ * Yields, in groups, the recovery records for everything that changed between the position `from` and the snapshot.
+ * Unless `from` is empty, the cost depends on the number of changes rather than the number of files.
  */
 export async function* listRecoveryRecords(
   snapshot: Snapshot,
@@ -163,8 +163,8 @@ async function* newVersions(
 }
 
 /**
- * Yields the records for the change journal. Deletions come last, so that if the stream breaks, deleting a folder does
- * not also delete items that had been moved out of it.
+ * Yields the recovery records for the change journal. Deletions come last, in case the stream is cut short. Otherwise,
+ * a restore could delete a folder without knowing that some items had been moved out of it first.
  */
 async function* changesAfter(
   snapshot: Snapshot,

@@ -167,7 +167,10 @@ export function contentEvents(
   ];
 }
 
-/** The events that repeat one compaction, given by its recovery records, for the versions that a backup has. */
+/**
+ * Returns the events that replay one compaction from its recovery records. Only versions that exist in the backup are
+ * included.
+ */
 export function planMoved(tables: TableReader, moves: readonly Label[]): readonly DomainEvent[] {
   const pack = moves[0]?.chunks[0];
   const extents = moves

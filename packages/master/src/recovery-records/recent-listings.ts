@@ -20,8 +20,9 @@ interface KeptListing {
 }
 
 /**
- * Caches recent listings, because every machine fetches the recovery records of the same changes. A machine first gets
- * the listings that were made for others, and only the changes since then are read from the tables.
+ * Caches recent listings of recovery records, because every machine fetches the same changes. A machine first receives
+ * the listings that were already built for other machines, so only the changes since then have to be read from the
+ * tables.
  */
 export class RecentListings {
   /** The cached listings by their starting position, oldest first. */

@@ -23,8 +23,8 @@ export function encryptRecoveryRecords(labels: Label[], joinSecret: string, rand
 }
 
 /**
- * Reads a file of recovery records. Yields undefined for a record that is damaged or cut short, and continues after it.
- * If the damage is in a record's length, the rest of the file counts as damaged too.
+ * Reads a file of recovery records. Yields undefined for a damaged or truncated record, and then continues with the
+ * next record. If a record's length field is damaged, the rest of the file is treated as damaged too.
  */
 export async function* decryptRecoveryRecords(
   file: AsyncIterable<Uint8Array>,

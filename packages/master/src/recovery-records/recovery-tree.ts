@@ -13,7 +13,10 @@ import { RecordedState } from "./recorded-state.ts";
 /** Where an entry was according to its last recovery record. */
 export interface Place
   extends RecordedOwner, Pick<Label, "isFolder" | "spelling" | "isFromS3" | "isImplied" | "objectMetadata"> {
-  /** The entry's folder, or its former folder if it is trashed. As in rows, it is 0 for a root folder. */
+  /**
+   * The id of the entry's folder, or of its former folder if the entry is in the trash. As in the table rows, the value
+   * is 0 for a root folder.
+   */
   readonly parentId: number;
   readonly name: string;
   readonly isTrashed: boolean;
@@ -32,9 +35,9 @@ export interface Location {
 }
 
 /**
- * Describes the changes since a backup, according to a file of recovery records. Call `read` before any other method
- * and before the tables change. All folders and changed files are kept in memory, but any other file takes only one
- * bit.
+ * Describes the changes since a backup, based on a file of recovery records. Call `read` before any other method and
+ * before the tables change. All folders and changed files are kept in memory, whereas each unchanged file takes only
+ * one bit.
  */
 export class RecoveryTree {
   /** The number of records that could not be read. */
@@ -163,23 +166,25 @@ export class RecoveryTree {
   }
 
   /**
-   * Returns the older versions in the backup that have since been deleted. If the records come from another log, a
-   * missing record proves nothing, because that log may have begun with an older backup.
+   * Returns the ids of older versions that are in the backup but have since been deleted. The result is empty if the
+   * recovery records come from a different log. That log may have started from an older backup, so a missing record
+   * does not prove that a version was deleted.
    */
   deletedVersionIds(): Iterable<number> {
     return this.#isSameLog ? this.#deletedVersionIds : [];
   }
 
   /**
-   * Returns the backup's versions that were deleted while they were current, so that an older one became current again.
+   * Returns the ids of versions in the backup that were later deleted while they were current, which made an older
+   * version current again.
    */
   revertedVersionIds(): Iterable<number> {
     return this.#isSameLog && this.isComplete() ? this.#revertedVersionIds : [];
   }
 
   /**
-   * Whether an entry in the backup is missing from an undamaged full listing, which means that it was deleted before
-   * that listing.
+   * Returns true if an entry in the backup is missing from an undamaged full listing. Such an entry must have been
+   * deleted before the listing was made.
    */
   isAbsent(entryId: number): boolean {
     if (!this.#isSameLog || this.damagedCount > 0) return false;

@@ -89,8 +89,8 @@ function creationOf(userId: number, user: UserRecord): DomainEvent {
 }
 
 /**
- * Returns the event that removes an account; a `heirId` of 0 means no heir, as in the event. The heir's folder gets its
- * recorded name and place later, when the moves are replayed.
+ * Returns the event that removes an account. As in the event, a `heirId` of 0 means that there is no heir. The folder
+ * that the heir inherits gets its recorded name and location later, when the moves are replayed.
  */
 function removalOf(tables: TableReader, userId: number, user: UserRecord, heirId: number): DomainEvent {
   const { rootEntryId } = user;

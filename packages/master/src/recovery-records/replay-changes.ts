@@ -199,8 +199,8 @@ function* transfer(tables: TableReader, tree: RecoveryTree, { entryId, place }: 
 }
 
 /**
- * Restores an entry from the trash to its place. If its folder is unavailable, it goes to "Recovered" or stays in the
- * trash.
+ * Restores an entry from the trash to its recorded location. If the destination folder is unavailable, the entry goes
+ * to "Recovered" or stays in the trash.
  */
 function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
   const { tables, tree } = replay;

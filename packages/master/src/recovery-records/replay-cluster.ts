@@ -55,8 +55,8 @@ function nodeRemoval(tables: TableReader, node: NodeRow): readonly DomainEvent[]
     const isRemoved = tables.get(nodeTable, [nodeId])?.intent === nodeIntent.removed;
     return isRemoved ? [] : [{ kind: "nodeRemoved", nodeId, copiesLeft: 0 }];
   }
-  // The node joined after the backup was made, so the tables have no row for it. Add one that marks it as removed,
-  // because its certificate would otherwise let it rejoin after the restore.
+  // The node joined after the backup was made, so it has no row in the tables. Add a row that marks the node as
+  // removed, because the node could otherwise use its certificate to rejoin after the restore.
   const [nodeId = 1] = nextIds(tables, "node");
   const { nodeUuid, address, ip, mac, capacityBytes, zone, rack } = node;
   const isNameTaken = listNodes(tables).some(({ name }) => name === node.name);

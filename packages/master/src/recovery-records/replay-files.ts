@@ -1,5 +1,6 @@
 /**
- * Restores the files and versions that a backup lacks, and replays lock and metadata changes for the files that it has.
+ * Restores the files and versions that are missing from a backup, and replays lock and metadata changes for the files
+ * that the backup does contain.
  */
 import { equalBytes, retentionModes } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";

@@ -1,4 +1,7 @@
-/** Holds back the answer to a revocation until it is in the recovery records, so that no restore can undo it (ADR 80). */
+/**
+ * Delays the response to a revocation request until the revocation is in the recovery records, so that no restore can
+ * undo it (ADR 80).
+ */
 import { minuteMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
@@ -11,8 +14,8 @@ import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 
 /**
- * How long an answer waits for the machines. The revocation is already in force, so it must not fail with the gateway's
- * timeout of 5 s just because a machine cannot record it.
+ * The maximum time that a response waits for the machines to record a revocation. The revocation is already in force by
+ * then, so the request must not run into the gateway's 5 s timeout just because a machine cannot record it.
  */
 const recordingMsMax = 3000;
 /** How long a machine's request for the next revocation stays open. */
@@ -78,8 +81,8 @@ export class RevocationTracker {
   }
 
   /**
-   * Resolves when the machines of most masters have recorded everything that has been applied. If they have made no progress
-   * for three seconds, it logs a warning and resolves anyway. It never rejects.
+   * Resolves when the machines that host a majority of the masters have recorded every applied change. If the machines
+   * make no progress for three seconds, the method logs a warning and resolves anyway. It never rejects.
    */
   async untilRecorded(): Promise<void> {
     const { clock, logger } = this.#options;
@@ -94,8 +97,8 @@ export class RevocationTracker {
   }
 
   /**
-   * Notes the position up to which a machine has recorded changes. Resolves when there is a revocation that the machine
-   * has not recorded, after a minute, or when the signal aborts.
+   * Notes the position up to which a machine has recorded changes. The promise resolves as soon as there is a
+   * revocation that the machine has not recorded yet. It also resolves after a minute, or when the signal aborts.
    */
   async awaitRevocation(machineId: number, recorded: number, signal: AbortSignal): Promise<void> {
     const before = this.#recordedByMajority();

@@ -1,6 +1,7 @@
 /**
- * A colour space that a video or image names by number instead of with a profile (ITU-T H.273, tables 2 and 3). ffmpeg,
- * Sharp and libheif do not convert such colours, so they look pale unless they are converted here.
+ * A colour space that a video or image identifies by number rather than by a colour profile (ITU-T H.273, tables 2 and
+ * 3). ffmpeg, Sharp and libheif do not convert these colour spaces, so the picture would look pale without the
+ * conversion in this module.
  */
 export interface ColourSpace {
   readonly primaries: number;

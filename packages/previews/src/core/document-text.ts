@@ -119,8 +119,8 @@ function printable(text: string): string {
 }
 
 /**
- * Returns everything that a search should find in a document, as one text of at most about `textLengthMax`. A form feed
- * precedes each hidden word and occurs nowhere else, so that an excerpt can stop there.
+ * Returns all searchable content of a document as one string, whose length is roughly limited to `textLengthMax`. Each
+ * hidden word is preceded by a form feed. Form feeds occur nowhere else, so they mark where an excerpt must stop.
  */
 export function searchableText({ sections, hiddenWords }: DocumentText): string {
   const texts = sections.flatMap(({ kind, title, text }) =>

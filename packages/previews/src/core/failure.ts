@@ -1,15 +1,16 @@
 import { dayMs, hourMs } from "@holdfast/base";
 
 /**
- * Why a file cannot be read although its type is supported. `locked` means that it is encrypted. `unknown` means that
- * no decoder supports its variant of the format, so it may be intact. `damaged` means that it violates its format.
+ * The reason why a file of a supported type cannot be read. `locked` means that the file is encrypted. `unknown` means
+ * that the file may be intact, but no decoder supports this variant of the format. `damaged` means that the file does
+ * not conform to its format.
  */
 export type FailureReason = "locked" | "unknown" | "damaged" | "tooLarge" | "tookTooLong" | "tooMuchMemory" | "crashed";
 
 /**
- * How long a failure is cached, by its reason. Damage is permanent, whereas a job may have run out of time or memory
- * only because the machine was busy. All of the times are long, because each new attempt on a malicious file can use as
- * much time and memory as the limits allow.
+ * How long a failure is cached, depending on its reason. Damage is permanent, whereas a job may have run out of time or
+ * memory only because the machine was busy. Even the shortest period is long, because every new attempt to decode a
+ * malicious file can use as much time and memory as the limits allow.
  */
 export const rememberedMsByReason: Readonly<Record<FailureReason | "none", number>> = {
   none: 7 * dayMs,

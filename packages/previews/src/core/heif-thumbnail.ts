@@ -5,8 +5,9 @@ import { textAt, viewOf } from "./bytes.ts";
 const metaBytesMax = 4 * 1024 * 1024;
 
 /**
- * Finds the parts of a HEIF file that are needed for its embedded thumbnail: everything up to the end of the item
- * tables, and the thumbnail's data. Undefined if it has none. Source: ISO/IEC 14496-12, 8.11; ISO/IEC 23008-12.
+ * Finds the byte ranges needed to decode a HEIF file's embedded thumbnail: everything up to the end of the item tables,
+ * and the thumbnail's data. Returns undefined if the file has no thumbnail. Source: ISO/IEC 14496-12, 8.11; ISO/IEC
+ * 23008-12.
  */
 export function* findHeifThumbnail(): BytePlan<readonly ByteRange[] | undefined> {
   for (let offsetBytes = 0; ;) {

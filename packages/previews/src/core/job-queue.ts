@@ -8,8 +8,8 @@ const lanes = ["pictures", "documents", "conversions", "brief", "background", "o
 export type Lane = (typeof lanes)[number];
 
 /**
- * Additional workers for clients that have no job running, so that they do not wait for the long jobs of others. There
- * are two, because an account and its links are separate clients.
+ * The number of extra workers reserved for clients that have no job running, so that these clients do not have to wait
+ * behind other clients' long jobs. Two workers are reserved because an account and its links count as separate clients.
  */
 export const reserveWorkers = 2;
 
@@ -55,9 +55,9 @@ export class JobQueue<T> {
   }
 
   /**
-   * Adds a job. If the job is already waiting, it becomes the newest job, in whichever of its old and new lanes has the
-   * higher priority. If the queue is full, the oldest job of the client that has the most waiting jobs is removed and
-   * returned.
+   * Adds a job. A job that is already waiting becomes the newest job, and is placed in its old lane or in `lane`,
+   * whichever has the higher priority. If the queue is full, the client with the most waiting jobs loses its oldest
+   * job, and this method returns the removed job.
    */
   add(job: T, lane: Lane, client: ClientId): T | undefined {
     const known = this.#jobs.get(job);

@@ -30,8 +30,9 @@ export function* findMovieIndex(): BytePlan<MovieLayout | undefined> {
 }
 
 /**
- * Returns a copy of the index with its offsets adjusted for a position directly before the frames. Cameras write the
- * index last, but a reader that cannot seek needs it first. Source: ISO/IEC 14496-12, 8.7.5.
+ * Returns a copy of a movie's index, with the offsets adjusted so that the index can be placed directly before the
+ * frames. Cameras write the index at the end of the file, but a reader that cannot seek needs it at the start. Source:
+ * ISO/IEC 14496-12, 8.7.5.
  */
 export function indexBeforeFrames(index: Uint8Array): Uint8Array {
   const moved = Uint8Array.from(index);

@@ -5,8 +5,8 @@ import { numbersOf, readTiffDirectories } from "./tiff-directories.ts";
 const [xResolutionTag, yResolutionTag] = [282, 283];
 
 /**
- * Returns the width of an image's pixels divided by their height. It differs from 1 in faxes and in stills from videos.
- * Source: TIFF 6.0, "XResolution"; JFIF 1.02; PNG, "pHYs"; BMP, "biXPelsPerMeter".
+ * Returns an image's pixel aspect ratio, which is the width of a pixel divided by its height. The ratio differs from 1
+ * in faxes and video stills. Source: TIFF 6.0, "XResolution"; JFIF 1.02; PNG, "pHYs"; BMP, "biXPelsPerMeter".
  */
 export function* readPixelAspect(): BytePlan<number> {
   const head = viewOf(yield { offsetBytes: 0, lengthBytes: 65_536 });

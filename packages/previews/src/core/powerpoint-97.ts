@@ -57,8 +57,8 @@ export function readSlides(stream: Uint8Array, currentUser: Uint8Array): readonl
 }
 
 /**
- * Returns the offset of each record's newest version. Each save appends a directory of the records that it changed, and
- * points to the save before it.
+ * Returns the offset of each record's newest version. Each save appends a directory of the changed records and a
+ * pointer to the previous save.
  */
 function offsetsById(view: DataView, lastEdit: PptRecord): ReadonlyMap<number, number> {
   const offsets = new Map<number, number>();

@@ -8,8 +8,8 @@ export interface GreyPicture {
 }
 
 /**
- * Scale an image so that its longer side has this length before you call `mayShowPrint`. A tile then covers a few
- * letters of ordinary printed text.
+ * The length to which an image's longer side must be scaled before `mayShowPrint` is called. At this size, a tile
+ * covers a few letters of ordinary printed text.
  */
 export const printSidePx = 1200;
 const tilePx = 24;
@@ -41,8 +41,8 @@ export function mayShowPrint(picture: GreyPicture): boolean {
 }
 
 /**
- * Returns the length of a run of tiles after the next tile. A tile without print shortens the run instead of ending it,
- * because the gap between two words does not end a line.
+ * Returns the new length of a run of tiles once the next tile is taken into account. A tile without printed text
+ * shortens the run instead of ending it, because a gap between two words does not end a line.
  */
 function continued(runTiles: number, isPrint: boolean): number {
   return isPrint ? runTiles + 1 : Math.max(0, runTiles - 0.5);

@@ -34,8 +34,9 @@ const signatures = { record: 0x02014b50, localHeader: 0x04034b50, end: 0x06054b5
 const extraIds = { zip64: 0x0001, unicodePath: 0x7075 };
 
 /**
- * Reads up to `recordsMax` records, or returns undefined if there is no directory. Other bytes may surround the zip.
- * The zip's stated record count is ignored, because some writers let it overflow.
+ * Reads up to `recordsMax` records from a zip file's directory, or returns undefined if there is no directory. The file
+ * may contain other data before or after the archive. The record count stated in the archive is ignored, because some
+ * zip writers let it overflow.
  */
 export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePlan<ZipDirectory | undefined> {
   const tailOffsetBytes = Math.max(0, fileBytes - tailBytes);

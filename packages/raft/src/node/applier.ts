@@ -47,8 +47,9 @@ export class Applier {
   }
 
   /**
-   * Queues entries like `push`, but holds application entries back briefly, because larger batches are cheaper. Use it
-   * when nobody waits for them. The delay is random, so that the followers are not all busy at the same moment.
+   * Queues entries like `push`, but briefly delays application entries, because larger batches are cheaper to apply.
+   * Use this method when no caller is waiting for the entries. The delay is random, so that the followers are not all
+   * busy at the same moment.
    */
   pushLater(entries: readonly Entry[]): void {
     if (this.#isStopped || entries.length === 0) return;

@@ -25,9 +25,9 @@ export interface CompactionSituation {
 }
 
 /**
- * Returns the index up to which the log can be deleted (dissertation §5.1). Returns undefined if compaction is not
- * worthwhile, which is the case if it would delete less than half as many entries as the log retains and none of them
- * is obsolete.
+ * Returns the index up to which the log can be deleted (dissertation §5.1), or undefined if compaction is not
+ * worthwhile. Compaction is worthwhile if the log contains obsolete entries, or if it would delete at least half as
+ * many entries as the log retains.
  */
 export function compactableIndex(situation: CompactionSituation): LogIndex | undefined {
   const { view, settings, obsoleteThroughIndex } = situation;

@@ -5,8 +5,8 @@ import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 
 /**
- * The fraction of a promise's duration on which a leader relies. If every clock runs within 10 % of real time, the
- * slowest clock measures at least 0.9 / 1.1 = 0.82 of the time that the fastest clock measures.
+ * The leader relies on only this fraction of a promise's duration, to allow for clock drift. If every clock runs within
+ * 10 % of real time, the slowest clock measures at least 0.9 / 1.1 = 0.82 of the time that the fastest clock measures.
  */
 const reliedShare = 0.8;
 /** Answers to older rounds are ignored. */
@@ -17,7 +17,7 @@ export interface LeaseOptions {
   readonly self: PeerId;
   /** How long this node refuses to vote or campaign after it has answered a heartbeat. */
   readonly promiseMs: number;
-  /** If false, this node does not rely on the others' promises, but it still keeps its own. */
+  /** If false, this node does not rely on other members' promises not to vote. It still honours its own promises. */
   readonly isOn: boolean;
 }
 
@@ -37,8 +37,8 @@ const never: Moment = { monotonicMs: -Infinity, wallMs: -Infinity };
 export class Lease {
   readonly #options: LeaseOptions;
   /**
-   * When this node last made a promise. Starting up counts as a promise, because the node may have made one before it
-   * restarted.
+   * The time at which this node last promised not to vote. Startup counts as a promise, because the node may have made
+   * a promise just before it restarted.
    */
   #promisedMs: number;
   #view: RaftView | undefined;
@@ -53,8 +53,9 @@ export class Lease {
   /** The longest time for which this node has relied on a promise. */
   #reliedMsMax = 0;
   /**
-   * Whether this node has requested a leadership transfer in this term. That ends the lease for the rest of the term,
-   * because votes in a transfer ignore promises and the request may arrive at any time.
+   * True if this node has requested a leadership transfer in the current term. The lease is then invalid for the rest
+   * of the term, because members ignore their promises when voting in a transfer, and the transfer request may be
+   * delivered at any time.
    */
   #hasTransferred = false;
 
@@ -92,8 +93,8 @@ export class Lease {
   }
 
   /**
-   * Call this for every message before the core gets it. Returns false if the message must be dropped. For the answer
-   * to a heartbeat, `promiseMs` is the length of the sender's promise.
+   * Call this for every incoming message before passing the message to the core. Returns false if the message must be
+   * dropped. For a heartbeat response, `promiseMs` is the duration of the sender's promise.
    */
   admit(message: Message, promiseMs: number): boolean {
     if (message.kind === "voteRequest") return message.isTransfer || !this.isBound;

@@ -128,8 +128,8 @@ function findMismatch(config: RaftConfig, appliedIndex: LogIndex, { boot, promis
 }
 
 /**
- * Refuses a log whose promises or member info were written by a newer version of Holdfast. They are checked separately,
- * because they have their own format versions.
+ * Throws if a log's promises or member info were written by a newer version of Holdfast. The promises and the member
+ * info are checked separately, because each has its own format version.
  */
 function refuseNewer(directory: string, boot: LogBoot, promises: Uint8Array | undefined): void {
   if (promises !== undefined && arePromisesNewer(promises))

@@ -19,7 +19,10 @@ export class Outbox {
     this.persisted(this.#durableToken);
   }
 
-  /** Sends the messages that waited for the write with this token or an earlier one, which are now durable. */
+  /**
+   * Records that all writes up to `durableToken` are durable, and sends the messages that were waiting for those
+   * writes.
+   */
   persisted(durableToken: number): void {
     this.#durableToken = durableToken;
     if (this.#held.length === 0) return;

@@ -13,8 +13,8 @@ import { Timekeeper } from "./timekeeper.ts";
 import { waitWithin } from "./wait-within.ts";
 
 /**
- * How often to check that the log's folder still exists. Writes to a deleted file succeed as long as it is open, so the
- * node would otherwise acknowledge entries that are lost at its next start.
+ * How often to check that the log's folder still exists. Writes to a deleted file succeed as long as the file is open,
+ * so without this check the node would acknowledge entries that would be gone after a restart.
  */
 const directoryCheckMs = 1000;
 /** How long a stopping leader waits for the leadership transfer, as a multiple of the shortest election timeout. */

@@ -42,9 +42,9 @@ export class Ticker {
   }
 
   /**
-   * Returns how many ticks have passed since the last call, but no more than were planned. If `mayWait` is true and the
-   * process was stalled, the last tick is postponed by one tick, so that the process can first read the messages that
-   * arrived during the stall.
+   * Returns the number of ticks that have passed since the last call, capped at the planned number. If `mayWait` is
+   * true and the process was stalled, the final tick is delayed by one tick interval, so that the process can first
+   * read the messages that arrived during the stall.
    */
   take(mayWait: boolean): number {
     const { clock, tickMs, onLate } = this.#options;

@@ -8,7 +8,9 @@ import type { OpenedNode } from "./node-deps.ts";
 import { writeFailed, type RaftLoop } from "./raft-loop.ts";
 import { Ticker } from "./ticker.ts";
 
-/** A follower wakes up when a heartbeat is this many ticks overdue. This lets it notice if its own process was stalled. */
+/**
+ * A follower wakes up when a heartbeat is overdue by this many ticks, so that it can detect a stall in its own process.
+ */
 const overdueTicks = 2;
 
 /**

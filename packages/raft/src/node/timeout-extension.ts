@@ -14,9 +14,9 @@ const delayRetentionMs = 120_000;
 const quickElections = 4;
 
 /**
- * Extends the election timeouts while the machines are overloaded, so that a leader that is merely slow is not replaced.
- * It learns from temporary delays: a late timer in this process, a slow vote, or a pause in a member's heartbeats. The
- * extension follows the second longest recent delay, so a single delay has no effect.
+ * Extends the election timeouts while the machines are overloaded, so that a leader is not replaced merely for being
+ * slow. The extension is based on temporary delays, such as a late timer in this process, a slow vote, or a pause in a
+ * member's heartbeats. Only the second longest recent delay counts, so a single delay has no effect.
  */
 export class TimeoutExtension {
   readonly #clock: Clock;

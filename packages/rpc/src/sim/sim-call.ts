@@ -21,8 +21,9 @@ import { SimPipe, type PipeItem } from "./sim-pipe.ts";
 export type SimClientCall = ClientCall<EncodedMessage, EncodedMessage>;
 
 /**
- * The codec of the simulated network. It encodes messages as gRPC does, but shares file data with the sender as direct
- * calls do. Code that reuses such a buffer too early therefore fails in every simulation.
+ * The codec for the simulated network. Messages are encoded as they are for gRPC, but file data is shared with the
+ * sender without copying, as in direct calls. Any code that reuses a data buffer too early therefore fails in every
+ * simulation.
  */
 export const simCodec: Codec<EncodedMessage, EncodedMessage> = {
   encode: encodeMessage,

@@ -13,7 +13,9 @@ import { collect, read, served } from "../contract/network-harness.ts";
 import { serve } from "../service.ts";
 import { createSimNetwork } from "./sim-network.ts";
 
-/** A server that echoes numbers and a client that sends one every 10 ms. Both record how the stream ended. */
+/**
+ * Starts a server that echoes numbers, and a client that sends a number every 10 ms. Both record how the stream ended.
+ */
 async function startStream(seed: string) {
   const world = createSimWorld(seed);
   const hub = createSimNetwork(world);

@@ -225,8 +225,8 @@ class Hub implements SimNetwork {
   }
 
   /**
-   * Ends the calls of a process that has died. Its peers notice after one network delay, or during a partition only
-   * after the keepalive timeout.
+   * Ends the calls of a process that has died. Its peers normally notice after one network delay. During a partition,
+   * they notice only after the keepalive timeout.
    */
   #loseProcess(process: SimProcess): void {
     for (const [address, server] of [...this.#servers]) if (server.process === process) this.#servers.delete(address);

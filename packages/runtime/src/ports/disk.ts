@@ -77,8 +77,8 @@ export interface DiskFile {
   /** Writes the parts one after another, in one system call if possible. */
   writeParts(parts: readonly Uint8Array[], positionBytes: number): Promise<void>;
   /**
-   * Writes the parts and syncs them, in one system call if possible, because a second call can cost more than the
-   * write. It does not make earlier writes durable.
+   * Writes the parts and syncs them. Both steps use a single system call where possible, because a separate sync call
+   * can cost more than the write itself. This method does not make earlier writes durable.
    */
   writePartsDurably(parts: readonly Uint8Array[], positionBytes: number): Promise<void>;
   /**
@@ -87,9 +87,9 @@ export interface DiskFile {
    */
   read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array>;
   /**
-   * Fills `targets` from the start of the file on another thread and returns their CRC-32. Only files opened with
-   * `readCached` support it. Returns undefined if it would have to wait for the disk; use `read` in that case. Keep the
-   * file open until the promise settles.
+   * Fills `targets` from the start of the file on another thread, and returns the CRC-32 of the data. Only files opened
+   * with `readCached` support this method. Returns undefined if the read would have to wait for the disk, in which case
+   * use `read` instead. Keep the file open until the promise settles.
    */
   readWithCrc32?(targets: readonly Uint8Array[]): Promise<number | undefined>;
   /** Makes all written data and the size durable (fdatasync). */

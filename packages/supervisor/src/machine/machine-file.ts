@@ -78,9 +78,9 @@ export function writeAddresses(dataPath: string, { masters, gateways }: ClusterA
 }
 
 /**
- * Remembers the address changes from `--moved` until the leader knows them. The leader learns a master's new address
- * from that machine's report, and announces the old address until then. If the masters reverted to the old address,
- * they would lose contact permanently.
+ * Remembers the address changes from `--moved` until the leader has learned about them. The leader learns a master's
+ * new address from the report of that master's machine, and keeps announcing the old address until then. If the masters
+ * went back to the old address, they would lose contact permanently.
  */
 export class PendingMoves {
   readonly #byMasterId = new Map<number, { readonly from: string; readonly to: string }>();

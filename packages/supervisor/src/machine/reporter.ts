@@ -157,8 +157,8 @@ function missingKeys(dataPath: string, { masterIds, hasGateway }: ReportResponse
 }
 
 /**
- * Stores the keys that this machine lacks. The certificate authority is written last, because once it exists,
- * `missingKeys` no longer requests `sealing.keys`.
+ * Stores the keys that this machine is missing. The certificate authority is written last, because `missingKeys` stops
+ * requesting `sealing.keys` once the authority's file exists.
  */
 async function saveKeys(dataPath: string, { joinSecret, sealingKeys, authority }: ReportResponse): Promise<void> {
   const keys = { "join.secret": joinSecret, "sealing.keys": sealingKeys, "authority.pem": authority };

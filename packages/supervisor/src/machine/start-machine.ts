@@ -136,8 +136,8 @@ async function followLeader(
   const { dataPath, roles, report } = deps;
   const tokenSecret = tokenOf(settings)?.secret ?? "";
   const certificate = await readFile(roles.shape.authority.certificateFile, "utf8");
-  // The addresses in a new token let a machine reconnect if all masters that it knew were replaced while it was
-  // offline.
+  // The addresses in a new join token let a machine reconnect if every master it knew about was replaced while the
+  // machine was offline.
   const tokenAddresses = tokenOf(settings)?.masterAddresses ?? [];
   const addresses = () => [...new Set([...roles.masterAddresses, ...tokenAddresses])];
   const link = openLeaderLink(certificate, roles.state.secret, addresses);
@@ -163,8 +163,9 @@ async function followLeader(
 }
 
 /**
- * Returns the key files that must exist. An earlier start stored them, and the leader does not send them again.
- * `machine.json` is written after these files, so its presence proves that they once existed.
+ * Returns the key files that must exist because an earlier start stored them. The leader does not send these keys
+ * again. `machine.json` is written after the key files, so if `machine.json` exists, the key files must have existed
+ * too.
  */
 async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]> {
   const state = await readMachineState(dataPath);
@@ -174,8 +175,8 @@ async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]>
 }
 
 /**
- * Returns the stored state, updated from the settings. A machine without a stored state is either creating a new
- * cluster, or created it with an old version that did not support joining.
+ * Returns the machine's stored state, updated from the settings. If there is no stored state, the machine is either
+ * creating a new cluster or created its cluster with an old version that did not support joining.
  */
 async function stateOf(settings: ClusterSettings, dataPath: string, callerDirectory: string): Promise<MachineState> {
   const { name, masters, chunkservers, basePort, preset, advertiseHost: host } = settings;

@@ -12,7 +12,7 @@ export interface ReplicaHarm {
   /** Whether everything on this machine has valid replicas elsewhere. */
   mayWipe(machine: string): boolean;
   noteWiped(machine: string): void;
-  /** Records that the node on this machine was removed. The next node on the machine is a different one. */
+  /** Records that the node on this machine was removed. The next node to start on the machine counts as a new node. */
   noteRemoved(machine: string): void;
 }
 

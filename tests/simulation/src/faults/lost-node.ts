@@ -16,8 +16,9 @@ export interface LostNodeOptions extends Omit<Awaited, "until"> {
 }
 
 /**
- * Kills a node permanently, and sometimes the leader during the repair. All chunks must get their full number of replicas on
- * the other nodes. `bringBack` restarts the node, whose replicas are then superfluous and must be deleted.
+ * Kills a node permanently, and sometimes also kills the leader during the resulting repair. Every chunk must regain
+ * its full number of replicas on the remaining nodes. `bringBack` restarts the lost node, whose replicas are by then
+ * surplus and must be deleted.
  */
 export async function loseNode(
   world: SimWorld,

@@ -11,7 +11,7 @@ export function strictLogger({ timers }: SimProcess): Logger {
     ...silentLogger,
     error: (event, fields) => {
       if (!internalErrorEvents.includes(event)) return;
-      // Throw the error from a timer, because the code that is logging it could otherwise catch it.
+      // Throw the error from a timer, so that the code that called the logger cannot catch the error.
       timers.after(0, () => {
         throw new Error(`${event} was logged: ${JSON.stringify(fields)}`);
       });

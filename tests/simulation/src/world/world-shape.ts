@@ -53,8 +53,8 @@ function drawLength(random: SeededRandom): WorldLength {
 }
 
 /**
- * Draws a world. Chunks are small, so that each run has hundreds of them; in every tenth world they have several
- * checksum blocks.
+ * Chooses a random shape for a simulated world. Chunks are small, so that each run has hundreds of them. In one world
+ * out of ten, a chunk spans several checksum blocks.
  */
 export function drawShape(random: SeededRandom): WorldShape {
   const length = drawLength(random);

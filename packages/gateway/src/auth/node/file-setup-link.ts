@@ -5,8 +5,8 @@ import type { AccountRecovery, SetupLink } from "../first-accounts.ts";
 import { normalisedEmail } from "../policy.ts";
 
 /**
- * Writes the setup link to `<runDirectory>/setup-url`, readable only by its owner, and deletes it when it is not
- * needed any more.
+ * Writes the setup link to `<runDirectory>/setup-url`, which only the file's owner can read. The file is deleted when
+ * the link is no longer needed.
  */
 export function createFileSetupLink(runDirectory: string, origin: string): SetupLink {
   const path = join(runDirectory, "setup-url");

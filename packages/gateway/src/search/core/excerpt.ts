@@ -23,9 +23,9 @@ const nearLength = excerptLength - leadLength;
 const laterLengthMax = 30_000;
 
 /**
- * Returns the part of an NFC text that contains the most phrases, on one line and with "…" where it is cut. The result
- * is empty if no phrase occurs. A form feed separates pieces of text that are not adjacent in the file, so an excerpt
- * never spans a form feed.
+ * Returns the part of an NFC text that contains the most search phrases. The excerpt is a single line, with "…"
+ * wherever text was omitted, and is empty if no phrase occurs. A form feed separates pieces of text that are not
+ * adjacent in the file, so an excerpt never spans a form feed.
  */
 export function excerptOf(text: string, phrases: readonly Phrase[]): ExcerptPart[] {
   let best: readonly Match[] = [];

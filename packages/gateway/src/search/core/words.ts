@@ -27,7 +27,7 @@ const spaced = String.raw`[[\p{L}\p{N}]--${unspaced}]`;
 const restOfWord = String.raw`[${spaced}\p{M}\u00ad\u200c\u200d\u2060]*`;
 /** Matches one letter of an unspaced script with its marks, or a whole word of any other script. */
 const wordPattern = new RegExp(String.raw`${unspaced}[\p{M}\uff9e\uff9f]*|${spaced}${restOfWord}`, "gv");
-/** Matches up to 100 characters, the rest of the word in which they end, and the separators that follow it. */
+/** Matches up to 100 characters, then the remainder of the current word, and then any separators after that word. */
 const passagePattern = new RegExp(String.raw`.{1,100}${restOfWord}[^\p{L}\p{N}]*`, "gsv");
 /**
  * Matches Hebrew and Arabic vowel marks, the Arabic tatweel, variation selectors, and every character that is not part

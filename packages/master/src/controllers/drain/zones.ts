@@ -12,9 +12,9 @@ export class DrainZones {
   }
 
   /**
-   * Returns a test for the zones that a new replica may go to, or undefined if any zone will do. If a zone without a
-   * replica has an active node, the drain waits for that node rather than reducing the number of zones. Waiting is
-   * safe, because the leaving replica counts until it is replaced.
+   * Returns a predicate for the zones in which a new replica may be placed, or undefined if any zone will do. If a zone
+   * has an active node but no replica, the drain waits for that node rather than spreading the chunk over fewer zones.
+   * Waiting is safe, because the replica on the draining node still counts until it is replaced.
    */
   allowed(
     stayingNodeIds: readonly number[],

@@ -11,9 +11,9 @@ import { planLiveness } from "../../observed/liveness/plan.ts";
 
 const checkIntervalMs = 500;
 /**
- * If a step is this late, the process itself was paused, and heartbeats may be waiting unread. Each step is scheduled
- * for the time at which the first node would become suspect, so an undetected pause is too short to make a node look
- * dead.
+ * If a step runs this much later than scheduled, the master's process must have been paused, and heartbeats may be
+ * waiting unread. Each step is scheduled for the time at which the first node would become suspect, so a pause that is
+ * too short to be detected is also too short to make a node look dead.
  */
 const lateCheckMs = 1500;
 

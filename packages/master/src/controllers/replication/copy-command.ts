@@ -10,7 +10,10 @@ export interface PlannedCopy {
   /** True if the log has not yet assigned this replica to the target node. */
   readonly isNewPlace: boolean;
   readonly purpose: CopyPurpose;
-  /** For a balancing move, the node that will give up its replica, if this leader knows it. */
+  /**
+   * For a balancing move, the id of the node that will give up its replica. It is undefined if this leader does not
+   * know which node that is.
+   */
   readonly leavingId?: number | undefined;
 }
 

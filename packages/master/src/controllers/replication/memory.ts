@@ -55,8 +55,9 @@ export interface CopyRate {
 export type CopyEnd = "confirmed" | "obsolete" | "failed";
 
 /**
- * The leader's record of its copy commands. Losing it is harmless, because the log says which replicas are placed and
- * not confirmed. A new leader requests those again, and nodes that are already fetching them ignore the request.
+ * The leader's record of the copy commands that it has sent. Losing this record is harmless, because the log shows
+ * which replicas have been placed but not yet confirmed. A new leader requests those replicas again, and a node that is
+ * already fetching one ignores the repeated request.
  */
 export class CopyMemory {
   readonly #active = new Map<string, Sent>();
@@ -141,8 +142,8 @@ export class CopyMemory {
   }
 
   /**
-   * Tracks how long chunks have been waiting. For each given chunk, it returns the time since which the chunk has been
-   * passed to every call of this method. Chunks that are not passed are forgotten.
+   * Tracks how long chunks have been waiting. For each chunk in `chunkIds`, returns the time at which this method first
+   * saw the chunk. A chunk that is missing from a call is forgotten, so its waiting time starts again if it reappears.
    */
   trackSeen(chunkIds: Iterable<number>, nowMs: number): ReadonlyMap<number, number> {
     const next = new Map<number, number>();

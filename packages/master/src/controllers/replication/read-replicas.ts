@@ -20,8 +20,8 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 
 /**
- * The number of chunks that one step reads, in total and from one copy set. The limit per set keeps a set that cannot
- * be repaired from hiding the others, and spreads the work over many sources and targets.
+ * The limits on how many chunks one step reads, both in total and from a single copy set. The per-set limit prevents an
+ * unrepairable set from crowding out the other sets, and spreads the work over many sources and targets.
  */
 const chunksMax = 1024;
 const chunksPerSetMin = 32;

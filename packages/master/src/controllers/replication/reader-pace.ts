@@ -42,9 +42,9 @@ export const restedReader: ReaderState = { share: 1, restP95TenthMs: 0 };
 const restWeight = 0.2;
 
 /**
- * Returns a node's next throttling state. Call this about once per report. While the node is copying, its share is
- * halved if reads are too slow, and grows in steps otherwise. While the node is not copying, its reports are used to
- * measure its latency at rest.
+ * Returns a node's next throttling state. Call this about once per report. While the node is copying, its share of the
+ * allowed copy rate is halved if reads are too slow, and otherwise grows step by step. While the node is not copying,
+ * its reports are used to measure its baseline read latency.
  */
 export function nextReaderState(state: ReaderState, sample: ReaderSample, limits: YieldLimits): ReaderState {
   const { readP95TenthMs, isCopying } = sample;

@@ -20,7 +20,7 @@ export interface ReplicaNode extends PlacementNode {
   readonly isExcused: boolean;
   /** An administrator has declared it failed, so its replicas are replaced without delay. */
   readonly isFailed: boolean;
-  /** The node that replaces this one and receives its replicas, if there is one. */
+  /** The id of the replacement node that takes over this node's replicas, if there is one. */
   readonly successorId: number | undefined;
   /** The total size of its needed replicas, according to the log. */
   readonly heldBytes: number;
@@ -84,8 +84,8 @@ const leavingFlag = 8;
 
 /**
  * Counts the replicas of tens of thousands of copy sets, using one snapshot of the nodes' states. A replica on a node
- * that is offline for maintenance still counts as retained if two other replicas are available. If only one replica is
- * wanted, one other replica is enough.
+ * that is offline for maintenance still counts as retained, provided that two other replicas are available. If the
+ * replication factor is 1, one other replica is enough.
  */
 export class ReplicaCounter {
   /** The flags of each node, indexed by its id. */

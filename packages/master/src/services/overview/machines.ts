@@ -73,9 +73,10 @@ export function groupByMachine(
 }
 
 /**
- * Combines the supervisor's reports with the state of the machine's processes. A supervisor's report can be late on an
- * overloaded host, so a machine is never offline while one of its nodes or masters is online. If there is no report,
- * the processes alone determine the result, because an offline node is still known to be offline after an election.
+ * Determines a machine's liveness from its supervisor's reports and the state of its processes. A supervisor's report
+ * can be late on an overloaded host, so a machine never counts as offline while one of its nodes or masters is online.
+ * If there is no report, as after an election, the processes alone determine the result, because the new leader still
+ * knows which nodes are offline.
  */
 function livenessOf(
   supervisor: MachineLiveness | undefined,

@@ -106,7 +106,10 @@ function* checkReplicas({ status }: OverviewInput): Generator<Finding> {
     };
 }
 
-/** Reports a cluster that is entirely on one disk. A node that has not reported its disks may be on another one. */
+/**
+ * Reports a problem if the entire cluster is on one disk. Nothing is reported while any node's disks are unknown,
+ * because that node may be on a different disk.
+ */
 function* checkSingleDisk({ status: { masters, nodes, replication }, machines }: OverviewInput): Generator<Finding> {
   const disk = diskOfMasters(masters);
   const areNodesOnDisk = nodes.every(
@@ -159,7 +162,10 @@ function* checkBackupsEnabled({ machines }: OverviewInput): Generator<Finding> {
   };
 }
 
-/** Reports machines that run different versions, and gateways that lack a feature that another gateway has. */
+/**
+ * Reports a problem if machines run different versions, or if a feature is available on some gateways but not on
+ * others.
+ */
 function* checkMachinesAgree({ machines }: OverviewInput): Generator<Finding> {
   const online = machines.flatMap(({ name, liveness, condition }) =>
     liveness === "live" && condition !== undefined ? [{ name, condition }] : [],

@@ -59,8 +59,8 @@ function findIndispensable<Group>(
 }
 
 /**
- * Returns the one group that has all readable replicas, if there is one. It runs for every copy set and allocates
- * nothing.
+ * Returns the group that holds all readable replicas, or undefined if no single group does. This function runs for
+ * every copy set, so it avoids allocating memory.
  */
 function onlyHolder<Group>(
   nodeIds: readonly number[],

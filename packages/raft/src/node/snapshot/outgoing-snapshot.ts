@@ -27,7 +27,7 @@ export interface SnapshotStreamOptions {
   readonly clusterId: string;
   readonly self: PeerId;
   readonly incarnation: string;
-  /** A stream that makes no progress for this long is cancelled, and a later one continues the transfer. */
+  /** A stream is cancelled if it makes no progress for this long. The transfer then resumes on a new stream. */
   readonly stallMs: number;
 }
 
@@ -76,8 +76,9 @@ export class OutgoingSnapshot {
   }
 
   /**
-   * Offers the snapshot and streams what the member lacks. Resolves when the member has this state or a newer one.
-   * Errors: those of the stream. Calling it again continues the transfer.
+   * Offers the snapshot to the member and streams the data that the member is missing. Resolves when the member has the
+   * snapshot's state or a newer state. Errors from the stream are passed on, and calling the method again resumes the
+   * transfer.
    */
   async run(term: Term): Promise<void> {
     const { network, address } = this.#options;

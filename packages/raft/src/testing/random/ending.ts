@@ -38,9 +38,9 @@ const attemptTicks = 10;
 const struggleTicksMax = 100;
 
 /**
- * The end of a run. There may be a last phase in which half of all messages are lost. Then as many members as possible
- * are permanently broken (crashed or with a stalled disk), possibly during a transfer of leadership to one of them; the
- * others must work. Finally everything is repaired, and all members must agree.
+ * Drives the final phases of a run. In an optional first phase, half of all messages are lost. Next, as many members as
+ * possible are disabled by a crash or a stalled disk, sometimes while leadership is being transferred to one of them,
+ * and the remaining members must keep working. Finally, everything is repaired and all members must agree.
  */
 export class Ending {
   readonly #deps: EndingDeps;
@@ -197,10 +197,10 @@ export class Ending {
 }
 
 /**
- * Whether these members form a majority in every configuration that may be in effect. This covers the newest committed
- * configuration that any member knows, and the newest that a voter among these members knows. (A learner's knowledge is
- * not enough, because a learner neither campaigns nor votes.) It also covers the configurations that would result from
- * uncommitted changes, either in these members' logs or in the logs of members with a stalled disk.
+ * Returns true if `nodes` form a majority in every configuration that may be in effect. The configurations checked are
+ * the newest committed one known to any member, and the newest known to a voter among `nodes`. (A learner's knowledge
+ * is not enough, because a learner neither campaigns nor votes.) The check also covers configurations that would result
+ * from uncommitted changes, whether in the logs of `nodes` or in the logs of members with a stalled disk.
  */
 function canServe(nodes: readonly TestNode[], hung: readonly TestNode[]): boolean {
   const views = nodes.map((node) => node.view()).sort((left, right) => right.commitIndex - left.commitIndex);

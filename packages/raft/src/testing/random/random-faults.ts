@@ -132,9 +132,9 @@ export class RandomFaults {
   }
 
   /**
-   * Crashes a member and damages some entries on its disk. A run always damages the same member. It does nothing if the
-   * group has fewer than three voters or a membership change is in progress, because the group could not tolerate the
-   * damage.
+   * Crashes a member and damages some log entries on its disk. Within a run, the same member is damaged every time. The
+   * method does nothing if the group has fewer than three voters or a membership change is in progress, because the
+   * group could not tolerate the damage.
    */
   rot(): void {
     const membership = this.#cluster.leader()?.view().membership;

@@ -15,7 +15,7 @@ const AuthenticatorDialog = lazy(() =>
 );
 
 /**
- * The row that sets up, replaces or removes the authenticator app. It is followed by a row for each e-mail address or
+ * Shows a row for setting up, replacing or removing the authenticator app, followed by a row for each e-mail address or
  * phone number that receives codes.
  */
 export function AuthenticatorItem(): ReactNode {

@@ -9,7 +9,8 @@ import { SecurityItem } from "./security-list.tsx";
 import { followChange, useSecurityQuery } from "./security-queries.ts";
 
 /**
- * The row that connects the account to the identity provider or disconnects it. It is hidden if there is no provider.
+ * Shows a row for connecting the account to the identity provider or disconnecting it. The row is hidden if no provider
+ * is configured.
  */
 export function ProviderConnection(): ReactNode {
   const { data, error } = useSecurityQuery("provider", () => security.getProviderConnection({}));

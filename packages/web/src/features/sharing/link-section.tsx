@@ -64,8 +64,8 @@ interface CarriedLinksProps {
 }
 
 /**
- * Lists the links that an editor created before moving the entry to its current owner. The editor can revoke these
- * links, but cannot change them.
+ * Lists the links that an editor created before moving the entry into its current owner's files. The editor can revoke
+ * these links, but cannot change them.
  */
 export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
   const { data, error } = useLinks(entryId);

@@ -34,7 +34,8 @@ export function useAccess(entryId: number, isEnabled = true) {
     enabled: isEnabled,
   });
   const change = useDrive(({ sharingCount, entries }) => `${sharingCount} ${entries.get(entryId)?.parentId}`);
-  // A disabled query is reported to the hook as if it were fetching, which postpones its reload until it is enabled.
+  // Tell `useRefetchOnChange` that a disabled query is still fetching, so that the reload is postponed until the query
+  // is enabled.
   useRefetchOnChange({ ...query, isFetching: query.isFetching || !isEnabled }, useThrottled(change, reloadEveryMs));
   return query;
 }

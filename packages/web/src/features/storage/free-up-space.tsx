@@ -25,7 +25,7 @@ interface FreeUpSpaceProps {
 
 /** Shows how much space the trash and older versions take, with buttons that free it. */
 export function FreeUpSpace({ usage, olderVersions }: FreeUpSpaceProps): ReactNode {
-  // The dialog keeps the figures that it was opened with, so that it deletes only what the user agreed to.
+  // The figures are frozen when the dialog opens, so that only the data that the user agreed to delete is deleted.
   const [offers, setOffers] = useState<readonly OlderVersions[]>();
   const all = olderVersions?.at(-1);
   const versionsBytes = all === undefined || all.isPartial ? usage.oldVersionsBytes : safeInteger(all.bytes);

@@ -16,8 +16,8 @@ interface UnfinishedUploadsProps {
 }
 
 /**
- * Lists the account's unfinished multipart uploads from any device or visitor, with buttons that cancel them. It is
- * hidden if there are none.
+ * Lists the account's unfinished multipart uploads from any device or visitor, with buttons to cancel them. The list is
+ * hidden if there are no such uploads.
  */
 export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNode {
   const query = useQuery({ queryKey: ["uploads"], queryFn: loadUploads });

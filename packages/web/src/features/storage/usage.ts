@@ -16,7 +16,10 @@ export interface Usage {
   readonly oldVersionsBytes: number;
   readonly trashBytes: number;
   readonly trashCount: number;
-  /** The number of files and folders, including the trash, and its limit. It is undefined if the server omits it. */
+  /**
+   * The number of files and folders, including those in the trash, and the maximum number allowed. Undefined if the
+   * server does not report these figures.
+   */
   readonly entries: { readonly count: number; readonly max: number } | undefined;
   /**
    * The total size of properties, S3 tags, older versions, shares and links. This and `metadataBytesMax` are 0 if the

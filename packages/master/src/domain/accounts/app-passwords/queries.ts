@@ -68,9 +68,9 @@ export function getAppPassword(
 }
 
 /**
- * Refuses an app password until every share that its user has received is confirmed or removed. A sync client deletes
- * its local copy of a share that has disappeared, and after a restore that may be the only copy of the newest files.
- * Errors: `denied`.
+ * Throws `denied` for an app password until every share that its user has received has been confirmed or removed. This
+ * is necessary because a sync client deletes its local copy of a share that has disappeared, and after a restore, the
+ * local copy may be the only place where the newest files still exist.
  */
 function requireNoSuspendedShare(tables: TableReader, userId: number): void {
   const ownerId = ownerOfSuspendedShare(tables, userId);

@@ -1,7 +1,7 @@
 /**
- * Carried shares and links are those that an editor brought along by moving their own files into another owner's
- * folder. The editor could not have created them there, so they last only while that editor, called their sponsor, can
- * still edit the entry (ADR 82).
+ * When an editor moves their own files into another owner's folder, the shares and links on those files come along and
+ * are called "carried". The editor, who is called the sponsor, could not have created shares or links in that folder. A
+ * carried share or link therefore lasts only as long as its sponsor can still edit the entry (ADR 82).
  */
 import { roles } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";

@@ -70,8 +70,8 @@ export function decideCommitFile(
   const { events, outcome } = committed.value;
   if (outcome.comparison !== undefined) return committed;
   if (outcome.isUnchanged !== true) return ok({ events: [...written.value, ...events], outcome });
-  // The file already has this content, so the new chunks are not needed. If the content is in a pack, the gateway is
-  // left to release the pack, because other files may need it.
+  // The file already has this content, so the new chunks are not needed. A pack is not released here, because other
+  // files may need it. Releasing the pack is left to the gateway.
   const unused = extent === undefined ? chunks : [];
   const released = unused.flatMap(({ chunkId }) => trimGranted(tables, { chunkId, reason: "grant-released" }, context));
   return ok({ events: [...events, ...released], outcome });
@@ -106,7 +106,10 @@ function checkStorable(tables: TableReader, content: Content): Refused | undefin
   );
 }
 
-/** If an app has just deleted or renamed the file with this name while saving it, stores the content in that file. */
+/**
+ * Stores the content in an existing file if an app has just deleted that file, or renamed it away from this name, as
+ * part of saving it.
+ */
 function decideAsFormerFile(tables: TableReader, content: Content, context: ContentContext): DecideResult | undefined {
   const { parent, name, clientId, startedAtMs: atMs = context.atMs } = content;
   const former = continuedFile(tables, content, { writer: context.writer, clientId, atMs });
@@ -128,7 +131,7 @@ function decideStoring(tables: TableReader, content: Content, context: ContentCo
   return checkVersionLimit(tables, existing.entry) ?? decideNewVersion(tables, existing, content, context);
 }
 
-/** Creates a file. `decideSpace` returns the events that free up space for it, or refuses it. */
+/** Creates a file. `decideSpace` returns either the events that free up space for the file, or a refusal. */
 function decideNewFile(
   tables: TableReader,
   content: Content,

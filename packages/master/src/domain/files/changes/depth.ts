@@ -1,6 +1,6 @@
 /**
- * The limit on nested folders. The depth of an entry is the number of folders above it, so a root folder has depth 0.
- * Every change updates the folders above it, and this limit bounds that work.
+ * The limit on folder nesting. The depth of an entry is the number of folders above it, so a root folder has depth 0.
+ * Every change to an entry also updates its ancestors, and the limit keeps that work bounded.
  */
 import { phrase, type AccessTarget } from "@holdfast/base";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
@@ -14,8 +14,9 @@ import { folderSumsTable } from "../tree/usage.ts";
 export const folderDepthMax = 255;
 
 /**
- * The greatest depth that a folder can reach when an administrator removes its owner, which moves everything one level
- * deeper. Without this margin, users could prevent the removal of their accounts by nesting folders up to the limit.
+ * The maximum folder depth after an administrator has removed an account, which moves all of the account's files one
+ * level deeper. This limit is higher than the usual one, because users could otherwise prevent the removal of their
+ * accounts by nesting folders up to the limit.
  */
 export const inheritedDepthMax = folderDepthMax + 8;
 
@@ -37,9 +38,9 @@ export function checkDepth(target: Target, levelCount: number): Refused | undefi
 }
 
 /**
- * Returns a refusal unless an entry and everything in it can be moved or restored into `target`. It reads only a few
- * rows, however large the entry is. A move that does not increase the depth is always allowed, so that users can break
- * up a tree that is already too deep.
+ * Returns a refusal unless an entry and all of its contents can be moved or restored into `target`. The check reads
+ * only a few rows, however large the subtree is. A move that does not increase the depth is always allowed, so that
+ * users can break up a tree that is already too deep.
  */
 export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: Target): Refused | undefined {
   // An entry that was put into the trash has no ancestors. It may always return to a root folder.
@@ -49,8 +50,9 @@ export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: 
 }
 
 /**
- * Returns a refusal if the root folder of a removed account or team folder would exceed `inheritedDepthMax` after it is
- * moved into the new owner's files. A tree that an earlier release made even deeper does not prevent the removal.
+ * Returns a refusal if moving the root folder of a removed account or team folder into the new owner's files would make
+ * the tree deeper than `inheritedDepthMax`. A tree that is already deeper than that limit, because an earlier release
+ * allowed it, does not prevent the removal.
  */
 export function checkInheritedDepth(tables: TableReader, root: Subtree): Refused | undefined {
   const levelCount = levelsOf(tables, root, inheritedDepthMax);
@@ -66,8 +68,9 @@ export function checkInheritedDepth(tables: TableReader, root: Subtree): Refused
 }
 
 /**
- * Returns the number of folder levels in a subtree, or undefined if it has not been measured yet. If the subtree has at
- * most `enough` folders, that count is returned as an upper bound.
+ * Returns the number of folder levels in a subtree, or undefined if the subtree has not been measured yet. If the
+ * subtree contains at most `enough` folders, the folder count is returned instead, as an upper bound on the number of
+ * levels.
  */
 function levelsOf(tables: TableReader, { entryId, entry }: Subtree, enough: number): number | undefined {
   if (entry.kind !== entryKind.folder) return 0;

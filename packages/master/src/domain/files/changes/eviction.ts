@@ -28,13 +28,16 @@ export interface RoomRequest {
 /** A file as it will be after a save. */
 export interface Save {
   readonly entryId: number;
-  /** The versions, oldest first. They include the new version, and exclude those that the save deletes anyway. */
+  /**
+   * The file's versions, oldest first. The list includes the new version, but not the versions that this save would
+   * delete anyway.
+   */
   readonly versions: readonly Version[];
 }
 
 /**
- * A group of versions that share their content, so that only deleting all of them frees space. Usually it has one
- * version.
+ * A group of versions with shared content. Space is freed only when every version in the group is deleted. Most groups
+ * contain a single version.
  */
 interface Candidate {
   readonly versions: readonly Version[];
@@ -75,8 +78,8 @@ export function decideRoom(
 }
 
 /**
- * Decides the controller's next step in an eviction that needed more than one batch. It has no events if none is
- * running.
+ * Decides the controller's next step in an eviction that needs more than one batch. The decision has no events if no
+ * eviction is in progress.
  */
 export function decideContinueEviction(tables: TableReader, atMs: number): Decision {
   const [key] = orderedPage(tables, evictingSet, { offset: 0, limit: 1 });
@@ -155,7 +158,8 @@ function* evictable(tables: TableReader, request: RoomRequest): Generator<Versio
     for (const set of sets)
       for (const versionId of indexedVersionIds(tables, set, { rank, replacedBeforeMs }))
         yield { ...must(tables.get(versionTable, [versionId]), "an indexed version exists"), versionId };
-    // The version that this save replaces is not indexed yet. It is the newest of its rank, so it comes last.
+    // The version being replaced by this save is not in the index yet. It is yielded last because it is the newest
+    // version of its rank.
     if (replaced === undefined || saved === undefined || !isDispensable(replaced)) continue;
     if (isRestricted && replaced.appPasswordId !== appPasswordId) continue;
     if (rank !== lastOfDay && rank === rankOf(replaced, saved)) yield replaced;

@@ -113,8 +113,8 @@ export function encodeRecordedRow(version: VersionRecord): Uint8Array {
 }
 
 /**
- * Decodes the fields that a restore takes from `encodeRecordedRow`. It names the fields to drop rather than those to
- * keep, so that fields added later are restored automatically.
+ * Decodes a row written by `encodeRecordedRow` and returns the fields that a restore needs. The function lists the
+ * fields to drop rather than the fields to keep, so that any field added later is restored automatically.
  */
 export function recordedFields(row: Uint8Array) {
   const {
@@ -150,8 +150,8 @@ function versioningFields(
 }
 
 /**
- * Updates a file that was saved again with identical content. If an app password wrote the current version and the
- * owner saves it again, the version may become the owner's.
+ * Updates a file that was saved again with identical content. If the current version was written with an app password
+ * and the owner saves the same content, the version may be attributed to the owner instead.
  */
 export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResaved">, context: EvolveContext): void {
   const entry = entryOf(tables, event.entryId);
@@ -211,8 +211,8 @@ export function evolveVersionPinned(
 }
 
 /**
- * Deletes one version of a file that has several. If it is the current version, the previous version becomes current.
- * Returns the chunks to release.
+ * Deletes one version of a file that has several versions. If the current version is deleted, the previous version
+ * becomes current. Returns the chunks to release.
  */
 export function evolveVersionPurged(
   tables: Tables,

@@ -13,8 +13,8 @@ import { entryTable } from "../tree/entries.ts";
 import { ownerOf } from "../tree/new-owners.ts";
 
 /**
- * An upper bound on the metadata that a single decision can add, except for a transfer. The check is skipped if the
- * account is further than this from its limit.
+ * An upper bound on the bytes of metadata that any single decision, other than a transfer, can add. The limit check is
+ * skipped if the account has more than this amount of room left.
  */
 const decisionBytesMax = 32_000_000;
 

@@ -37,7 +37,9 @@ export interface FoundLink extends LinkRecord {
   readonly linkId: number;
 }
 
-/** Returns the link with this id, even if it does not work at the moment, or undefined if it does not exist. */
+/**
+ * Returns the link with this id, or undefined if there is none. A link is returned even if it does not currently work.
+ */
 export function readLink(tables: TableReader, linkId: number): FoundLink | undefined {
   const link = tables.get(linkTable, [linkId]);
   return link && { ...link, linkId };
@@ -118,8 +120,8 @@ export function worksFor(tables: TableReader, link: LinkRecord, visitorId: numbe
 }
 
 /**
- * Returns a visitor's link if it currently works for them. The dispatchers call this before every request. Errors:
- * `notFound`.
+ * Returns the link that a visitor is using, or a `notFound` refusal if the link does not currently work for that
+ * visitor. The dispatchers call this before every request.
  */
 export function workingLink(tables: TableReader, principal: LinkPrincipal, nowMs: number): Result<FoundLink, Refusal> {
   const link = readLink(tables, principal.linkId);
@@ -163,7 +165,8 @@ export function entryWithLinks(ref: EntryRef): Resource<LocatedEntry> {
 }
 
 /**
- * Resolves a link that the principal manages, or their own link that they brought along in a move. Errors: `notFound`.
+ * Resolves a link that the principal may revoke: either a link that they manage, or their own link on an entry that
+ * they moved into another owner's folder. Any other link is refused with `notFound`.
  */
 export function revocableLink(linkId: number): Resource<FoundLink> {
   return (tables, principal) => {

@@ -67,8 +67,8 @@ function overwrittenBy(tables: TableReader, command: MoveOrCopy, { source, paren
   const present = checkName(name) === undefined ? childNamed(tables, parent.entryId, name) : undefined;
   if (present === undefined || present.entryId === source.entryId) return undefined;
   const areFiles = present.entry.kind === entryKind.file && source.entry.kind === entryKind.file;
-  // When an app renames a document onto its previous backup, that backup is removed. Otherwise the document would
-  // become a version of the backup and lose its id.
+  // When an app renames a document over its previous backup file, the previous backup is removed. Otherwise, the
+  // document would become a version of the backup and lose its id.
   const isOldBackup =
     command.kind === "moveEntry" &&
     isSaving(command) &&

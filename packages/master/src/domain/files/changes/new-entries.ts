@@ -70,8 +70,8 @@ export type PathFolder = Pick<EventOf<"folderCreated">, "name"> &
   Partial<Pick<EventOf<"folderCreated">, "modifiedAtMs" | "spelling" | "isFromS3" | "isImplied">>;
 
 /**
- * Adds a chain of nested folders to a draft, and returns the innermost. The work is proportional to the number of
- * folders, which the depth limit bounds. A refusal leaves the draft unchanged.
+ * Adds a chain of nested folders to a draft, and returns the innermost folder. The work is proportional to the number
+ * of folders, which is bounded by the depth limit. A refusal leaves the draft unchanged.
  */
 export function createNestedFolders(
   draft: Draft,
@@ -103,8 +103,8 @@ export function createNestedFolders(
 }
 
 /**
- * Creates the missing folders of a destination, then calls `decideRest` with tables in which they exist. If that
- * refuses, no folder is created. `folderNamed` supplies the attributes of each new folder.
+ * Creates the missing folders on a destination's path, and then calls `decideRest` with tables that include the new
+ * folders. If `decideRest` refuses, no folder is created. `folderNamed` supplies the attributes of each new folder.
  */
 export function decideIn(
   tables: TableReader,

@@ -68,7 +68,7 @@ interface KeyPath {
   readonly folderId: number;
   /** The remaining names, spelled as in the key. */
   readonly names: readonly string[];
-  /** The child of that folder that has the first remaining name, if there is one. */
+  /** The entry in the folder `folderId` that matches the first of `names`, if there is one. */
   readonly child: Child | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Reads the history of an S3 key, newest first. It starts with the versions of the file that currently has the key.
- * Then come the key's delete markers, each followed by the versions of the file that it hides.
+ * Reads the history of an S3 key, newest first. The history starts with the versions of the file that currently has the
+ * key. It continues with the key's delete markers, each followed by the versions of the file hidden by that marker.
  */
 import { checkKey, encodeUtf8, must, ok, type Action } from "@holdfast/base";
 import type { ListedObject } from "@holdfast/proto/packed-objects";
@@ -63,8 +63,8 @@ export function* historyOf(tables: TableReader, place: KeyInBucket): Generator<I
 }
 
 /**
- * Yields the items that are older than the item with this id. If that item was deleted, it yields all items with
- * smaller ids.
+ * Yields the history items that are older than the item with the given id. If that item has been deleted, all items
+ * with smaller ids are yielded.
  */
 export function* historyBelow(tables: TableReader, place: KeyInBucket, id: string): Generator<Item, undefined> {
   const item = findItem(tables, place, id);
@@ -139,7 +139,8 @@ export function findItem(tables: TableReader, place: KeyInBucket, text: string |
 }
 
 /**
- * Returns the entry as it would be if the item were its current version, for code that reads an object from its entry.
+ * Returns the file's entry as it would look if this history item were the current version. This lets code that reads an
+ * object from an entry also read older versions.
  */
 export function entryAt({ entry, version }: StoredItem): EntryRecord {
   if (version === undefined || version.versionId === entry.versionId) return entry;

@@ -43,10 +43,10 @@ export function isOwnerOf(bucket: LocatedEntry, { userId }: AccountPrincipal): b
 }
 
 /**
- * Returns a refusal unless the request comes from the folder's owner, using a key with the Object Lock permission.
- * `operation` is a verb phrase for the message. Set `isLockedBucket` if the bucket is new or already has Object Lock. A
- * key for all of the owner's files then needs no permission, because S3 tools expect to create and configure their own
- * locked buckets.
+ * Returns a refusal unless the request comes from the folder's owner and uses a key with the Object Lock permission.
+ * `operation` is a verb phrase for the error message. Set `isLockedBucket` if the bucket is new or already has Object
+ * Lock. In that case, a key that covers all of the owner's files does not need the permission, because S3 tools expect
+ * to create and configure their own locked buckets.
  */
 export function checkConsent(
   { folder, writer }: { readonly folder: LocatedEntry; readonly writer: AccountPrincipal },

@@ -8,9 +8,9 @@ import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 /**
- * Checks a file that is stored in a pack. The pack's chunk is recorded together with the first file that is accepted.
- * It fails with the same errors as `decideChunksWritten`, which includes refusing a pack that has become garbage in the
- * meantime.
+ * Checks a file that is stored in a pack. The pack's chunk is recorded when the first of its files is accepted. This
+ * function returns the same refusals as `decideChunksWritten`; for example, it refuses a pack that has become garbage
+ * in the meantime.
  */
 export function decidePacked(
   tables: TableReader,

@@ -53,8 +53,8 @@ export interface Shortage {
 }
 
 /**
- * Returns the refusal for a full quota. Its message avoids showing two sizes that look identical, because that would
- * read like a mistake.
+ * Returns the refusal for a full quota. The message avoids showing two sizes that look identical, because users would
+ * take that for a mistake.
  */
 export function quotaRefusal(tables: TableReader, { ownerId, moreBytes, writer }: Shortage): Refused {
   const quotaBytes = tables.get(usersTable, [ownerId])?.quotaBytes ?? 0;

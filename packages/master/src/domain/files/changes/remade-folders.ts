@@ -1,6 +1,6 @@
 /**
- * Restoring one file from a trashed folder recreates the folders on its path. The recreated folders get the names and
- * dates of the originals, which is how they are recognised and merged if an original is restored later.
+ * Restoring a single file from a trashed folder recreates the folders on the file's path. Each recreated folder gets
+ * the name and dates of its original, so that the two can be matched and merged if the original is restored later.
  */
 import { must } from "@holdfast/base";
 import type { Draft } from "../../kernel/draft.ts";
@@ -21,8 +21,9 @@ import { starHandedOver } from "./stars.ts";
 import { fileVersionsMax } from "./version-limit.ts";
 
 /**
- * Recreates the path of `trashed` below `start`, and returns its innermost folder. If a limit prevents that, it creates
- * nothing and returns the last existing folder, because restoring must also work in a full account.
+ * Recreates the folders in `trashed` below `start`, and returns the innermost folder. If a limit would be exceeded, the
+ * function creates nothing and returns the deepest folder that already exists, because restoring must work even in a
+ * full account.
  */
 export function remakeFolders(draft: Draft, start: LocatedEntry, trashed: readonly EntryRecord[]): LocatedEntry {
   const { tables } = draft;
@@ -57,10 +58,10 @@ export interface Merge {
 }
 
 /**
- * Plans the merge of a trashed folder with the folder that was recreated for it in `parentId`. The original is kept,
- * because it can be of any size and its id may be in use. Returns undefined if no folder was recreated, if their
- * contents have conflicting names, if the merge does not fit into one batch, or if a folder is shared or otherwise in
- * use.
+ * Plans the merge of a trashed folder with its recreated counterpart in `parentId`. The original folder is the one that
+ * is kept, because it can be of any size and its id may be in use. Returns undefined if no folder was recreated, if the
+ * two folders contain conflicting names, if the merge does not fit into one batch, or if a folder is shared or
+ * otherwise in use.
  */
 export function planMerge(
   tables: TableReader,

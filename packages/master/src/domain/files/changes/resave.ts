@@ -1,4 +1,7 @@
-/** Saving a file with the content that it already has creates no version. Only its time and checksums are updated. */
+/**
+ * Saving a file with unchanged content does not create a new version. Only the file's modification time and checksums
+ * are updated.
+ */
 import { must, type AccountPrincipal } from "@holdfast/base";
 import type { DecideContext, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";

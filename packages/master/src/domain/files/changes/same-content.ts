@@ -20,9 +20,10 @@ export interface IncomingContent extends VersionContent {
 }
 
 /**
- * Compares incoming content with a file's current version. Only checksums that the cluster computed can prove equality.
- * The SHA-256 of an upload in parts may come from the client, so the hashes of the chunks are compared instead. If the
- * two are split into chunks differently, the result is a `Comparison`, which asks the gateway to compare the bytes.
+ * Compares incoming content with a file's current version. Only checksums computed by the cluster can prove that the
+ * two are equal. For an upload in parts, the SHA-256 may come from the client, so the chunk hashes are compared
+ * instead. If the old and new content have different chunk boundaries, the result is a `Comparison`, which asks the
+ * gateway to compare the bytes.
  */
 export function compareContent(
   tables: TableReader,

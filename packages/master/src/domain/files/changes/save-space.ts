@@ -1,4 +1,7 @@
-/** Checks that a new file or version fits into its owner's limits, and chooses the older versions that it displaces. */
+/**
+ * Checks that a new file or version fits within the owner's limits, and chooses which older versions to delete to make
+ * room.
+ */
 import { must, ok, type AccountPrincipal, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";

@@ -1,7 +1,7 @@
 /**
- * Many apps save in several steps: they delete a file or rename it to a backup, and then store a new file under its
- * name. Users think of this as one file, so it keeps its id, and with that its versions, shares, links and stars (ADR
- * 57).
+ * Many apps save a file in several steps: they delete the file or rename it as a backup, and then store a new file
+ * under the original name. To the user it is still the same file, so it keeps its id, and therefore its versions,
+ * shares, links and stars (ADR 57).
  */
 import { ok, type AccountPrincipal } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
@@ -98,8 +98,9 @@ export function continuedFile(
 }
 
 /**
- * Puts a file back under its former name, and decides the save as if the file had never left. Returns undefined if that
- * is refused, for example by the quota, so that the caller can still store the content as a new file.
+ * Puts a file back under its former name, and decides the save as if the file had never been deleted or renamed. If
+ * that save is refused, for example because of the quota, the function returns undefined so that the caller can still
+ * store the content as a new file.
  */
 export function decideContinuing(
   tables: TableReader,

@@ -46,8 +46,8 @@ export function decideSetAttributes(
     clientChecksums: ifOther(command.clientChecksums, entry.clientChecksums),
   };
   const changed = differences(before, after);
-  // Locks are checked against events. A request that sets a locked property to its current value must be refused too,
-  // so it produces an event even though nothing changes.
+  // Locks are enforced by checking a command's events. A request that sets a locked property to its current value must
+  // also be refused, so such a request produces an event even though nothing changes.
   const repeated = hasLocks(tables) ? command.propertyChanges.filter(isProtectedProperty).slice(-1) : [];
   const propertyChanges = changed.length > 0 ? changed : repeated;
   const isUnchanged = propertyChanges.length === 0 && Object.values(values).every((value) => value === undefined);

@@ -45,12 +45,14 @@ export const sharesOfEntryMax = 2000;
 /** The most shares that a person or a group can receive, because listing "Shared with me" reads them all. */
 export const sharesOfGranteeMax = 5000;
 /**
- * An owner with fewer shared entries than this may still share with a grantee who has reached `sharesOfGranteeMax`, up
- * to twice that limit. This stops one account from using up a grantee's limit and blocking everybody else.
+ * If a grantee has reached `sharesOfGranteeMax`, an owner with fewer than this many shared entries may still share with
+ * them, up to twice `sharesOfGranteeMax`. This prevents one account from using up a grantee's limit and blocking shares
+ * from everybody else.
  */
 const fewSharedEntries = 1000;
 /**
- * The most shared entries that one owner can have. It bounds the row that lists all shared entries with the same name.
+ * The maximum number of shared entries per owner. This limit bounds the size of the row that lists all shared entries
+ * with the same name.
  */
 export const sharedEntriesMax = 20_000;
 

@@ -19,7 +19,10 @@ export function starredIds(tables: TableReader, userId: number): readonly number
   return tables.get(starsTable, [userId])?.entryIds ?? [];
 }
 
-/** Returns the events that move an entry's star to the entry that replaces it, or none if it has no star. */
+/**
+ * Returns the events that move a user's star from a replaced entry to its replacement. The list is empty if the
+ * replaced entry is not starred.
+ */
 export function starHandedOver(
   tables: TableReader,
   userId: number,

@@ -103,8 +103,8 @@ export function isDeletableByS3({ isFromS3, isKept }: Version): boolean {
   return isFromS3 === true && !isKept;
 }
 /**
- * Deletes a version of a hidden file. The file is removed with its last listed version. It goes to the trash if it has
- * other versions that S3 may not delete permanently.
+ * Deletes a version of a hidden file. Deleting the last listed version removes the file itself. If the file still has
+ * other versions that S3 may not delete permanently, it is moved to the trash instead.
  */
 function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Version): readonly DomainEvent[] {
   const { entryId, entry } = item;

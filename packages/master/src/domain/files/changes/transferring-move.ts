@@ -39,10 +39,10 @@ export interface Move {
 }
 
 /**
- * Returns whether a move into another owner's folder transfers ownership of the entry. If it does not, the entry is
- * copied and the original goes to its owner's trash. A transfer requires permission to delete permanently, so editors
- * cannot take other people's files or version history. A restricted app password cannot transfer an entry to another
- * person, because someone who had stolen the password could then use that person's account to delete the entry.
+ * Returns true if moving an entry into another owner's folder transfers its ownership. Otherwise, the entry is copied
+ * and the original goes to its owner's trash. A transfer requires permission to delete permanently, so that editors
+ * cannot take other people's files or version history. A restricted app password cannot transfer an entry, because a
+ * thief with that password could move the entry to another account and delete it there.
  */
 export function isTransfer(tables: TableReader, { source, parent }: Move, mover: AccountPrincipal): boolean {
   const mayGiveAway = judgeAccess(asAccount(mover.userId, mover.folderId), "purge", source) === "allowed";

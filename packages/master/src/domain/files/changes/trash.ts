@@ -56,9 +56,10 @@ function mayPurge(tables: TableReader, writer: AccountPrincipal, entryId: number
 }
 
 /**
- * Restores an entry from the trash, or from inside a trashed folder. It goes to the folder that the command names, or
- * else to its original path, in which case `context.target` comes from `restoreTargetOf`. A folder is merged with the
- * folder that an earlier restore recreated for it. Any other name conflict is resolved by adding a number.
+ * Restores an entry from the trash, or from inside a trashed folder. The entry goes to the folder given in the command.
+ * If no folder is given, it returns to its original path, and `context.target` comes from `restoreTargetOf`. If an
+ * earlier restore recreated the folder that is now being restored, the two folders are merged. Any other name conflict
+ * is resolved by adding a number to the name.
  */
 export function decideRestoreEntry(
   tables: TableReader,

@@ -14,8 +14,8 @@ import { mayReplace, replacedBy, type WriteTarget } from "./write-target.ts";
 type PlannedFile = WriteTarget & { readonly sizeBytes: number };
 
 /**
- * Returns the refusal that committing a file of this size would get now because of the owner's limits. No version is
- * deleted until the commit. A file that may turn out to equal the current version is allowed.
+ * Returns a refusal if committing a file of this size now would exceed the owner's limits. No version is deleted until
+ * the actual commit. The upload is allowed if the file could turn out to be identical to the current version.
  */
 export function checkPlannedQuota(
   tables: TableReader,

@@ -76,7 +76,10 @@ export interface WantedName {
   readonly atMs: number;
 }
 
-/** Returns the file that the same client has just removed from this name, unless that file has changed since. */
+/**
+ * Returns the file that had this name until the same client deleted or renamed it a moment ago. Returns undefined if
+ * the file has changed since then.
+ */
 export function formerFile(tables: TableReader, wanted: WantedName): LocatedEntry | undefined {
   const { parent, name, userId, clientId, atMs } = wanted;
   const vacated = tables

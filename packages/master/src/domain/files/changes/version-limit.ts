@@ -5,8 +5,8 @@ import { isVersioningEnabled } from "../tree/bucket-versioning.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
 
 /**
- * The most versions that a file can have. One event moves or deletes a file with all its versions, so this bounds its
- * work.
+ * The maximum number of versions per file. A single event moves or deletes a file together with all its versions, so
+ * this limit bounds the work needed to apply that event.
  */
 export const fileVersionsMax = 10_000;
 

@@ -65,8 +65,8 @@ export function heldExtentsOf(
 }
 
 /**
- * Returns whether a chunk is a pack that has only damaged replicas. Compaction rescues the files in it that are still
- * intact.
+ * Returns true if a chunk is a pack whose replicas are all damaged. Compaction rescues any files in such a pack that
+ * are still intact.
  */
 export function isDamagedPack(tables: TableReader, chunkId: number, row: ChunkRow): boolean {
   const isPack = row.packedBytes !== undefined;

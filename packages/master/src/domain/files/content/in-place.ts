@@ -35,8 +35,9 @@ export interface InPlacePlan {
 }
 
 /**
- * Chooses the next pack to rewrite on its own nodes, using their reserved space (ADR 35). The pack with the fewest
- * bytes in use comes first, because it needs the least space and frees space for larger packs.
+ * Chooses the next pack to rewrite in place, which means on the nodes that already store it, using their reserved space
+ * (ADR 35). The pack with the fewest bytes in use is chosen first, because rewriting it needs the least space and makes
+ * room for larger packs.
  */
 export function planInPlace(tables: TableReader, context: InPlaceContext): InPlacePlan {
   const cluster = tables.get(clusterTable, []);
@@ -65,8 +66,8 @@ function isBefore(left: PackWithDeadBytes, right: PackWithDeadBytes): boolean {
 }
 
 /**
- * Returns the free space of each node's disk by node id, except failed disks. Nodes that share a disk each report only
- * a part of its free space, so their reports are added up.
+ * Returns the free space on each node's disk, keyed by node id. Failed disks are left out. When several nodes share a
+ * disk, each node reports only part of the free space, so their reports are added up.
  */
 function freeBytesOnDisks(nodes: readonly ObservedNode[]): ReadonlyMap<number, number> {
   const working = nodes.filter(({ diskState }) => diskState !== "failed");

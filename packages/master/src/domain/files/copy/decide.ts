@@ -64,8 +64,8 @@ export function decideCopyEntry(
 }
 
 /**
- * Decides a move to another owner by somebody who may not give the entry away. It creates a copy and moves the original
- * to its owner's trash, together with its older versions, shares and links.
+ * Decides a move into another owner's folder when the mover is not allowed to transfer ownership. The entry is copied,
+ * and the original goes to its owner's trash together with its older versions, shares and links.
  */
 export function decideMoveByCopy(
   tables: TableReader,
@@ -154,8 +154,8 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
 }
 
 /**
- * Converts a refusal to the reason why a copy stopped. The refusal's own message cannot be shown, because it says that
- * nothing was changed, although part of the folder has been copied.
+ * Converts a refusal into the reason shown for a stopped copy. The refusal's own message cannot be used, because it
+ * says that nothing was changed, whereas part of the folder has already been copied.
  */
 function failureOf({ kind }: Refusal): CopyFailure {
   if (kind === "quotaExceeded") return "quota";
@@ -164,9 +164,9 @@ function failureOf({ kind }: Refusal): CopyFailure {
 }
 
 /**
- * Handles running copies whose source includes an entry that is about to be moved or deleted, because these copies
- * would silently skip the entry. A guest's copy is stopped, so that a viewer can never block the owner. If the owner
- * started the copy, the move or deletion is refused instead.
+ * Resolves the conflict that arises when an entry is about to be moved or deleted while a running copy still has it in
+ * its source. The copy would otherwise silently skip the entry. If a guest started the copy, the copy is stopped, so
+ * that a viewer can never block the owner. If the owner started the copy, the move or deletion is refused instead.
  */
 export function decideLeaving(tables: TableReader, entryId: number): Result<readonly EventOf<"copyEnded">[], Refusal> {
   const affected = runningCopies(tables).filter(

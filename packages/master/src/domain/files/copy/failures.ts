@@ -66,6 +66,6 @@ export function copyEnded({ entryId }: RunningCopy, failure?: CopyFailure): Even
 export function explainFailure(name: string, stored: string): Phrase {
   const summary = phrase('The copy "{name}" is incomplete. The original is unchanged.', { name });
   const known = Object.values(failures).find((failure) => failure.stored === stored);
-  // A later release may have stored a reason that this one does not know.
+  // A later release may have stored a failure reason that this release does not recognise.
   return joinSentences(summary, known?.explanation ?? `Reason: ${stored}.`);
 }

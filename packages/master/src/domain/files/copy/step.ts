@@ -49,8 +49,9 @@ export function decideCopyOne(
 }
 
 /**
- * Makes a file that was moved by copying keep the original's ETag. Sync clients expect a moved file to keep its ETag.
- * Otherwise they download it again, and turn any local changes that they have not uploaded yet into a conflicted copy.
+ * Gives the copy the original's ETag when a file is moved by copying. Sync clients expect a moved file to keep its
+ * ETag. If the ETag changed, they would download the file again and turn any local changes that they had not yet
+ * uploaded into a conflicted copy.
  */
 export function keepingEtag(tables: TableReader, copied: Decision, original: EntryRecord): Decision {
   if (copied.outcome.isReplaced === true || !hasLevel(tables, featureLevels.isolation)) return copied;
@@ -121,7 +122,10 @@ export function sourceIdOf({ cursors }: RunningCopy): number {
   return must(cursors[0], "a running copy has a cursor").sourceId;
 }
 
-/** Returns the events that finish a copy. A move also trashes the original, unless it may have changes that the copy lacks. */
+/**
+ * Returns the events that finish a copy. If the copy is part of a move, the original is also moved to the trash, unless
+ * the original may contain changes that are missing from the copy.
+ */
 function ending(tables: TableReader, copy: RunningCopy): readonly DomainEvent[] {
   const { userId, trashesSource, startIndex } = copy;
   if (trashesSource !== true) return [copyEnded(copy)];

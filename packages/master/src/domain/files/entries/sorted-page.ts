@@ -24,9 +24,9 @@ export interface SortedPage {
 }
 
 /**
- * Returns a page of a list in an order that has no index. It reads all rows, but keeps at most two pages in memory. An
- * undefined row makes it yield to other work. The cursor is the sort key of the last row, so it stays valid if that row
- * is deleted. It is empty on the last page.
+ * Returns one page of a list, sorted in an order that has no index. The function reads all rows, but keeps at most two
+ * pages in memory. Whenever `rows` produces undefined, the function yields to other work. The cursor is the sort key of
+ * the page's last row, so it stays valid even if that row is deleted. The last page has an empty cursor.
  */
 export function* sortedPage(
   rows: Iterable<SortedRow | undefined>,

@@ -36,8 +36,8 @@ function hasPinnedVersion(tables: TableReader, entry: EntryRecord): boolean {
 }
 
 /**
- * Records the passing of time once an hour while a trash holds an entry that is at least an hour old. These events show
- * that the retention period really passed, and that the clock did not simply jump.
+ * Records the passage of time once an hour, as long as a trash holds an entry that is at least an hour old. These
+ * events prove that the retention period has really elapsed and that the clock did not simply jump forward.
  */
 export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: number): Decision {
   const retention = readTrashRetention(tables, atMs);

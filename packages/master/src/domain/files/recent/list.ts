@@ -11,8 +11,8 @@ import { locate } from "../tree/locate.ts";
 /** The length of an account's list of recent files. Deleted files stay in the list until their slot is needed. */
 export const recentFilesMax = 100;
 /**
- * Uploads within this period count as one bulk upload. If the list of recent files is full, a bulk upload can take up
- * at most the first half of it. After that, the upload's newer files replace its own older files.
+ * Uploads within this period count as one bulk upload. If the list of recent files is full, a bulk upload can occupy at
+ * most the first half of the list. Beyond that, each new file replaces an older file from the same bulk upload.
  */
 const bulkUploadMs = hourMs;
 /**
@@ -36,8 +36,9 @@ interface RecentFile {
 const fileBytes = 15;
 
 /**
- * The recent files of each account, newest first; key: user id. They are in one row, so that a batch of uploads writes
- * it only once. They stay encoded, so that an upload does not have to decode the whole list.
+ * The recent files of each account, newest first, keyed by user id. An account's whole list is stored in one row, so
+ * that a batch of uploads writes only that row, and only once. The list is kept in encoded form, so that an upload does
+ * not have to decode all of it.
  */
 export const recentTable = defineTable({
   name: "recent",
@@ -78,9 +79,9 @@ export function putFirst(tables: Tables, userId: number, file: RecentFile): void
 }
 
 /**
- * Returns the list positions to remove when a file is added, in ascending order. It prefers the file's own position,
- * then the positions of deleted files, then the position of a file from the same bulk upload, and finally the last
- * position.
+ * Returns, in ascending order, the list positions to remove when a file is added. The first choice is the file's
+ * existing position, followed by the positions of deleted files, the position of a file from the same bulk upload, and
+ * finally the last position.
  */
 function positionsToDrop(
   tables: TableReader,

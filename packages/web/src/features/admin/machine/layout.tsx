@@ -167,7 +167,7 @@ function Disks({ nodes }: Pick<LayoutProps, "nodes">): ReactNode {
   );
 }
 
-/** Shows the charts of the machine or node with this name. Their space is reserved while they load. */
+/** Shows the charts for the named machine or node. A placeholder reserves space for the charts while they load. */
 export function LateCharts(about: { readonly machine: string } | { readonly node: string }): ReactNode {
   return (
     <Suspense fallback={<div className={styles["chartsSpace"]} />}>

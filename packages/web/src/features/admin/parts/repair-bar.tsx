@@ -8,8 +8,8 @@ import { Actions } from "./admin-sheet.tsx";
 import styles from "./repair-bar.module.css";
 
 /**
- * Shows the running repair, if there is one: the time left, the amount, the rate and its limit. `children` are its
- * buttons.
+ * Shows the progress of the current repair, if there is one: the time left, the amount of data, the transfer rate and
+ * the rate limit. Pass the repair's buttons as `children`.
  */
 export function RepairBar({ children }: { readonly children?: ReactNode }): ReactNode {
   const { repair } = useAdmin().cluster;

@@ -13,7 +13,10 @@ export interface Access {
   readonly role: Role;
   /** The role from the entry's own share, or `noRole`. */
   readonly ownRole: Role;
-  /** The share on a parent folder that grants the highest role. If several grant that role, this is the nearest. */
+  /**
+   * The inherited share that grants the highest role. If the shares on several parent folders grant that role, the
+   * share on the nearest folder is used.
+   */
   readonly inherited: Share | undefined;
 }
 

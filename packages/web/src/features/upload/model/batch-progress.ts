@@ -3,7 +3,10 @@ import { t } from "../../../lib/i18n.ts";
 import { formatNames } from "../../sharing/model/names.ts";
 import { isFinished, topFolderOf, type UploadItem } from "./upload-item.ts";
 
-/** The progress of a batch, with everything that is needed to describe it after its page was closed. */
+/**
+ * The progress of an upload batch. It contains everything needed to describe the batch after the uploading page has
+ * been closed.
+ */
 export interface BatchProgress {
   /** The first `namesMax` dropped files and folders that are incomplete. A folder's name ends with "/". */
   readonly names: readonly string[];

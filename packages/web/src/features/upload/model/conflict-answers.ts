@@ -19,8 +19,8 @@ export function answersFor(files: readonly Stored[]): readonly { readonly value:
 }
 
 /**
- * Returns the effective answer for a file. It can differ from `chosen`, because the user may have chosen one answer for
- * all files, or answered before this file was compared.
+ * Returns the answer that actually applies to a file with a name conflict. The result can differ from `chosen`, because
+ * the user may have chosen one answer for all files, or may have answered before this file was compared.
  */
 export function answerFor(file: Stored, chosen: Answer | undefined): Answer {
   const wanted = chosen ?? (file?.isLost === true ? "replace" : "keepBoth");

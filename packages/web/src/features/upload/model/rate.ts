@@ -23,7 +23,8 @@ export function withSample(rate: Rate, sentBytes: number, atMs: number): Rate {
   if (elapsedMs <= 0) return rate;
   const sampleRate = (Math.max(0, sentBytes - rate.sentBytes) * 1000) / elapsedMs;
   const ageMs = atMs - rate.sinceMs;
-  // The second term makes this a plain average at first, so that the initial rate of 0 does not distort it.
+  // The second argument makes the rate a plain average at the start of an upload, so that the initial value of 0 does
+  // not distort the estimate.
   const weight = Math.max(1 - 2 ** (-elapsedMs / halfLifeMs), elapsedMs / Math.max(ageMs, elapsedMs));
   return {
     ...rate,

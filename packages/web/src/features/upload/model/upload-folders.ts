@@ -9,7 +9,10 @@ interface BatchFolder {
   readonly heldPaths: string[];
 }
 
-/** One drop or selection of files with its target. Folders must be created before their files can be uploaded. */
+/**
+ * The files that the user dropped or selected in one go, together with their target folder. Folders must be created
+ * before the files in them can be uploaded.
+ */
 export interface UploadBatch {
   readonly batchId: number;
   readonly folderName: string;
@@ -17,7 +20,10 @@ export interface UploadBatch {
   readonly folders: Map<string, BatchFolder>;
   /** The paths of the folders that can be created now, because their parent exists. */
   readonly creatable: string[];
-  /** Whether a file in this batch had a name conflict, which suggests that its other files may already exist too. */
+  /**
+   * True if a file in this batch has had a name conflict, which suggests that the other files in the batch may already
+   * exist too.
+   */
   hasTakenName: boolean;
 }
 

@@ -136,7 +136,7 @@ export class UploadQueue {
     if (item.inFlight.has(part)) item.inFlight.set(part, bytes);
   }
 
-  /** Records that the server has created the upload. `storedParts` lists the parts that it already has. */
+  /** Records that the server has created the upload. `storedParts` lists the parts that the server already has. */
   started(id: number, answer: { readonly partSizeBytes: number; readonly storedParts?: readonly number[] }): void {
     const item = this.#settle(id);
     item.parts = cutIntoParts(item, answer);
@@ -272,7 +272,7 @@ export class UploadQueue {
     return true;
   }
 
-  /** Whether to compare a file before uploading it, so that a folder that is dropped twice is not sent twice. */
+  /** Whether to compare a file with the stored file first, so that dropping a folder again does not re-upload it. */
   #isLikelyStored(item: UploadItem): boolean {
     const isFresh = item.comparison === "none" && item.sent === undefined && !item.isResumed && item.choice === "ask";
     return isFresh && item.sizeBytes >= comparedFirstBytesMin && this.#batch(item.batchId).hasTakenName;
@@ -358,7 +358,7 @@ export class UploadQueue {
     this.#effects.push({ kind: "stop", item });
   }
 
-  /** Marks an item as inactive and stops its requests. If it awaits a retry, its other parts may still finish. */
+  /** Marks an item as inactive and stops its requests. If the status is "retrying", the requests keep running. */
   #deactivate(item: UploadItem, status: UploadStatus): void {
     if (status !== "retrying") this.#interrupt(item);
     item.status = status;

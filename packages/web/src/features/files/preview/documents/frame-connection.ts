@@ -13,12 +13,12 @@ export const frameUrl = `${folderUrl}frame.html`;
 
 /** The maximum number of bytes that are read into memory at a time: a whole Office file, or one range of a PDF. */
 const readBytesMax = 200_000_000;
-/** Up to this size, one request for a whole PDF is faster than several for its parts. */
+/** For a PDF up to this size, fetching the whole file in one request is faster than making several range requests. */
 const wholePdfBytesMax = 4_000_000;
 /** The time that the frame may take to show the first page. Downloads and waiting for a password are not counted. */
 const drawTimeoutMs = 45_000;
 
-/** A file at a URL that supports range requests, or one that is already in memory. */
+/** The document to show: either a URL that supports range requests, or a file that is already in memory. */
 export type DocumentSource = { readonly url: string; readonly sizeBytes: number } | Blob;
 
 export type FrameEvent =
@@ -35,8 +35,8 @@ interface Options {
 }
 
 /**
- * Connects to a frame that is about to load `frameUrl`, and has it render a document. Returns a function that sends
- * messages to the frame.
+ * Connects to a frame that is about to load `frameUrl`, and tells the frame to render a document. Returns a function
+ * that sends messages to the frame.
  */
 export function connectFrame(frame: HTMLIFrameElement, options: Options): (message: PageMessage) => void {
   const { format, signal, onEvent } = options;
@@ -78,7 +78,8 @@ export function connectFrame(frame: HTMLIFrameElement, options: Options): (messa
     const [script, ready] = await Promise.all([fetchAsset(`${format}.js`, signal), prepare(options), loaded]);
     source = ready;
     port.start();
-    // The frame cannot load translations, so it gets this message with its placeholders intact.
+    // The frame cannot load translations, so the page translates this message and passes it to the frame with the
+    // placeholders intact.
     const cellTemplate = t("{text}, row {row}, column {column}", { text: "{text}", row: "{row}", column: "{column}" });
     // The target must be "*", because the frame has an opaque origin, which cannot be named.
     frame.contentWindow?.postMessage({ script, sizeBytes, cellTemplate } satisfies Start, "*", [framePort]);
