@@ -13,8 +13,9 @@ const setupFiles = ["tools/test-setup.ts"];
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 
 /**
- * A worker holds all modules of the product, so a full garbage collection is costly. By default V8 runs one after every
- * few MB of buffers (packages/runtime/src/node/bulk-options.ts), and its helper threads take the cores of other workers.
+ * Each test worker loads all of the product's modules, so a full garbage collection is expensive. By default, V8 runs a
+ * full collection after every few MB of buffers (see packages/runtime/src/node/bulk-options.ts), and V8's helper
+ * threads compete with the other workers for cores.
  */
 const execArgv = [
   "--external-memory-accounted-in-global-limit",

@@ -6,9 +6,9 @@ import { answerOverview } from "../../../tests/e2e/src/made-up-overview.ts";
 const roundCount = 5;
 
 /**
- * Opens the Admin page in Chromium, each time with an empty cache. A small cluster in this process serves the page and
- * the sign-in; `overview` asks the large cluster's leader. Returns the times in ms until the table of nodes is shown,
- * and until the search has found `nodeName`.
+ * Times the Admin page in Chromium, each time with an empty cache. A small cluster in this process serves the page and
+ * handles the sign-in, while `overview` fetches the data from the large cluster's leader. Returns how many milliseconds
+ * it took to show the table of nodes, and to find `nodeName` by searching.
  */
 export async function timeOverviewPage(
   overview: () => Promise<GetOverviewResponse>,

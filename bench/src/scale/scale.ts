@@ -32,8 +32,8 @@ export interface ScaleBench {
 /** Time until the chunks of a dead node are repaired. The preset's ten minutes would only prolong the benchmark. */
 const repairDelayMs = 15_000;
 /**
- * The initial replicas are spread randomly, so the nodes' loads differ by up to a fifth. The balancing threshold is set
- * so that this difference triggers no moves, but an empty node does.
+ * The initial replicas are spread randomly, so the nodes' loads differ by up to a fifth. The balancing threshold is
+ * high enough to ignore this difference, but low enough that adding an empty node triggers moves.
  */
 function settingsOf({ chunkCount, nodeCount }: ScaleSize): Readonly<Record<string, string>> {
   const meanFillPercent = (chunkCount * 3 * scaleChunkBytes * 100) / (nodeCount * scaleCapacityBytes);

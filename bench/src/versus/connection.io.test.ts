@@ -8,8 +8,8 @@ const sized = "HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\n";
 const chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nh\r\n\r\nb\r\nello, world\r\n0\r\n\r\n";
 
 /**
- * Sends the request twice on one connection. The server either sends this response in pieces, or sends it once and
- * closes the connection.
+ * Sends a request twice on one connection, to a server that replies with `answer` in pieces. If `isClosed` is set, the
+ * server replies only once and then closes the connection.
  */
 async function ask(method: Request["method"], answer: string, pieceLength: number, isClosed = false) {
   await using server = createServer({ noDelay: true }, (socket) =>

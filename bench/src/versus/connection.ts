@@ -39,9 +39,9 @@ const readBuffer = Buffer.allocUnsafeSlow(1 << 20);
 const silenceMsMax = 120_000;
 
 /**
- * A keep-alive HTTP/1.1 connection that sends one request at a time. It is the client for all stores, and shares the
- * cores with them. `node:http` would be the bottleneck, because it allocates a buffer for every read and streams for
- * every request.
+ * A keep-alive HTTP/1.1 connection that sends one request at a time. The benchmark uses this client for all stores. The
+ * client shares the processor with the stores, so `node:http` would be the bottleneck: that module allocates a buffer
+ * for every read and creates streams for every request.
  */
 export class Connection {
   readonly #socket: Socket;

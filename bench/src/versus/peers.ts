@@ -43,8 +43,8 @@ export async function startSeaweed(program: string, place: Place): Promise<Store
 }
 
 /**
- * Starts SeaweedFS with its S3 server, and a storage rule that requests `fsync`. The S3 server of 4.18 ignores that
- * rule (fixed by its pull request 10906 in August 2026), so its uploads only reach the page cache.
+ * Starts SeaweedFS with its S3 server and with a storage rule that requests `fsync`. In version 4.18, the S3 server
+ * ignores that rule, so uploads only reach the page cache. SeaweedFS fixed this in pull request 10906, in August 2026.
  */
 export async function startSeaweedS3(program: string, place: Place): Promise<S3Service> {
   const [port, grpcPort] = await freePorts(2);
@@ -106,7 +106,7 @@ export async function startMinioS3(program: string, place: Place): Promise<S3Ser
   };
 }
 
-/** Starts MinIO with a bucket that everybody may use, so that it checks no signatures. */
+/** Starts MinIO with a public bucket, so that MinIO does not have to check request signatures. */
 export async function startMinio(program: string, place: Place): Promise<Store> {
   const server = await startMinioS3(program, place);
   const { name, description, origin, pids, accessKeyId, secretAccessKey } = server;

@@ -85,7 +85,10 @@ export interface Server {
   until(what: string, condition: (output: string) => boolean | Promise<boolean>): Promise<void>;
 }
 
-/** Starts a program in a new folder. Its output goes to a file there, so that the client does not have to read it. */
+/**
+ * Starts a program in a new folder. The program's output is written to a file in that folder, so that the benchmark
+ * client spends no time reading the output.
+ */
 export async function startServer(
   { folder, cleanup }: Place,
   [program = "", ...parameters]: readonly string[],

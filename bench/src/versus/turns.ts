@@ -51,7 +51,10 @@ interface Contestant<Store extends Running = Running> {
 
 const failuresMax = 5;
 
-/** Measures new stores while they are idle for `restMs` (0 skips this), and then runs each workload on them in turn. */
+/**
+ * Measures the newly started stores while they are idle for `restMs`, and then runs each workload on one store after
+ * another. If `restMs` is 0, the idle measurement is skipped.
+ */
 export async function runByTurns<Store extends Running>(
   stores: readonly Store[],
   workloads: readonly Workload<Store>[],
@@ -137,8 +140,8 @@ async function runRound(workload: Workload<never>, contestant: Contestant, opera
 }
 
 /**
- * Waits up to a few seconds until a store is nearly idle, so that its deferred work and unsynced data do not slow the
- * next store. Returns the store's processor time before it became idle.
+ * Waits up to a few seconds until a store is nearly idle, so that its deferred work and unsynced data do not slow down
+ * the next store. Returns the processor time that the store had used by the time it became idle.
  */
 async function settle({ pids }: Running): Promise<number> {
   const [momentMs, idleCpuMsMax] = [60, 10];

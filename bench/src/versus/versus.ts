@@ -38,11 +38,11 @@ interface Comparison {
 const storeBytesMax = 8e9;
 
 /**
- * Runs the same workloads on this build and on other stores in turn, and prints the results as Markdown. This build
- * alternates first with the peers and then with each other build, on new clusters. The stores do not all run at once,
- * because one store's idle load could skew the results in Holdfast's favour. For example, commit 4a71fd04 uses a sixth
- * of a core when idle. That load would slow down a peer that uses all cores more than it would slow down a build that
- * uses only one.
+ * Runs the same workloads on this build and on other stores in turn, and prints the results as Markdown. This build is
+ * compared first with the peers and then with each of the other builds, on new clusters each time. The stores do not
+ * all run at once, because the load from an idle store could skew the results in Holdfast's favour. For example, commit
+ * 4a71fd04 uses a sixth of a core when idle, which would slow down a peer that uses all cores more than a Holdfast
+ * build that uses only one core.
  */
 export async function measureVersus(options: VersusOptions): Promise<void> {
   await using cleanup = new AsyncDisposableStack();

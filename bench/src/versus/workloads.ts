@@ -35,8 +35,8 @@ const mebibyte = 2 ** 20;
 const noise = randomBytes(32 * mebibyte);
 
 /**
- * All workloads, in the order in which they run. `scale` shortens rounds and shrinks the large file and the sets of
- * files; figures are comparable only at 1. `treePath` is a place for local files.
+ * Returns all workloads in the order in which they run. A `scale` below 1 shortens the rounds and shrinks the test
+ * data, so results are comparable only if `scale` is 1. Local files are created under `treePath`.
  */
 export function workloads(scale: number, treePath: string): readonly Workload[] {
   const scaled = (count: number): number => Math.ceil(count * scale);
@@ -99,7 +99,8 @@ export function workloads(scale: number, treePath: string): readonly Workload[] 
       ...large,
       what: "512 MiB down",
       goal: 0.9,
-      // A store that rotates between its three replicas needs this many downloads to load them all into the page cache.
+      // If a store reads from its three replicas in rotation, three downloads are needed to load every replica into the
+      // page cache.
       warmUpCount: 3,
       async prepare(store) {
         using connection = await Connection.open(store.origin);

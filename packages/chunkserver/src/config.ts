@@ -95,8 +95,9 @@ export function scrubPolicyFor(periodMs: number): ScrubPolicy {
 }
 
 /**
- * Returns how many files a node keeps open on each disk if its process may open `openFilesMax` files. A node uses only
- * a small share of the limit, because other nodes, the masters and the gateway may run in the same process.
+ * Returns how many files a node keeps open on each disk, given that the process may open `openFilesMax` files in total.
+ * A node uses only a small share of that limit, because other nodes, the masters and the gateway may run in the same
+ * process.
  */
 export function keptFilesMaxFor(openFilesMax: number, diskCount: number): number {
   return Math.min(chunkserverDefaults.store.keptFilesMax, Math.floor((openFilesMax * openFilesShare) / diskCount));

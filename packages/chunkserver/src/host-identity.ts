@@ -13,9 +13,9 @@ export interface InterfaceAddress {
 export type NetworkInterfaces = Readonly<Record<string, readonly InterfaceAddress[] | undefined>>;
 
 /**
- * Chooses the IP and MAC address that the Admin pages show for this node, normally those of the interface that it
- * listens on. If it listens on a wildcard or loopback address, the first external interface is used, preferring IPv4.
- * Loopback is the last resort.
+ * Chooses the IP and MAC addresses that the Admin pages show for this node. They normally come from the interface on
+ * which the node listens. If the node listens on a wildcard or loopback address, the first external interface is used,
+ * with a preference for IPv4. The loopback interface is the last resort.
  */
 export function hostIdentityFrom(interfaces: NetworkInterfaces, listenHost: string): HostIdentity {
   const all = Object.values(interfaces).flatMap((infos) => infos ?? []);

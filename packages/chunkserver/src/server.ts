@@ -110,7 +110,8 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
   cleanup.defer(() => scrubber.stop());
   writes.onAdded(() => scrubber.wake());
   ports.metrics.beforeRender(createStatusMetrics(ports.metrics, store));
-  // This step is registered last so that it runs first, because an active drill could block the other steps.
+  // An active drill could block the other cleanup steps, so it must be stopped first. The steps run in reverse order of
+  // registration.
   cleanup.defer(async () => drills.stop());
 
   const { chunkCount, usedBytes } = store.status();

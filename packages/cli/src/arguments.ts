@@ -11,7 +11,10 @@ interface Parameter {
   readonly isRepeated?: true;
 }
 
-/** A positional argument. It is required unless it has a default or `isOptional`. Only one may be repeated. */
+/**
+ * A positional argument, which is required unless it has a default value or `isOptional` is set. A command may have
+ * only one repeatable positional argument.
+ */
 export interface Argument extends Parameter {
   readonly value: Value;
   readonly isOptional?: true;

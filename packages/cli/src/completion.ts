@@ -15,12 +15,11 @@ interface Candidate {
 type Completion = readonly Candidate[] | "localPath" | "localFolder";
 
 /**
- * Answers a request from the scripts that `holdfast completion` prints. The first line of the answer is "localPath",
- * "localFolder" or "words". After "words", each line is a candidate in the format that the shell expects. There are no
- * candidates from the server if it is unreachable.
- *
- * `line` is the command up to the cursor. Only bash passes two more arguments: the end of the line that it will
- * replace, and its COMP_TYPE, which is the character code of "?" when it only lists the candidates.
+ * Answers a request from one of the shell scripts that `holdfast completion` prints. The first line of the answer is
+ * "localPath", "localFolder" or "words". After "words", each line is a candidate in the format that the shell expects.
+ * If the server is unreachable, its candidates are omitted. `line` is the command line up to the cursor. Bash passes
+ * two more arguments: the text that the completion will replace, and COMP_TYPE. COMP_TYPE is the character code of "?"
+ * if bash is only listing the candidates.
  */
 export async function answerShell(
   shell: Shell,
@@ -65,8 +64,8 @@ async function completeWithin(command: Command, words: readonly string[], curren
   const possible = next.map(({ value }) => value);
   const local = possible.find(({ source }) => source === "localPath");
   const other = possible.find((value) => value !== local);
-  // After `put a` or `get /a`, either a local or a remote path may follow. A word that begins with "/" is completed as
-  // a remote path if one matches.
+  // After `put a` or `get /a`, the next argument can be either a local or a remote path. A word that begins with "/" is
+  // completed as a remote path if any remote path matches.
   const isOtherAsked = other !== undefined && (local === undefined || current.startsWith("/"));
   const found = isOtherAsked ? await completeValue(other, current, positionals) : [];
   return local !== undefined && found.length === 0 ? "localPath" : found;

@@ -84,8 +84,8 @@ const synonyms = new Map([
 ]);
 
 /**
- * Returns the error for an unknown command. It suggests a synonym of the word, a command that ends with the word, or a
- * command with a similar spelling, in that order.
+ * Returns the error for an unknown command. The error suggests an alternative, which is, in order of preference, a
+ * synonym of `word`, a command that ends with `word`, or a command with a similar spelling.
  */
 function unknownCommand(family: string, word: string): UsageError {
   const inFamily = (each: string): string => `${family} ${each}`.trimStart();

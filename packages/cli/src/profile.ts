@@ -73,9 +73,9 @@ export async function loadProfile(): Promise<Profile> {
 }
 
 /**
- * Checks and normalises a server address, which may include a path. If the address has no scheme, `https` is assumed,
- * unless it has a port, like the address that `npm start` prints. In that case, `http` is assumed. Throws
- * `invalidArgument` for an invalid address.
+ * Checks and normalises a server address, which may include a path. The scheme defaults to `http` if the address has a
+ * port (like the address that `npm start` prints), and to `https` otherwise. Throws `invalidArgument` if the address is
+ * invalid.
  */
 export function serverAddress(server: string): string {
   const scheme = /^[^/]*:\d+(\/|$)/.test(server) ? "http" : "https";

@@ -8,8 +8,8 @@ const serverTimeoutMs = 1_500;
 type ServerSource = Exclude<ValueSource, "localPath" | "localFolder">;
 
 /**
- * Asks the server for possible values, and returns an empty list after an error or a timeout. It never returns part of
- * a list, because the shell would treat it as complete.
+ * Asks the server for completion candidates. After an error or a timeout, the result is an empty list rather than a
+ * partial list, because the shell would assume that a partial list was complete.
  */
 export async function askServer(
   source: ServerSource,

@@ -19,8 +19,9 @@ export function escapeHtml(text: string): string {
 }
 
 /**
- * Converts the Markdown file `file`, whose path is relative to the repository. Headings get the same anchors as on
- * GitHub, so that a link works in both places. The Markdown is our own, so HTML in it is not sanitised.
+ * Renders a Markdown file as a help page. The path `file` is relative to the repository root. Headings get the same
+ * anchors as on GitHub, so that links work both on GitHub and in the help pages. Embedded HTML is not sanitised,
+ * because the Markdown comes from this repository.
  */
 export function renderPage(file: string, sitePath: string, markdown: string): Page {
   const slugger = new GithubSlugger();

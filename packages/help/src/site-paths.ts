@@ -15,8 +15,8 @@ const pagesOutsideDocs: Readonly<Record<string, string>> = {
 export const filesOutsideDocs: readonly string[] = Object.keys(pagesOutsideDocs);
 
 /**
- * Returns the path below `/help/` at which a file of the repository is published, or undefined if it is not published.
- * Pages lose their ".md", and a folder's README gets the path of the folder, with a trailing slash.
+ * Returns the path below `/help/` at which a repository file is published, or undefined if the file is not published.
+ * The ".md" extension is dropped, and a README is published at its folder's path, with a trailing slash.
  */
 export function sitePathOf(file: string): string | undefined {
   if (!file.startsWith("docs/")) return pagesOutsideDocs[file];

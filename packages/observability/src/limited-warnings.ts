@@ -5,8 +5,9 @@ const periodMs = 60_000;
 const linesMax = 20;
 
 /**
- * Limits warnings that outsiders can trigger to 20 a minute, so that an attacker cannot fill the disk with log lines.
- * The first warning after that minute reports how many were skipped in `omittedCount`.
+ * Returns a function that logs at most 20 warnings a minute. Use it for warnings that outsiders can trigger, so that an
+ * attacker cannot fill the disk with log lines. The first warning after the minute has ended reports the number of
+ * skipped warnings in `omittedCount`.
  */
 export function limitWarnings(logger: Logger, clock: Pick<Clock, "monotonicMs">): Logger["warn"] {
   let periodStartMs = Number.NEGATIVE_INFINITY;

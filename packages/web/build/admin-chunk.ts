@@ -4,8 +4,9 @@ const firstView = /\/features\/admin\/(frame\/admin-layout|overview\/overview-pa
 const adminOnly = /\/features\/admin\/|\?admin$/;
 
 /**
- * Bundles the admin code that the Admin layout and overview import into one file. Other Admin pages share parts of that
- * code, so it would otherwise be split into thirty small files, which browsers load only six at a time.
+ * Creates a single bundle from the admin code that is imported by the Admin layout and overview. Other Admin pages
+ * share parts of that code, so the bundler would otherwise split it into thirty small files, and browsers load only six
+ * files at a time.
  */
 export const adminChunk: Rolldown.CodeSplittingGroup = {
   name(moduleId, context) {
@@ -22,8 +23,9 @@ export const adminChunk: Rolldown.CodeSplittingGroup = {
 };
 
 /**
- * Bundles the icons outside the first view, and the tiny modules that the Admin overview shares with other pages.
- * Otherwise each would be a separate file, or end up in a file that imports `adminChunk`.
+ * Bundles the icons that the first view does not need, together with the tiny modules that the Admin overview shares
+ * with other pages. Otherwise, each of these modules would become a separate file, or would end up in a file that
+ * imports `adminChunk`.
  */
 export const smallModulesChunk: Rolldown.CodeSplittingGroup = {
   name: "small-modules",

@@ -1,4 +1,7 @@
-/** Builds the sandboxed frame that renders documents (ADR 70). Its files go into one folder, named by their hash. */
+/**
+ * Builds the sandboxed frame that renders documents (ADR 70). The frame's files are written to a single folder whose
+ * name is the hash of those files.
+ */
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";

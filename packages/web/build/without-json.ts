@@ -1,8 +1,8 @@
 import type { Plugin } from "vite";
 
 /**
- * Replaces the functions of protobuf's JSON format with stubs that throw. Connect imports them, but the web app uses
- * only the binary format. This saves 8 kB of the first view.
+ * Replaces protobuf's JSON functions with stubs that throw. Connect imports these functions, but the web app uses only
+ * the binary format. Removing them makes the code for the first view 8 kB smaller.
  */
 export function withoutJson(): Plugin {
   return {

@@ -15,8 +15,8 @@ export const seedAccount = ada;
 const distFolder = fileURLToPath(new URL("../dist", import.meta.url));
 
 /**
- * Starts a real gateway, a real master and four real nodes, all in this process and in memory, and fills them with
- * sample files. The gateway also serves `dist/`, by default on a free port.
+ * Starts a real gateway, a real master and four real nodes in this process, with in-memory storage, and adds sample
+ * files to the cluster. The gateway also serves `dist/`. By default, it listens on a free port.
  */
 export async function startPageCluster({
   port = 0,

@@ -6,7 +6,9 @@ import { chaosDefects } from "../../chaos/src/cluster/chaos-defects.ts";
 import { defectBank } from "../../simulation/src/defects/bank.ts";
 import type { Defect } from "./patch.ts";
 
-/** All defects that can be planted. Each list is next to the tests that look for its defects. */
+/**
+ * All defects that can be planted. Each list of defects is defined next to the tests that should detect those defects.
+ */
 export const allDefects: readonly Defect[] = [
   ...plantedBugs,
   canary,

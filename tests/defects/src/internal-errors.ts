@@ -1,6 +1,6 @@
 /**
- * The log events with which Holdfast reports an error that it did not expect. No fault may cause one, so chaos runs
- * and simulated runs fail on them.
+ * The log events that indicate an unexpected internal error. An injected fault must never cause such an error, so a
+ * chaos run or simulated run fails if any of these events is logged.
  */
 export const internalErrorEvents: readonly string[] = [
   "chunkserver.write_failed",

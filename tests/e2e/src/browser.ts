@@ -116,9 +116,9 @@ export interface Visitor {
   readonly problems: string[];
   /**
    * Ends the visit and keeps the tab for the next visitor with the same options, which halves the cost of a short test.
-   * Call it while the server is still running. It clears cookies, storage, history, routes, listeners and other tabs,
-   * but keeps the HTTP cache and compiled scripts. It also keeps init scripts, clocks and DevTools sessions, so a test
-   * that uses those must close `context` instead.
+   * Call this function while the server is still running. Cookies, storage, history, routes, listeners and other tabs
+   * are cleared, but the HTTP cache and compiled scripts are kept. Init scripts, clocks and DevTools sessions also
+   * survive, so a test that uses any of them must close `context` instead.
    */
   readonly leave: () => Promise<void>;
 }
@@ -233,7 +233,10 @@ export async function goWithin(page: Page, path: string): Promise<void> {
   await page.evaluate((to) => history.pushState({}, "", to), path);
 }
 
-/** Waits until the focus is on or inside an element. Call it before pressing keys that are meant for that element. */
+/**
+ * Waits until an element or one of its descendants has the focus. Call this function before sending key presses to the
+ * element.
+ */
 export function untilFocused(locator: Locator): Promise<void> {
   return locator.and(locator.page().locator(":focus-within")).waitFor();
 }

@@ -5,7 +5,7 @@ import { expect } from "vitest";
 export async function chooseAction(page: Page, node: string, action: string): Promise<void> {
   const item = page.getByRole("menuitem", { name: action });
   const anyItem = page.getByRole("menuitem").first();
-  // A menu does not update while it is open, so open it again until it has the action.
+  // An open menu does not update, so keep reopening the menu until the action appears.
   await expect
     .poll(
       async () => {

@@ -1,8 +1,8 @@
 import type { Page } from "playwright-core";
 
 /**
- * Returns the texts on a page in the pseudo-language that are clipped or were not translated. The pseudo-language has no
- * ASCII letters, so any ASCII word that is not in `allowedWords` (lower case) counts as untranslated.
+ * Finds clipped or untranslated text on a page that is displayed in the pseudo-language. The pseudo-language has no
+ * ASCII letters, so any ASCII word counts as untranslated unless it appears, in lower case, in `allowedWords`.
  */
 export function findTextFaults(page: Page, allowedWords: readonly string[]): Promise<string[]> {
   return page.evaluate((allowed) => {

@@ -24,8 +24,8 @@ export interface DrillsOptions {
 }
 
 /**
- * The information that a node needs to ask the masters whether its drill has ended while the drill blocks its
- * heartbeats.
+ * While a drill blocks a node's heartbeats, the node uses this information to ask the masters whether the drill has
+ * ended.
  */
 export interface DrillPoll {
   readonly masterAddresses: () => readonly string[];
@@ -46,9 +46,9 @@ const pollTimeoutMs = 900;
 const endedMax = 256;
 
 /**
- * Injects failures into this node when an administrator starts a drill. The rest of the node uses the `disk` and
- * `network` wrappers of this class and is unaware of drills. A drill ends when its time is up, when the leader ends it,
- * or when the process exits.
+ * Injects failures into this node when an administrator starts a drill. The rest of the node uses this class's `disk`
+ * and `network` wrappers and is unaware of drills. A drill lasts until it expires, the leader cancels it, or the
+ * process exits.
  */
 export class Drills {
   readonly disk: Disk;

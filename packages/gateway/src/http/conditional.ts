@@ -11,7 +11,10 @@ export interface ReadConditions {
 
 /** As a condition of a write, this version id matches any existing version. */
 export const anyVersionId = 0n;
-/** Returns the part of an ETag that identifies its cluster. It is empty in clusters from before feature level 10. */
+/**
+ * Returns the part of an ETag that identifies the cluster. The result is empty for clusters that predate feature level
+ * 10.
+ */
 export function clusterPartOf(tag: string): string {
   return /-c[0-9a-f]{12}/.exec(tag)?.[0] ?? "";
 }

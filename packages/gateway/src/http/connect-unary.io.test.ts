@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(async () => edge.stop());
 
-/** `fetch` requires this option for a streamed body, but its types do not include it yet. */
+/** `fetch` requires this option for a streamed body, but the type definitions do not include the option yet. */
 const halfDuplex = { duplex: "half" };
 
 function call(method: string, body: NonNullable<RequestInit["body"]>, headers = {}): Promise<Response> {

@@ -1,6 +1,7 @@
 /**
- * A fast path for ordinary unary Connect calls. The library's general handler, with its `Headers`, signals and
- * generators, costs twice as much as a query to the masters. Source: https://connectrpc.com/docs/protocol.
+ * A fast path for ordinary unary Connect calls. The Connect library's general handler uses `Headers` objects, signals
+ * and generators, which makes it twice as expensive as a query to the masters. Source:
+ * https://connectrpc.com/docs/protocol.
  */
 import type { ServerResponse } from "node:http";
 import { promisify } from "node:util";

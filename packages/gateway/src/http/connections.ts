@@ -6,14 +6,17 @@ import { plainAddress } from "./trusted-proxies.ts";
 
 /** The connection of a request. */
 export interface Connection {
-  /** Marks this as the client's most recently used connection. It stays charged to that client while it is idle. */
+  /**
+   * Marks this connection as the client's most recently used. The connection continues to count towards that client's
+   * total while it is idle.
+   */
   chargeTo(client: ClientId): void;
 }
 
 /**
- * Tracks the open connections on one port. A new connection is never refused, because behind a proxy its IP address
- * does not identify the caller. Instead, when the limit is reached, the gateway finds the client with the most
- * connections and closes that client's least recently used connection.
+ * Tracks the open connections on one port. A new connection is never refused, because behind a proxy the IP address
+ * does not identify the caller. Instead, when the connection limit is reached, the gateway finds the client with the
+ * most connections and closes that client's least recently used connection.
  */
 export class Connections {
   readonly #open = new ClientTree<Socket>();

@@ -12,8 +12,8 @@ export function contentTypeOf(name: string): string {
 
 /**
  * Returns the `Content-Security-Policy` for showing a user's file in the browser. The file is served from the web app's
- * origin, so its scripts must not run, and most files are sandboxed. PDF files, audio and video are not, because the
- * browsers' viewers do not work in a sandbox.
+ * origin, so any scripts in the file must not run. Most files are therefore sandboxed. PDF, audio and video files are
+ * exceptions, because the browsers' viewers do not work in a sandbox.
  */
 export function inlinePolicyOf(contentType: string): string {
   if (/^(audio|video)\//.test(contentType))

@@ -14,8 +14,8 @@ export interface SessionCookies {
   /** Returns a `Set-Cookie` value that stores the token. */
   storeSession(session: ReceivedToken, maxAgeMs: number): string;
   /**
-   * Returns the `Set-Cookie` values that delete the cookies in a `Cookie` header. There can be two, one set with TLS
-   * and one without.
+   * Returns the `Set-Cookie` values that delete the session cookies found in a `Cookie` header. A browser can have two
+   * session cookies: one that was set over TLS and one that was set over plain HTTP.
    */
   deleteSessions(header: string | undefined): readonly string[];
   /** Reads the token that identifies a browser which has signed in before; see `issueDeviceToken`. */
@@ -48,9 +48,9 @@ const journeyCookieMs = 10 * minuteMs;
 const deviceCookieMs = 400 * dayMs;
 
 /**
- * Creates the cookies for a web app that is served under `basePath`. With TLS, the session cookie's name has a prefix
- * that stops browsers from accepting it over plain HTTP. With `isAlwaysSecure`, cookies without the prefix are ignored.
- * Source: OWASP Session Management Cheat Sheet, RFC 6265bis 4.1.3.
+ * Creates the cookies for a web app that is served under `basePath`. Over TLS, the session cookie's name has a prefix
+ * that stops browsers from accepting the cookie over plain HTTP. If `isAlwaysSecure` is set, cookies without the prefix
+ * are ignored. Source: OWASP Session Management Cheat Sheet, RFC 6265bis 4.1.3.
  */
 export function sessionCookies(site: { readonly basePath: string; readonly isAlwaysSecure: boolean }): SessionCookies {
   // `__Host-` requires the path "/", which would also send the token to other applications on the same host.

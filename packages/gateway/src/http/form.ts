@@ -5,7 +5,7 @@ import { bodyOf, header, type BareExchange } from "./exchange.ts";
 
 /** A `multipart/form-data` body up to and including its field "file". Any later fields are ignored. */
 export interface Form {
-  /** The fields before the file, in their order and with their names as they were sent. */
+  /** The fields that precede the file in the form. Their original order and names are preserved. */
   readonly fields: readonly (readonly [name: string, value: string])[];
   /** The file's name without any folders. It can be empty. */
   readonly fileName: string;

@@ -27,8 +27,9 @@ export interface HttpDeps {
 /** A protocol that is served below a prefix of the path. */
 export interface Mount {
   /**
-   * Set for protocols that apps use. They never read cookies, so they need no protection against cross-site requests.
-   * Their requests are retried through short outages of the cluster, because apps handle errors badly.
+   * True for protocols that are used by apps rather than browsers. These protocols never read cookies, so they need no
+   * protection against cross-site requests. The gateway retries their requests during short cluster outages, because
+   * apps handle errors badly.
    */
   readonly isForPrograms?: boolean;
   /**
@@ -52,7 +53,7 @@ export interface Mount {
  */
 export type Mounts = readonly (readonly [prefix: string, mount: Mount])[];
 
-/** A protocol for apps that has its own port, and reads URLs exactly as they were sent. */
+/** A protocol that is served to apps on a separate port. Its handler receives URLs exactly as the client sent them. */
 export interface PortMount extends Pick<Mount, "sendError"> {
   /** Chooses the route from the request's URL and headers, and never throws. For `name`, see `Mount.nameOf`. */
   route(request: IncomingMessage): {
@@ -84,7 +85,8 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
     const sentPath = pathInside(request.url?.split("?", 1)[0] ?? "", basePath);
     const url = normaliseUrl(request, basePath);
     const path = url?.pathname ?? "";
-    // The mount is chosen by the path as it was sent, so that ".." cannot lead from one protocol into another.
+    // The mount is chosen from the raw path, before normalisation, so that ".." cannot lead from one protocol into
+    // another.
     const folderPath = `${sentPath}/`;
     const mount = url === undefined ? undefined : mounts.find(([prefix]) => folderPath.startsWith(prefix))?.[1];
     const route = mount?.nameOf(path) ?? "bad";

@@ -85,9 +85,9 @@ function waitingBytesOf({ url = "", rawHeaders, headers, readableHighWaterMark }
 }
 
 /**
- * Starts each pipelined request only after the previous one has been answered. By default, Node starts them all at once
- * and keeps their responses in memory. If too many are waiting, the connection is closed, and the client retries the
- * unanswered requests (RFC 9112, 9.3.2).
+ * Starts each pipelined request only after the previous request has been answered. By default, Node starts all
+ * pipelined requests at once and keeps their responses in memory. If too many requests are waiting, the connection is
+ * closed, and the client retries the unanswered requests (RFC 9112, 9.3.2).
  */
 function oneAtATime(handler: Listener): Listener {
   const waitingBytes = new WeakMap<Socket, number>();
@@ -109,9 +109,9 @@ function oneAtATime(handler: Listener): Listener {
 }
 
 /**
- * The number of connections that the kernel queues until they are accepted, which is Linux's default maximum. Node
- * accepts only one connection per event loop iteration. If the queue is full, a client waits for 1, 3, 7 or more
- * seconds before it tries again.
+ * The number of connections that the kernel may queue for the server to accept. The value is Linux's default maximum,
+ * because Node accepts only one connection per event loop iteration. If the queue is full, a client waits for 1, 3, 7
+ * or more seconds before trying again.
  */
 const backlog = 4096;
 

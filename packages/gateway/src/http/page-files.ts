@@ -55,9 +55,9 @@ export async function findTranslatedHtml(
 }
 
 /**
- * Looks up a URL path. Returns undefined if the file is not listed, no longer exists, or is a compressed version of
- * another file. A language's folder ("/assets/de/") has only the files that contain messages, so any other file in that
- * folder is served from "/assets/".
+ * Looks up the file for a URL path. Returns undefined if the file is not listed, no longer exists, or is a compressed
+ * version of another file. A language folder such as "/assets/de/" holds only the files that contain messages, so
+ * requests for any other file in that folder are served from "/assets/".
  */
 export async function findPageFile(files: PageFiles, requestedPath: string): Promise<PageFile | undefined> {
   const path = files.has(requestedPath) ? requestedPath : requestedPath.replace(languageFolder, "/assets/");

@@ -9,7 +9,7 @@ import { limitCounters } from "../fs/limit-metrics.ts";
 import type { Connection } from "./connections.ts";
 
 export interface HttpMemoryLimits {
-  /** A client that reads nothing for this time counts as paused, and its download stops reading ahead. */
+  /** If a client reads nothing for this long, its download counts as paused and stops reading ahead. */
   readonly pauseMsMin: number;
   /** The per-client and total limits on memory for incomplete request bodies and unsent responses. */
   readonly clientBufferBytesMax: number;
@@ -60,9 +60,9 @@ export class HttpMemory {
   }
 
   /**
-   * Records how many bytes are buffered for a request. These bytes are already in memory, so the request cannot be made
-   * to wait. Instead, if a limit is exceeded, the client with the most buffered bytes loses connections, starting with
-   * the connection that has been inactive longest.
+   * Records how many bytes are buffered for a request. These bytes are already in memory, so making the request wait
+   * would not help. Instead, if a limit is exceeded, the gateway closes connections of the client with the most
+   * buffered bytes, starting with the connection that has been inactive the longest.
    */
   setBuffered(response: ServerResponse, client: ClientId, bytes: number): void {
     const buffers = this.#buffers;
@@ -130,8 +130,9 @@ export class RequestUsage {
   }
 
   /**
-   * Marks a download as paused while `wait` runs. A download can pause indefinitely unless its memory is needed. In
-   * that case its connection is closed, and the client can resume with a range request.
+   * Marks a download as paused while `wait` runs. A download can stay paused indefinitely, unless the gateway needs the
+   * memory that it holds. The gateway then closes the connection, and the client can resume the download with a range
+   * request.
    */
   async whilePaused(wait: () => Promise<unknown>): Promise<void> {
     // The client has already been silent for `pauseMsMin` when this is called.

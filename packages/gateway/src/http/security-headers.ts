@@ -50,8 +50,9 @@ export function setCommonHeaders(
 export function setPageHeaders(request: IncomingMessage, response: ServerResponse): void {
   response.setHeader("Content-Security-Policy", pagePolicy);
   response.setHeader("X-Frame-Options", "DENY");
-  // Browsers obey `Cross-Origin-Opener-Policy` only over HTTPS and on localhost, and report it as an error elsewhere.
-  // They send Sec-Fetch headers under the same conditions, so those headers show when to set it.
+  // Browsers obey `Cross-Origin-Opener-Policy` only over HTTPS and on localhost, and log an error if they receive it
+  // elsewhere. Browsers send Sec-Fetch headers under the same conditions, so the policy is set only if the request has
+  // such a header.
   if (request.headers["sec-fetch-site"] !== undefined) response.setHeader("Cross-Origin-Opener-Policy", "same-origin");
   response.setHeader("Permissions-Policy", "camera=(), geolocation=(), microphone=(), payment=(), usb=()");
 }

@@ -16,15 +16,15 @@ export interface Download {
 export interface RereadableBody extends Download {
   readonly range: ByteRange;
   readonly read: (range: ByteRange) => AsyncIterable<Uint8Array>;
-  /** Called with each piece after it has been sent, so that its memory can be reused. */
+  /** Called after each piece has been sent, so that the piece's memory can be reused. */
   readonly recycle: ((piece: Uint8Array) => void) | undefined;
 }
 
 /**
- * Sends a body as fast as the client reads it. If the client pauses, the memory is released, and the content is read
- * again from the same position when the client resumes. Headers are sent only after the first data has been read, so
- * that an unreadable file gets a proper error response. After a later error, the connection is closed, so that the
- * client notices that the body is incomplete.
+ * Sends a body as fast as the client reads it. If the client pauses, the buffered data is released, and is read again
+ * when the client resumes. The headers are sent only after the first data has been read, so that an unreadable file
+ * produces a proper error response. If an error occurs later, the connection is closed to show the client that the body
+ * is incomplete.
  */
 export async function sendBody(response: ServerResponse, body: RereadableBody): Promise<void> {
   // Pauses are allowed here. TCP keep-alive detects clients that have disappeared.
@@ -49,8 +49,8 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
       if (body.signal.aborted) return;
     }
   } catch (error) {
-    // Let the client read the data that has already been written before closing the connection, so that it can resume
-    // the download from that point.
+    // Before closing the connection, let the client read the data that has already been written, so that the client can
+    // resume the download from that point.
     if (response.writableNeedDrain && !body.signal.aborted) await untilResumed(response, "drain", body);
     throw error;
   }

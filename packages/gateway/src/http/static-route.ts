@@ -14,8 +14,8 @@ import { setFrameHeaders, setPageHeaders } from "./security-headers.ts";
 const relistAfterMs = 1000;
 
 /**
- * Serves the files of the built web app. All of the app's routes return `index.html`. At any other URL, a browser gets
- * that page with status 404, and the app shows its own error.
+ * Serves the files of the built web app. Every route of the app returns `index.html`. For an unknown URL, a browser
+ * receives `index.html` with status 404, and the app displays its own error message.
  */
 export class StaticRoute {
   readonly #directory: string;

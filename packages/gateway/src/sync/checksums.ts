@@ -15,15 +15,15 @@ import { isDesktopClient, isRclone } from "./clients.ts";
 const waitMsMax = 5000;
 
 /**
- * The placeholder that desktop clients see until a file's checksum is known. No content has this checksum, so a client
- * that already has the file downloads it and compares the bytes. Downloads are verified with the `OC-Checksum` header,
- * which never contains the placeholder.
+ * The placeholder that desktop clients see until a file's checksum is known. The placeholder matches no content, so a
+ * client that already has a local copy downloads the file and compares the bytes. Clients verify downloads against the
+ * `OC-Checksum` header, which never contains the placeholder.
  */
 const pendingChecksum = "ADLER32:pending";
 
 /**
- * Returns the checksums that were uploaded with the file, if they include an algorithm that clients compare. Otherwise
- * adds the file's SHA-256, or returns undefined if the SHA-256 is not known yet.
+ * Returns the checksums that were uploaded with the file. If none of them uses an algorithm that clients compare, the
+ * file's SHA-256 is added. Returns undefined if the SHA-256 is needed but is not known yet.
  */
 export function checksumsOf({ clientChecksums = "", sha256 }: Entry): string | undefined {
   if (/(^| )(SHA1|SHA256|MD5):/.test(clientChecksums)) return clientChecksums;

@@ -1,6 +1,7 @@
 /**
- * Clients name the chunks of an upload with numbers from 0 or 1, with byte offsets, or with ranges ("FROM-TO"). "Chunk"
- * is the sync protocol's word for what the rest of Holdfast calls a piece of an upload.
+ * A client names the chunks of an upload in one of three ways: with sequence numbers starting at 0 or 1, with byte
+ * offsets, or with byte ranges ("FROM-TO"). The sync protocol says "chunk" where the rest of Holdfast says "piece" of
+ * an upload.
  */
 import { DavError } from "../webdav/errors.ts";
 
@@ -18,9 +19,9 @@ export function chunkNumberOf(name: string): number | undefined {
 }
 
 /**
- * Throws 400 unless the chunks, sorted by number, make up a whole file. If the total size is stated, plain numbers may
- * have gaps. Otherwise a gap means that a chunk is missing. The end of a range is ignored, because the stored length is
- * used instead.
+ * Throws 400 unless the chunks, sorted by number, make up a whole file. Gaps in the sequence numbers are allowed if the
+ * client has stated the total size. Otherwise, a gap means that a chunk is missing. If a chunk is named with a byte
+ * range, the end of the range is ignored and the chunk's stored length is used instead.
  */
 export function requireWholeFile(chunks: readonly StoredChunk[], totalBytes: number | undefined): void {
   let offsetBytes = 0n;

@@ -1,4 +1,7 @@
-/** Describes how sync clients differ in the responses that they need. Clients are recognised by their `User-Agent`. */
+/**
+ * Different sync clients need different responses, and this module describes those differences. Clients are recognised
+ * by their `User-Agent` header.
+ */
 import { header, type IncomingMessage } from "../http/exchange.ts";
 
 type Client =
@@ -27,10 +30,11 @@ export function isRclone(request: IncomingMessage): boolean {
 }
 
 /**
- * Adapts an error status so that this client retries soon after a temporary failure. A desktop client retries within
- * the same run only after 423, and a phone uploads a photo again only after 503. For ownCloud's client, a refused
- * DELETE becomes 404, so that the client forgets the folder and later downloads it again. After 403 the client would
- * keep trying, and would delete the folder's items individually as soon as any of them changed.
+ * Adapts an error status to the client, so that the client retries soon after a temporary failure. A desktop client
+ * retries within the same sync run only after 423, and a phone retries a photo upload only after 503. For ownCloud's
+ * client, a refused DELETE is reported as 404, which makes the client forget the folder and download it again later. If
+ * the status were 403, the client would keep retrying the deletion, and would delete the folder's items individually as
+ * soon as any item changed.
  */
 export function statusForClient(status: number, request: IncomingMessage): number {
   // Clients treat a failed listing the same way whatever its status is.
@@ -50,8 +54,8 @@ export function sendsOnlyResults(request: IncomingMessage): boolean {
 }
 
 /**
- * Whether an upload without a condition means that the client expects the name to be unused. Desktop clients send
- * `If-Match` whenever they replace a file, but send no condition for a new file.
+ * Whether this client expects the file name to be unused when it sends an unconditional upload. Desktop clients send
+ * `If-Match` whenever they replace a file, and omit the condition only for a new file.
  */
 export function expectsFreeName(request: IncomingMessage): boolean {
   return isDesktopClient(request);
@@ -74,8 +78,8 @@ export function modifiedAtMsFor(request: IncomingMessage): (atMs: bigint) => big
 
 /**
  * Whether the client may delete new local files in a folder that the server reports as read-only. Nextcloud's desktop
- * client 3.16 does this (nextcloud/desktop #10099), while 3.7 and ownCloud's client do not. The untested Nextcloud
- * releases after 3.7 are assumed to do it.
+ * client 3.16 deletes such files (nextcloud/desktop #10099), whereas version 3.7 and ownCloud's client keep them.
+ * Untested Nextcloud releases after 3.7 are assumed to behave like 3.16.
  */
 export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
   const client = identify(request);
@@ -91,8 +95,9 @@ export function emptiesWhatItMayNotDelete(request: IncomingMessage): boolean {
 }
 
 /**
- * Whether the client deletes files that it has not uploaded yet when one of their parent folders disappears from the
- * server. ownCloud's desktop client does this, but not if the folder is still listed and merely cannot be opened.
+ * Whether the client deletes local files that have not been uploaded yet when a folder containing them disappears from
+ * the server. ownCloud's desktop client behaves this way, but keeps the files if the folder is still listed and merely
+ * cannot be opened.
  */
 export function deletesUnsentFiles(request: IncomingMessage): boolean {
   return identify(request).kind === "owncloudDesktop";

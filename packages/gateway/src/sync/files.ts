@@ -35,8 +35,8 @@ export const syncDialect: Dialect = {
   writableProperties: [writableFavourite],
   prepareEntries,
   sendsOnlyResults,
-  // If "Shared with me" disappeared from the listing, ownCloud's client would delete its local copy of that folder,
-  // including any files in it that have not been uploaded yet.
+  // If "Shared with me" disappeared from the listing, ownCloud's client would delete the local folder, including any
+  // files that have not been uploaded yet.
   keepsSharedFolder: isDesktopClient,
   keepsAbsentShares: deletesUnsentFiles,
   prepareWrite,

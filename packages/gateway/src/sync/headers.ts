@@ -13,7 +13,7 @@ import { checksumsOf } from "./checksums.ts";
 import { expectsFreeName, modifiedAtMsFor } from "./clients.ts";
 import { globalIdOf } from "./properties.ts";
 
-/** Returns the times and checksums that a request states for the file that it stores. Errors: 400. */
+/** Reads the file's timestamps and checksums from the headers of an upload request. Errors: 400. */
 export function attributesOf(request: IncomingMessage): Pick<FileBody, keyof Times | "clientChecksums"> {
   return { ...timesOf(request), clientChecksums: verifiableChecksums(header(request, "oc-checksum")) };
 }
@@ -54,8 +54,9 @@ function rulesOfClient<Rules extends WriteRules>({ exchange: { request } }: DavR
 }
 
 /**
- * Applies `rulesOfClient` to an upload. When two computers create the same name at the same time, the second upload is
- * refused, so that its client creates a conflicted copy. A repeated upload of the same content still succeeds.
+ * Applies `rulesOfClient` to an upload. If two computers create a file with the same name at the same time, the second
+ * upload is refused, so that the second computer creates a conflicted copy. Repeating an upload with the same content
+ * still succeeds.
  */
 export function uploadRulesOfClient(request: DavRequest, rules: WriteRules): WriteRules {
   const isUnconditional = rules.onConflict === ConflictPolicy.REPLACE && rules.ifVersionId === undefined;

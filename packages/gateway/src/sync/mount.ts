@@ -14,8 +14,8 @@ import { syncRoutes, type SyncRoute } from "./routes.ts";
 import { appUserIdOf } from "./user-id.ts";
 
 /**
- * The path prefixes of this mount. They include paths that apps only probe, which must get a plain 404 instead of the
- * web app.
+ * The path prefixes of this mount. The list includes paths that apps request only to detect features, because those
+ * requests must receive a plain 404 instead of the web app's page.
  */
 export const syncPrefixes: readonly string[] = [
   "/remote.php/",
@@ -48,8 +48,9 @@ function routeOf({ sentPath, request: { method = "" } }: Exchange): SyncRoute | 
 }
 
 /**
- * Prevents cross-site request forgery. A browser remembers a password that was typed into its prompt, and also sends it
- * with another site's form. Any other method that changes something, or a custom header, would need CORS permission.
+ * Prevents cross-site request forgery. A browser remembers a password that was typed into its sign-in prompt, and sends
+ * that password even when another site submits a form. Only plain POST requests need this check, because another site
+ * would need CORS permission to use any other modifying method or a custom header.
  */
 function refuseForms({ request }: Exchange): void {
   const isFromPage = request.method === "POST" && header(request, "origin") !== undefined;

@@ -19,8 +19,8 @@ export function sendOcs(response: ServerResponse, data: OcsValue): void {
 }
 
 /**
- * Sends an error. Unlike Nextcloud, Holdfast sets the HTTP error status in OCS version 1 too, because apps take a 200
- * from a probed URL to mean that the feature exists.
+ * Sends an error response. Unlike Nextcloud, Holdfast sets an HTTP error status even in OCS version 1, because an app
+ * that probes a URL and receives 200 assumes that the feature exists.
  */
 export function sendOcsError(response: ServerResponse, status: number, thrown: unknown): void {
   // 997 is the code of OCS for "not signed in".

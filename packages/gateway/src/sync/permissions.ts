@@ -6,12 +6,13 @@ import { isFolder } from "../webdav/properties.ts";
 import { deletesWhatItMayNotUpload, emptiesWhatItMayNotDelete, isDesktopClient } from "./clients.ts";
 
 /**
- * Returns the reader of `oc:permissions`, whose value is never empty. Its letters are S (shared with the caller), R
- * (share), G (read), D, N, V (delete, rename, move), W (change a file), and C, K (add files, add folders).
+ * Returns a function that computes a resource's `oc:permissions` value, which is never empty. The letters are S (shared
+ * with the caller), R (share), G (read), D (delete), N (rename), V (move), W (change a file), C (add files) and K (add
+ * folders).
  */
 export async function preparePermissionLetters({ caller, exchange }: DavRequest): Promise<ValueOf<Resource>> {
-  // Some clients delete new local files in a read-only folder. If they are told that they may add files, they try the
-  // upload, get 403, and keep the local file.
+  // Some clients delete new local files in a read-only folder. These clients are told that adding files is allowed, so
+  // that they attempt the upload, receive 403, and keep the local file.
   const isAlwaysAddable = deletesWhatItMayNotUpload(exchange.request);
   const lettersOfShare = lettersOfEditableShare(exchange.request);
   // The entries of a listing share their parent, so its permissions are computed once.
@@ -31,10 +32,10 @@ export async function preparePermissionLetters({ caller, exchange }: DavRequest)
 }
 
 /**
- * Returns the additional permission letters of a shared folder in which the caller may move and delete items. The
- * caller may not move or delete the folder itself, but without these letters ownCloud's client would move or delete its
- * items individually. With the letters, a client sends one request for the folder: a MOVE is refused, and a DELETE only
- * hides the share.
+ * Returns the extra permission letters for a shared folder whose items the caller may move and delete. The caller may
+ * not move or delete the folder itself, but without these letters, ownCloud's client would move or delete the items one
+ * by one. With the letters, the client sends a single request for the whole folder. The server then refuses a MOVE, and
+ * handles a DELETE by hiding the share.
  */
 function lettersOfEditableShare(request: IncomingMessage): string {
   if (emptiesWhatItMayNotDelete(request)) return "DV";

@@ -59,8 +59,9 @@ async function sendPreview(
 }
 
 /**
- * The property `nc:metadata-photos-size`. Without it, a new Android phone reports a conflict for every photo that is
- * already uploaded. The app asks about one file at a time, so listings omit the property and read no images.
+ * The `nc:metadata-photos-size` property. Without this property, a new Android phone reports a conflict for every photo
+ * that has already been uploaded. The app requests the property for one file at a time, so folder listings can omit it
+ * and avoid reading images.
  */
 export const photoSizeProperty: LiveProperty<Resource> = {
   name: "nc:metadata-photos-size",
@@ -75,7 +76,8 @@ export const photoSizeProperty: LiveProperty<Resource> = {
 };
 
 /**
- * Reads the size of an image after rotating it upright, as Android measures it. Returns undefined if it cannot be read.
+ * Returns the dimensions of an image in its upright orientation, which is how Android measures images. Returns
+ * undefined if the image cannot be read.
  */
 async function readSize({ files, thumbnails, exchange: { scope } }: DavRequest, path: string) {
   try {

@@ -68,8 +68,8 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
     },
   }),
   {
-    // When the data fingerprint changes, desktop clients upload the files that the server lacks instead of deleting
-    // their local copies. This works only if a client has stored an earlier fingerprint to compare with.
+    // When the data fingerprint changes, desktop clients upload any files that are missing from the server, instead of
+    // deleting the local copies. A client can detect the change only if it has saved an earlier fingerprint.
     name: "oc:data-fingerprint",
     async prepare({ usage }) {
       const { idFloor = 0n } = await usage();

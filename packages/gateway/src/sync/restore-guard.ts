@@ -1,8 +1,8 @@
 /**
- * A desktop sync client detects that the server was restored from a backup by comparing `oc:data-fingerprint` with the
- * value that it has saved. The client saves the value only after a run without errors, and never tells the server. A
- * client without a saved value deletes its local copies of the files that the server has lost, so it must not be served
- * after a restore (ADR 81).
+ * A desktop sync client detects that the server was restored from a backup by comparing `oc:data-fingerprint` with a
+ * saved value. The client saves that value only after an error-free sync run, and never tells the server whether it has
+ * done so. A client with no saved value would delete its local copies of any files that the server has lost, so the
+ * gateway must refuse such a client after a restore (ADR 81).
  */
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError, minuteMs, toHex } from "@holdfast/base";
@@ -29,7 +29,7 @@ interface Observation {
   listedPath: string | undefined;
   requestCount: number;
   state: FirstSyncState;
-  /** The state that the masters have recorded, or that is being sent to them. */
+  /** The first-sync state that the masters have recorded, or that is currently being reported to them. */
   reportedState: FirstSyncState;
   /** After a report has failed, the next report is not sent before this monotonic time. */
   retryAtMs: number;
@@ -45,8 +45,8 @@ const nothingObserved: Readonly<Observation> = {
 
 const observationsMax = 10_000;
 /**
- * If a first sync has made more than this many requests, it may be far from complete, so it counts as unfinished until
- * the gateway sees it succeed.
+ * A first sync with at least this many requests may still be far from complete. Such a sync counts as unfinished until
+ * the gateway has seen a successful run.
  */
 const briefRequestsMax = 50;
 const multiStatus = 207;
@@ -116,8 +116,8 @@ export class RestoreGuard {
   }
 
   /**
-   * Reports a client's first-sync state to the masters, and never rejects. If the masters do not record the state, a
-   * later request reports it again once a minute has passed.
+   * Reports a client's first-sync state to the masters. This method never rejects. If the report fails, the gateway
+   * tries again on a later request, after at least a minute.
    */
   async #report(caller: Caller, observation: Observation): Promise<void> {
     const { masters, clock, random, logger } = this.#deps;
@@ -143,8 +143,9 @@ export class RestoreGuard {
 function stateShownBy(exchange: Exchange, { listedPath, requestCount }: Observation): FirstSyncState {
   const { request, response } = exchange;
   if (request.method !== "PROPFIND" && lastingErrorStatuses.has(response.statusCode)) return FirstSyncState.FAILED;
-  // Every run begins by listing the top folder, and a client lists a folder again as long as an item in it fails. So if
-  // the same listing is requested twice in a row, the first request was a whole run that had nothing left to sync.
+  // Every sync run begins by listing the top folder, and the client keeps listing a folder for as long as any item in
+  // that folder fails to sync. Two identical listing requests in a row therefore mean that the first was a complete run
+  // with nothing left to sync.
   if (listedPath !== undefined && listedPath === listedPathOf(exchange)) return FirstSyncState.SUCCEEDED;
   const wasInterrupted = !response.writableFinished || response.statusCode >= 500;
   return wasInterrupted || requestCount >= briefRequestsMax ? FirstSyncState.UNFINISHED : FirstSyncState.BRIEF;

@@ -52,9 +52,9 @@ export async function describeCapabilities(gateway: Gateway, exchange: Exchange)
 }
 
 /**
- * Returns a regular expression for the paths of the placeholders in "Shared with me", or undefined if there are no
- * placeholders. When the user deletes a matching folder, the client forgets the folder. Otherwise the client would
- * remember the deletion, and would repeat it on the server if the folder were shared again.
+ * Returns a regular expression that matches the paths of the placeholders in "Shared with me", or undefined if there
+ * are no placeholders. When the user deletes a matching folder, the client simply forgets the folder. Without the
+ * pattern, the client would remember the deletion and apply it on the server if the folder were ever shared again.
  */
 async function placeholderPattern(files: FileSystem): Promise<string | undefined> {
   const pages = files.list({ path: `/${sharedWithMeName}` }, { withAbsentFolders: true });
@@ -113,8 +113,8 @@ const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathP
   capabilities: {
     core: { pollinterval: 60, "webdav-root": "remote.php/webdav", status: serverStatus },
     dav: { chunking: "1.0", ...(ignoredPathPattern !== undefined && { invalidFilenameRegex: ignoredPathPattern }) },
-    // Without this setting, a conflicted copy exists only on the computer that created it. There, nextcloudcmd 3.7.3
-    // and owncloudcmd 2.11.0 delete it permanently when a folder above it is deleted
+    // Without this setting, a conflicted copy exists only on the computer that created it. That copy can be lost,
+    // because nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 delete it permanently when a parent folder is deleted
     // (findings/sync-clients-delete-conflicted-copies.sh).
     uploadConflictFiles: true,
     checksums: { supportedTypes: ["SHA1", "MD5", "SHA256"], preferredUploadType: "SHA1" },

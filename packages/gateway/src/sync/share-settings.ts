@@ -9,7 +9,7 @@ import { isTrue } from "./parameters.ts";
 
 type Parameters = ReadonlyMap<string, string>;
 
-/** The share types that Holdfast supports, with the numbers that the apps use for them. */
+/** Maps each share type that Holdfast supports to its number in the apps' protocol. */
 export const shareTypes = { person: 0, group: 1, link: 3 } as const;
 
 const bits = { read: 1, update: 2, create: 4, delete: 8, share: 16 } as const;
@@ -54,8 +54,8 @@ export function roleAsked(parameters: Parameters, isFolder: boolean): Role | und
 }
 
 /**
- * Returns the link settings that a request states. A setting is undefined if the request omits it or, for the password
- * and the expiry date, repeats the current value. Errors: invalidArgument.
+ * Reads the link settings from a request. Omitted settings are undefined. The password and the expiry date are also
+ * undefined if the request repeats their current values. Errors: invalidArgument.
  */
 export function linkSettingsAsked(
   parameters: Parameters,

@@ -39,8 +39,8 @@ export function aboutShares(answer: (request: ShareRequest) => Promise<OcsValue>
 }
 
 /**
- * Lists the shares of `path`, or the shares of its children if `subfiles` is set. Without a path, it lists the shares
- * of all the caller's files. If `shared_with_me` is set, it lists the shares that the caller has received.
+ * Lists the shares of `path`, or of its children if `subfiles` is set. If no path is given, the list covers all the
+ * caller's files. If `shared_with_me` is set, the list contains the shares that the caller has received.
  */
 export async function listShares(request: ShareRequest): Promise<OcsValue> {
   const { sharing, parameters } = request;

@@ -41,9 +41,9 @@ export async function endOwnPassword({ appPasswords }: Gateway, exchange: Exchan
 }
 
 /**
- * Refuses to exchange a password for an app password. Apps request this exchange for the password that they were given,
- * and keep using that password if they get 403. An account password gets 401 instead, as on all sync routes, because
- * accepting it would bypass two-factor authentication.
+ * Refuses to exchange a password for an app password. Apps request this exchange for any password that the user enters,
+ * and keep using the entered password if the response is 403. A request with an account password receives 401 instead,
+ * as on all sync routes, because accepting an account password would bypass two-factor authentication.
  */
 export async function refuseAnotherPassword(): Promise<never> {
   throw new HoldfastError("denied", "This password is already an app password. Continue to use it.");

@@ -97,7 +97,7 @@ const properties: readonly LiveProperty<StoredPiece | undefined>[] = [
   { name: "d:getetag", isInAllprop: true, read: (piece) => piece && `"${piece.writeId}"` },
 ];
 
-/** Lists the stored chunks under the names that the client gave them, so that the client can resume the upload. */
+/** Lists the stored chunks under their client-assigned names, so that the client can resume the upload. */
 async function list(request: DavRequest, upload: NamedUpload, chunkName?: string): Promise<void> {
   const { exchange } = request;
   const respond = await responderFor(request, await readPropfind(request), properties);
@@ -183,9 +183,9 @@ async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thro
 }
 
 /**
- * Deletes an upload that has a damaged chunk. Otherwise a resuming client would find all chunks present and would not
- * resend any. If the masters cannot delete the upload now, the client is still told of the mismatch, and its next MOVE
- * retries the deletion.
+ * Deletes an upload that has a damaged chunk. Otherwise, a resuming client would find all chunks present and would not
+ * resend any. If the masters cannot delete the upload at the moment, the mismatch is still reported to the client, and
+ * the deletion is retried on the client's next MOVE.
  */
 async function discardDamaged({ files }: DavRequest, { name }: NamedUpload): Promise<void> {
   const aborting = files.next().namedUpload(name).abort();

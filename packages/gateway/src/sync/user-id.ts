@@ -3,8 +3,8 @@ import { normalisedEmail } from "../auth/policy.ts";
 import type { Caller } from "../fs/caller.ts";
 
 /**
- * Returns the id that identifies an account to the apps. The id never changes, and it has no characters that different
- * apps would encode differently.
+ * Returns the id by which the apps know an account. The id never changes, and avoids characters whose encoding varies
+ * between apps.
  */
 export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {
   return `u${userId}`;

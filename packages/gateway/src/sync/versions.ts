@@ -21,8 +21,8 @@ interface NamedVersion extends Version {
 }
 
 /**
- * Returns all versions except the current version, oldest first. The Android app uses a version's time in seconds as
- * its name, so versions that were stored within the same second get consecutive times.
+ * Returns all versions except the current one, oldest first. The Android app names each version after its timestamp in
+ * seconds, so versions that were stored within the same second are given consecutive timestamps.
  */
 function olderVersionsOf(newestFirst: readonly Version[]): readonly NamedVersion[] {
   const older: NamedVersion[] = [];

@@ -93,7 +93,10 @@ export function isLater(atMs: bigint | number, httpDate: string | undefined): bo
   return Number(atMs) >= Date.parse(httpDate ?? "") + 1000;
 }
 
-/** Returns rules that store a file only if its place is still in the state that the conditions were checked against. */
+/**
+ * Returns write rules that make the write fail if the target path has changed since the request's conditions were
+ * checked.
+ */
 export function rulesAsSeen(seen: Seen, { path }: Place): WriteRules {
   if (!seen.has(path)) return { onConflict: ConflictPolicy.REPLACE };
   const entry = seen.get(path)?.entry;

@@ -107,8 +107,9 @@ function notAFile(): DavError {
 }
 
 /**
- * Converts the conditions of a PUT to write rules. The masters check the condition `*` at the commit. A specific ETag
- * is looked up first, because it may come from another cluster.
+ * Converts the conditions of a PUT to write rules. The masters check the wildcard condition `*` when the file is
+ * committed. If the condition names a specific ETag, the gateway checks that ETag first, because it may come from
+ * another cluster.
  */
 async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRules> {
   const { if: ifHeader, "if-match": ifMatch, "if-none-match": ifNoneMatch } = request.exchange.request.headers;

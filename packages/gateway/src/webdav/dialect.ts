@@ -29,15 +29,15 @@ export interface Dialect {
   /** Additional properties that PROPPATCH can set. All other live properties are protected. */
   readonly writableProperties?: readonly WritableProperty[];
   /**
-   * Returns a function that PROPFIND awaits for each page of entries before it writes their properties, or undefined if
-   * the entries need no preparation.
+   * Returns a function that prepares a page of entries, or undefined if no preparation is needed. PROPFIND awaits the
+   * function for each page before writing the entries' properties.
    */
   prepareEntries?(request: DavRequest, names: readonly XmlName[]): PrepareEntries | undefined;
   /** Whether this client uploads only finished files, never the intermediate steps of a save. */
   sendsOnlyResults?(request: IncomingMessage): boolean;
   /** Whether this client still sees "Shared with me" after the last share in it has been removed. */
   keepsSharedFolder?(request: IncomingMessage): boolean;
-  /** Whether "Shared with me" shows this client a placeholder for each folder that has disappeared from it. */
+  /** Whether this client is shown a placeholder for each folder that has disappeared from "Shared with me". */
   keepsAbsentShares?(request: IncomingMessage): boolean;
   /** Applies the dialect's headers to a PUT. The body has not been read yet. */
   prepareWrite?(request: DavRequest, write: Write): Write;
@@ -121,8 +121,9 @@ export interface WritableProperty {
   /** The name with its prefix. */
   readonly name: string;
   /**
-   * Converts a value to its effect; `text` is undefined for a removal. The effect is either attributes, which are set
-   * together with the request's other attributes, or a function that runs afterwards. Undefined rejects the value.
+   * Converts a new property value into the change to apply. `text` is undefined if the property is being removed. The
+   * result is either a set of attributes, which is applied together with the request's other attributes, or a function
+   * that runs afterwards. Returns undefined if the value is not acceptable.
    */
   parse(text: string | undefined): Attributes | ((files: FileSystem, at: Ref) => Promise<unknown>) | undefined;
 }

@@ -1,7 +1,7 @@
 /**
- * A single name that Windows forbids makes a whole folder unreadable in Explorer. Each forbidden character is therefore
- * sent to Explorer as U+F000 plus its code, as WSL and Cygwin store it, and the names in Explorer's requests are
- * converted back.
+ * Explorer cannot read a folder if even one name in it is forbidden on Windows. The gateway therefore replaces each
+ * forbidden character with the code point U+F000 plus the character's code, which is the mapping that WSL and Cygwin
+ * use. Names in Explorer's requests are converted back.
  */
 import { header, type Exchange } from "../http/exchange.ts";
 

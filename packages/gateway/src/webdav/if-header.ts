@@ -30,7 +30,8 @@ export function parseIfHeader(text: string): readonly ConditionList[] {
   const words = wordsOf(text);
   const lists: ConditionList[] = [];
   let resource: string | undefined;
-  // The header needs at least one list, and so does each resource that it names.
+  // The header must contain at least one list of conditions, and each resource in the header must be followed by at
+  // least one list.
   let isListDue = true;
   for (const { url, sign } of words) {
     if (url !== undefined && (resource === undefined || !isListDue)) {

@@ -76,8 +76,8 @@ export async function unlock({ exchange, files }: DavRequest, { path }: Place): 
 }
 
 /**
- * Returns the error for a change that a lock has blocked. The error names the root of the lock or, if the locked item
- * is further down, the folder that the request tried to change.
+ * Returns the error for a change that was blocked by a lock. The error normally names the root of the lock. If the
+ * locked item is inside a folder that the request tried to change, the error names that folder instead.
  */
 export async function explainLocked(request: DavRequest, place: Place, { message }: HoldfastError): Promise<DavError> {
   const { method } = request.exchange.request;

@@ -29,8 +29,8 @@ export const collectionProperties: readonly LiveProperty<undefined>[] = [
 
 const askedNamesMax = 256;
 /**
- * A response is written in batches of this many characters. A response that fits into one batch gets a Content-Length,
- * and a proper error status if it fails.
+ * A response is written in batches of this many characters. If the whole response fits into one batch, the gateway can
+ * send a Content-Length header, and can report a failure with a proper error status.
  */
 const batchLengthMin = 128 * 1024;
 
@@ -70,8 +70,8 @@ interface Column<Subject> {
 }
 
 /**
- * Prepares a responder. Work that is the same for all subjects is done only once, here. If two properties have the same
- * name, the later property is used. Supports `Prefer: return=minimal` (RFC 8144).
+ * Prepares a responder, and does the work that is common to all subjects once, in advance. If two properties have the
+ * same name, the later property is used. The responder supports `Prefer: return=minimal` (RFC 8144).
  */
 export async function responderFor<Subject>(
   request: DavRequest,
@@ -159,8 +159,8 @@ export function tagsOf(
 
 /**
  * Sends `response` elements page by page, as fast as the client reads them. If `pages` throws, the XML document is left
- * unclosed, because sync clients delete the files that a complete listing omits. The caller then closes the connection,
- * unless nothing has been sent yet.
+ * unclosed, because a sync client would otherwise treat the listing as complete and delete the omitted files. The
+ * caller then closes the connection, unless nothing has been sent yet.
  */
 export function sendMultistatus(
   request: DavRequest,

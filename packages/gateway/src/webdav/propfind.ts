@@ -13,8 +13,9 @@ import { isFolder, resourceAt, resourceResponderFor, wantsDeadProperties } from 
 
 const attemptsMax = 3;
 /**
- * The maximum depth of a listing. Every href repeats the path of its parent folders, so the size of a listing grows
- * with the square of its depth. Only earlier releases of Holdfast could create folders that are nested more deeply.
+ * The maximum depth of a listing. Every href repeats the names of all parent folders, so the size of a listing grows
+ * with the square of the depth. Folders can be nested more deeply than this only if an earlier Holdfast release created
+ * them.
  */
 const levelsMax = 300;
 

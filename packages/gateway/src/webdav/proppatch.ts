@@ -32,7 +32,10 @@ const failedDependency = 424;
 
 type Effect = NonNullable<ReturnType<WritableProperty["parse"]>>;
 
-/** One property in a request, with either its effect or the status that explains why it cannot be changed. */
+/**
+ * A requested change to one property. It holds either the effect to apply or the HTTP status with which the change is
+ * refused.
+ */
 type Change = { readonly head: string } & ({ readonly effect: Effect } | { readonly status: 403 | 409 });
 
 /** Sets and removes properties. */

@@ -7,9 +7,9 @@ import { credentialOf, userNameOf } from "../http/authorization.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 
 /**
- * The methods that need only the permission to read. LOCK, UNLOCK and PROPPATCH are included because Explorer also
- * sends them for files that it only reads, and cannot open a file if they are refused here. They change nothing for a
- * read-only caller: `Locks` and `proppatch` check the permission to write before they store anything.
+ * The methods that require only read permission. LOCK, UNLOCK and PROPPATCH are included because Explorer sends these
+ * requests even when it is only reading a file, and cannot open the file if they are refused here. A read-only caller
+ * still cannot change anything, because `Locks` and `proppatch` check for write permission before storing anything.
  */
 const readingMethods = new Set([
   "OPTIONS",

@@ -42,8 +42,8 @@ export function textOf(element: XmlElement | undefined): string {
 }
 
 /**
- * Serialises the content of an element as XML that declares the namespaces that it uses. The result must be inserted
- * where there is no default namespace. Source: RFC 4918 section 4.3.
+ * Serialises an element's content as XML, including declarations for all namespaces used. The result must be inserted
+ * at a point where no default namespace is in effect. Source: RFC 4918 section 4.3.
  */
 export function contentXmlOf(element: XmlElement, declared: ReadonlyMap<string, string> = predeclared): string {
   return element.content.map((item) => (typeof item === "string" ? escapeXml(item) : xmlOf(item, declared))).join("");

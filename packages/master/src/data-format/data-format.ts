@@ -4,12 +4,15 @@ import { clusterTable } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
 /**
- * The newest data format, which is the version of the tables and events, that this build supports. Any release that
- * adds to the tables or events must increase it.
+ * The newest data format that this build supports. The data format is the schema version of the tables and events. Any
+ * release that adds to the tables or events must increase this number.
  */
 export const dataFormat = 13;
 
-/** The data format of the oldest supported feature level. New tables start with it, so that older builds refuse them. */
+/**
+ * The data format of the oldest supported feature level. New tables are created in this format, so that older builds
+ * refuse to open them.
+ */
 export const oldestDataFormat = 12;
 
 /** The data format with which each later feature level begins. */
@@ -25,9 +28,9 @@ export function formatOfLevel(tables: TableReader): number {
 }
 
 /**
- * Refuses the tables of a cluster below the oldest supported feature level, because this build would apply its events
- * incorrectly. Tables without a cluster have no level yet, and are accepted. `source` names them in the error.
- * Errors: `invalidArgument`.
+ * Throws `invalidArgument` if the tables belong to a cluster whose feature level is no longer supported, because this
+ * build would apply that cluster's events incorrectly. Tables that contain no cluster yet have no feature level and are
+ * accepted. The error message uses `source` to say where the tables came from.
  */
 export function requireSupportedLevel(tables: TableReader, source: string): void {
   if (!hasLevel(tables, oldestFeatureLevel) && tables.get(clusterTable, []) !== undefined) throw tooOldError(source);

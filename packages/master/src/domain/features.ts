@@ -210,8 +210,9 @@ function checkSince(tables: TableReader, since: Since): Refused | undefined {
 }
 
 /**
- * Applies the rules that hold for all events, regardless of the request that produced them. It refuses events above the
- * cluster's feature level. If an entry leaves a folder, it also handles any running copies of that folder.
+ * Applies the rules that hold for all events, regardless of which request produced them. An event is refused if it
+ * requires a higher feature level than the cluster has. If an entry leaves a folder that is being copied, this function
+ * also deals with the running copy operations.
  */
 export function applyEventRules(tables: TableReader, decision: Decision): DecideResult {
   const endedCopies = new Map<number, DomainEvent>();
@@ -247,9 +248,9 @@ export function isRefusedOnFullDisk(tables: TableReader, command: DomainCommand)
 }
 
 /**
- * Applies a committed batch to the tables, which is the only way in which they change. The same batch on the same
- * tables gives the same changes on every master. It cannot be refused, so a contradiction with the tables is a bug and
- * fails an assertion.
+ * Applies a committed batch of events to the tables. The tables never change in any other way. Applying the same batch
+ * to the same tables produces the same changes on every master. A committed batch cannot be refused, so a batch that
+ * contradicts the tables indicates a bug and fails an assertion.
  */
 export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveContext): void {
   const { datedAtMs } = batch;

@@ -7,8 +7,9 @@ import type { TableReader } from "./store/tables.ts";
 import { restOfTimeKey } from "./store/time-key.ts";
 
 /**
- * Returns the folders that an account's unfinished uploads and app passwords refer to. It reads one row for each upload
- * and each app password, and an account can have only a limited number of both.
+ * Returns the folders that are referenced by an account's unfinished uploads and app passwords. The function reads one
+ * row per upload and one per app password. The cost is bounded, because an account can have only a limited number of
+ * each.
  */
 export function foldersInUse(tables: TableReader, userId: number): ReadonlySet<number> {
   const uploads = orderedPage(tables, uploadsOfUserSet(userId), { offset: 0, limit: Infinity });

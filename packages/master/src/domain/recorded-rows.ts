@@ -1,6 +1,7 @@
 /**
- * The rows that recovery records store verbatim (ADR 80). Every write to one of them is added to the change journal,
- * whichever event makes it, so new events and new fields are recorded without further work.
+ * Defines the rows that are stored verbatim in recovery records (ADR 80). Every write to such a row is added to the
+ * change journal, regardless of which event caused the write. New events and new fields are therefore recorded
+ * automatically.
  */
 import { must } from "@holdfast/base";
 import { mailServerTable } from "./accounts/mail-server/feature.ts";
@@ -42,8 +43,9 @@ import { parseTableKey, tableKey, type Table, type Tables } from "./store/tables
 type AnyTable = Table<readonly unknown[], unknown>;
 
 /**
- * The tables that a restore replaces entirely with their contents from the recovery records. Any count of their rows
- * must be stored in these tables or in `copiedFamilies`, so that the restore replaces the count too.
+ * The tables that a restore overwrites completely with data from the recovery records. If the rows of such a table are
+ * counted anywhere, the count must be stored in these tables or in `copiedFamilies`, so that the restore replaces the
+ * count too.
  */
 const copiedTables = [
   sessionTable,

@@ -1,8 +1,8 @@
 /**
- * Detects that a master's folder was rolled back. The master counts its starts and stops in two files, one inside that
- * folder and one outside it. Restoring a snapshot of the folder brings back a lower count, and a copied folder has a
- * different creation time. Restoring a snapshot of the whole machine leaves neither sign, so an administrator must
- * report it with `--rolled-back` (ADR 81).
+ * Detects whether a master's folder has been rolled back. The master counts its starts and stops in two files, one
+ * inside the folder and one outside. If the folder is restored from a snapshot, the inside count is lower than the
+ * outside count. If the folder is copied, its creation time changes. Restoring a snapshot of the whole machine leaves
+ * neither trace, so an administrator must report such a rollback with `--rolled-back` (ADR 81).
  */
 import { hash } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -50,8 +50,9 @@ export class StartRecord {
     if (existsSync(path.join(data, flagName))) return RollbackEvidence.FLAG;
     if (!existsSync(path.join(data, "raft"))) return undefined;
     const outsideCount = await this.#readOutsideCount();
-    // The folder has no start record, so it was last used by a Holdfast version that did not keep one. If the outside
-    // file exists, a newer version has run on this machine since then, so the folder must be an old copy.
+    // The folder has no start record, so it was last used by a Holdfast version that predates start records. If the
+    // record outside the folder exists, a newer version has run on this machine since then, so the folder must be an
+    // old copy.
     if (!existsSync(this.#insidePath)) return outsideCount > 0 ? RollbackEvidence.COPIED_FOLDER : undefined;
     const inside = await readRecord(this.#insidePath);
     if (inside === undefined) return undefined;
@@ -85,7 +86,10 @@ export class StartRecord {
     return (await readRecord(this.#outsidePath).catch(ignoringCodes("EACCES", "ENOTDIR")))?.count ?? 0;
   }
 
-  /** Writes a new file that contains its own identity, so that a copy of it can be recognised. */
+  /**
+   * Writes the start record to a new file. The record includes the identity of that file, so that a copy can be
+   * distinguished from the original.
+   */
   async #writeInside(count: number): Promise<void> {
     const temporary = `${this.#insidePath}.new`;
     await rm(temporary, { force: true });
@@ -111,8 +115,9 @@ export function resetStartRecord(data: string): Promise<void> {
 }
 
 /**
- * Returns a file's identity, which is its creation time if the file system has one, or else its inode number. The
- * creation time is preferred because it is never reused, and stays the same when a network file system is remounted.
+ * Returns a file's identity. This is the creation time if the file system records creation times, and the inode number
+ * otherwise. The creation time is preferred because it is never reused and does not change when a network file system
+ * is remounted.
  */
 async function identityOf(file: string): Promise<string> {
   const { birthtimeNs, ino } = await stat(file, { bigint: true });

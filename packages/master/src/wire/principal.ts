@@ -5,11 +5,10 @@ import type { Resources } from "../domain/kernel/feature.ts";
 import { isPermittedByGateway } from "../domain/kernel/resources.ts";
 
 /**
- * Returns who sends a command or query. `fields` are its plain fields, and `access` returns the resources that it needs.
- *
- * A request without a principal comes from the cluster itself, which may do everything. If such a request is about files
- * and has a `userId`, it was meant for a person, so it is refused instead. Errors: `denied`, `invalidArgument` (a number is
- * out of range).
+ * Returns the principal that sent a command or query. `fields` holds the request's plain fields, and `access` returns
+ * the resources that the request needs. A request without a principal normally comes from the cluster itself, which may
+ * do everything. However, if such a request concerns files and has a `userId`, it should have had a person as its
+ * principal, so it is refused. Errors: `denied`, `invalidArgument` (a number is out of range).
  */
 export function principalFromWire(wire: WirePrincipal | undefined, fields: object, access: () => Resources): Principal {
   if (wire === undefined) {

@@ -5,8 +5,9 @@ import type { Metrics } from "../metrics.ts";
 
 const intervalMs = 1000;
 /**
- * The sampling interval. Each sample wakes the process, and a measured delay can be too short by this much. The
- * `samplePerIteration` option needs no timer, but in Node 26.10 it misses delays inside I/O callbacks.
+ * The sampling interval. It is a compromise, because each sample wakes the process, but a delay can be underestimated
+ * by up to one interval. The `samplePerIteration` option needs no timer, but in Node 26.10 that option misses delays
+ * inside I/O callbacks.
  */
 const resolutionMs = 50;
 /** Sampling continues for this long after a busy second. */
@@ -35,8 +36,8 @@ export function measureEventLoopDelay(metrics: Metrics): () => void {
 
 /**
  * Reports the longest delay to the observers once a second. Sampling is paused while the process is idle, because no
- * delay can be measured if the process works for less than `resolutionMs` in a second. During the pause, the lateness
- * of the one-second timer is reported instead.
+ * delay can be measured if the process is busy for less than `resolutionMs` per second. While sampling is paused, the
+ * monitor reports how late its one-second timer fired instead.
  */
 function startMonitor(): () => void {
   const monitor = monitorEventLoopDelay({ resolution: resolutionMs });

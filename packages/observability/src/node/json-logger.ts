@@ -70,8 +70,9 @@ function standardErrorWriter({ clock, fields }: JsonLoggerOptions): (line: strin
 }
 
 /**
- * Returns a writer that appends log lines to a file until it is disposed, and drops them afterwards. It never throws:
- * lines that cannot be written are counted and reported with the next successful write.
+ * Returns a writer that appends log lines to a file. After the writer has been disposed, further lines are dropped. The
+ * writer never throws. Instead, it counts the lines that could not be written, and reports the count with the next
+ * successful write.
  */
 export function openLogFile(file: string): Disposable & { readonly write: (line: string) => void } {
   let descriptor: number | undefined;

@@ -21,9 +21,9 @@ const pdfDpi = 200;
 const confidenceMin = 60;
 
 /**
- * Recognises the text in an image, or on the pages of a PDF that contain almost no text. Returns undefined for other
- * files. Once `isTimeUp` returns true, it returns the text found so far. Errors: the errors of the decoders and of
- * tesseract.
+ * Recognises text in an image, or on PDF pages that have almost no extractable text. Returns undefined for other kinds
+ * of file. If `isTimeUp` returns true, recognition stops and the text found so far is returned. Errors from the
+ * decoders and from tesseract are passed on.
  */
 export async function readScans(file: SourceFile, isTimeUp: () => boolean): Promise<DocumentText | undefined> {
   const container = recogniseContainer(file.head, file.name);

@@ -70,10 +70,11 @@ export async function readRtf(bytes: Uint8Array, collector: TextCollector): Prom
 }
 
 /**
- * Rewrites RTF to work around two bugs in the anydoc library. First, anydoc skips headers, footers, and the rest of a
- * group after the `\*` that OpenOffice wrote before character styles. These are replaced with unknown control words.
- * Second, anydoc keeps text that was deleted with tracked changes, so a `\*` is inserted where the rest of a group is
- * deleted. Every replacement has the same length as the original, because binary data in RTF states its own length.
+ * Rewrites RTF to work around two bugs in the anydoc library. First, anydoc skips headers and footers, and also skips
+ * the rest of a group after the `\*` that OpenOffice wrote before character styles. The control words that cause this
+ * skipping are replaced with unknown ones. Second, anydoc keeps text that was deleted with tracked changes, so a `\*`
+ * is inserted wherever the rest of a group is marked as deleted. Every replacement has the same length as the original,
+ * because binary data in RTF states its own length.
  */
 function withRightSkips(rtf: Uint8Array): Uint8Array {
   const skipping = /\\\\|\\(?:header|footer)[lrf]?(?![a-z])|(?<!\{\s{0,8})\\\*(?=\\cs\d)/g;

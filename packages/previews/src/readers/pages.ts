@@ -23,8 +23,8 @@ export async function makePages(file: SourceFile): Promise<Uint8Array | undefine
   const bytes = "bytes" in document ? document.bytes : await readWhole(file);
   const pdf = await convertToPdf(bytes, extension);
   if (typeof pdf !== "string") return pdf;
-  // To find out whether an XLS workbook has a password, its records must be read. If it has one, SheetJS throws an
-  // error that is reported as "locked".
+  // The only way to detect a password on an XLS workbook is to read the workbook's records. For a protected workbook,
+  // SheetJS throws an error that is reported as "locked".
   if (pdf === "unknown" && extension === "xls")
     await (await import("./workbook.ts")).readBinaryWorkbook(bytes, new TextCollector(() => true));
   throw new DecodeFailure(pdf, "LibreOffice produced no PDF");

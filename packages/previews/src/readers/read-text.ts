@@ -19,8 +19,8 @@ const bytesMaxByKind = { plain: 4 * textLengthMax, html: 16e6, flatOpenDocument:
 const depthMax = 2;
 
 /**
- * Extracts the text of a document, or returns undefined if files of this kind have no text. Once `isTimeUp` returns
- * true, it returns the text found so far. Errors: `DecodeFailure`, and the errors of the libraries.
+ * Extracts the text of a document, or returns undefined if this kind of file has no text. If `isTimeUp` returns true,
+ * extraction stops and the text found so far is returned. Throws `DecodeFailure` or an error from one of the libraries.
  */
 export async function readText(file: SourceFile, isTimeUp: () => boolean): Promise<DocumentText | undefined> {
   const collector = new TextCollector(isTimeUp);

@@ -2,15 +2,15 @@ import type { SourceFile } from "../decoders/source-file.ts";
 import type { DocumentJob } from "../jobs.ts";
 
 /**
- * Readers stop after this much CPU time and return the text found so far. This is half the limit at which their worker
- * is killed.
+ * Readers stop after this much CPU time and return the text found so far. The worker itself is killed after twice this
+ * time.
  */
 const cpuMsMax = 10_000;
 const workMsMax = 60_000;
 
 /**
- * Runs a job. Returns undefined if it does not apply to this kind of file. Errors: `DecodeFailure`, and those of the
- * libraries.
+ * Runs a job on a file. Returns undefined if the job does not apply to this kind of file. Throws `DecodeFailure` or an
+ * error from one of the libraries.
  */
 export async function readDocument(file: SourceFile, job: DocumentJob): Promise<Uint8Array | undefined> {
   if (job === "pages") return (await import("./pages.ts")).makePages(file);

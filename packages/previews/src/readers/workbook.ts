@@ -139,7 +139,10 @@ function writeCell(collector: TextCollector, text: string): void {
   collector.separate("cell");
 }
 
-/** Writes a number as Excel shows it. A search also finds its plain digits, unless it is a date. */
+/**
+ * Writes a number in the format that Excel would display. Except for dates, the unformatted digits are also made
+ * searchable.
+ */
 function writeNumber(
   collector: TextCollector,
   value: number,

@@ -51,7 +51,10 @@ export class ZippedParts {
   }
 }
 
-/** The encoding that XML or HTML names at its start, if it is a known one. */
+/**
+ * Returns the encoding that is declared at the start of an XML or HTML document, or undefined if no known encoding is
+ * declared.
+ */
 export function declaredEncoding(bytes: Uint8Array): string | undefined {
   const start = Buffer.from(bytes.subarray(0, 1024)).toString("latin1");
   if (start.startsWith("\xff\xfe") || start.startsWith("<\0")) return "utf-16le";

@@ -41,7 +41,10 @@ const flagsMax = 127;
 /** The usual size of a change without its entries, for the first allocation. */
 const otherFieldsBytes = 128;
 
-/** Encodes a change with space for the record header before it and padding after it, as `sealRecord` needs it. */
+/**
+ * Encodes a change in the layout that `sealRecord` expects, with room for the record header at the start and for
+ * padding at the end.
+ */
 export function encodeChange(change: RecordedChange): { readonly record: Uint8Array; readonly bodyBytes: number } {
   const writer = new ByteWriter(recordHeaderBytes + otherFieldsBytes + sumOf(change.entries, entryBytes));
   writer.skip(recordHeaderBytes);

@@ -27,9 +27,9 @@ export interface FileLogStoreDeps {
 }
 
 /**
- * A busy log preallocates space by writing zeros after its last record. A write into that space does not change the
- * file's size, so it needs no metadata sync and takes half as long. Large writes do not preallocate, because they would
- * use up the space too quickly.
+ * A busy log preallocates space by writing zeros after its last record. A write into preallocated space does not change
+ * the file's size, so the write needs no metadata sync and takes half as long. Large writes do not trigger
+ * preallocation, because they would use up the space too quickly.
  */
 const preallocation = { afterWriteCount: 8, writeBytesMax: 64 * 1024, zeros: new Uint8Array(256 * 1024) };
 
@@ -236,8 +236,8 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Preallocates space: returns the zeros to write after records that end at `offset`, and notes where they end. They
-   * never extend beyond the size limit, so that a full segment ends with a record.
+   * Returns the zeros to preallocate after the records that end at `offset`, and remembers where the zeros end. The
+   * zeros never extend beyond the segment's size limit, so a full segment always ends with a record.
    */
   #preallocateAfter(offset: number): Uint8Array {
     const isBusy = this.#busyWriteCount > preallocation.afterWriteCount;
@@ -314,8 +314,8 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Closes the log with a final record that confirms that all earlier records were synced. Without that record, later
-   * damage at the end of the log could be mistaken for a torn write.
+   * Closes the log by writing a final record, which confirms that all earlier records were synced. Without the final
+   * record, later damage at the end of the log could be mistaken for a torn write.
    */
   async #close(): Promise<void> {
     await this.#running;

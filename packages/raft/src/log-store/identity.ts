@@ -22,9 +22,9 @@ export interface LogPlace {
 }
 
 /**
- * Reads the identity of the log in a folder, or returns undefined if the log was never completely created. The file has
- * the format of a segment header with sequence 0. Errors: `invalidArgument` if a newer version wrote the file,
- * `dataLoss` if it is damaged.
+ * Reads the identity of the log in a folder, or returns undefined if the log was never completely created. The identity
+ * file has the same format as a segment header with sequence number 0. Throws `invalidArgument` if a newer Holdfast
+ * version wrote the file, and `dataLoss` if the file is damaged.
  */
 export async function findIdentity(disk: Disk, directory: string): Promise<LogIdentity | undefined> {
   const path = `${directory}/${identityName}`;
@@ -54,8 +54,9 @@ export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIden
 }
 
 /**
- * Restores a missing or damaged identity file from a segment's header, for a log that no other member can replace.
- * Returns whether it wrote the file. Errors: those of the disk, `invalidArgument` when a newer version wrote the file.
+ * Rebuilds a missing or damaged identity file from a segment header. This is meant for a log that cannot be fetched
+ * again from another member. Returns true if the file was rewritten. Throws `invalidArgument` if a newer Holdfast
+ * version wrote the file, and passes on disk errors.
  */
 export async function restoreIdentity(disk: Disk, directory: string): Promise<boolean> {
   const found = await findIdentity(disk, directory).catch(ignoringKinds("dataLoss"));

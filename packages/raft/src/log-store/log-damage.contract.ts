@@ -63,9 +63,9 @@ export async function writeLog(ports: DamagePorts, end: "close" | "mark" = "clos
 }
 
 /**
- * Opens a damaged log and checks it: entries may be missing, but never wrong. Then writes the missing entries again,
- * and checks that the log is complete, also after reopening it. Returns the number of missing entries, or "unusable" if
- * the log could not be opened.
+ * Opens a damaged log and checks that no entry is wrong, although entries may be missing. It then rewrites the missing
+ * entries, and checks that the log is complete both before and after reopening. Returns the number of missing entries,
+ * or "unusable" if the log could not be opened.
  */
 export async function judge(ports: DamagePorts, truth: TrueLog): Promise<number | "unusable"> {
   const opened = await openDamaged(ports).catch((error: unknown) => {

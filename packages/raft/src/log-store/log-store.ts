@@ -9,9 +9,9 @@ import type { PersistRequest, ReadRange } from "../core/output.ts";
 export type LogBoot = Omit<DurableState, "appliedIndex">;
 
 /**
- * An atomic change to the log. After a crash, the change is either complete or, if it was not synced, absent.
- * `snapshot` deletes all entries, `repair` restores missing entries, and `append` replaces all entries at or after its
- * first index.
+ * An atomic change to the log. A crash never leaves a change partly applied, although an unsynced change may be lost
+ * entirely. `snapshot` deletes all entries, `repair` restores missing entries, and `append` replaces all entries from
+ * the index of the first appended entry onwards.
  */
 export type LogChange = Pick<PersistRequest, "snapshot" | "repair" | "append" | "hardState" | "mustSync"> & {
   /** Replaces the stored promises of the other members. */
@@ -19,16 +19,16 @@ export type LogChange = Pick<PersistRequest, "snapshot" | "repair" | "append" | 
 };
 
 /**
- * Durable storage of a node's log. Changes take effect in the order of the calls and may overlap: everything that waits
- * during a sync is covered by the next one. After a failed write or sync every later call fails with the same error,
- * because the content of the disk is unknown.
+ * Durable storage for a node's log. Calls may overlap, and the changes take effect in call order. All changes that
+ * arrive during one sync are written together by the next sync. After a write or sync has failed, every later call
+ * fails with the same error, because the contents of the disk are then unknown.
  */
 export interface LogStore {
   /** The content when it was opened. */
   readonly boot: LogBoot;
   /**
-   * A snapshot whose installation had begun before the log was opened, but which is not yet the start of the log. Only
-   * the state machine knows whether the installation completed.
+   * The snapshot that was being installed before the log was opened, if the log does not yet start at that snapshot.
+   * Only the state machine knows whether the installation completed.
    */
   readonly intent: SnapshotMeta | undefined;
   /** The stored promises of the other members, as opaque bytes. */
@@ -42,13 +42,15 @@ export interface LogStore {
    */
   append(change: LogChange): Promise<void>;
   /**
-   * Reads durable entries from `fromIndex` to at most `toIndex`: at least one, and no more after `bytesMax` is reached.
-   * Returns "compacted" when the first one was deleted. Errors: `dataLoss` when a record is damaged, `diskFailed`.
+   * Reads durable entries from `fromIndex` up to `toIndex`. Reading stops early once `bytesMax` is reached, but at
+   * least one entry is always returned. Returns "compacted" if the entry at `fromIndex` has been deleted. Throws
+   * `dataLoss` if a record is damaged, and `diskFailed` if the disk fails.
    */
   read(range: ReadRange): Promise<readonly Entry[] | "compacted">;
   /**
-   * Records durably that this snapshot is about to replace the state machine's state. After a crash before the snapshot
-   * is appended to the log, the next start finds it as `intent`. Errors: see `append`.
+   * Durably records that the snapshot is about to replace the state machine's state. If the node crashes before the
+   * snapshot is appended to the log, the snapshot is reported in `intent` when the log is next opened. Errors: see
+   * `append`.
    */
   intend(snapshot: SnapshotMeta): Promise<void>;
   /**
@@ -56,9 +58,9 @@ export interface LogStore {
    */
   compact(start: SnapshotMeta): Promise<void>;
   /**
-   * Call this periodically. If nothing has been written since the last call, it adds a record that confirms that all
-   * earlier records are durable. Later damage to the last entries is then not mistaken for a torn write. Errors: see
-   * `append`.
+   * Call this method periodically. If nothing has been written since the last call, it appends a record confirming that
+   * all earlier records are durable. That record prevents later damage to the last entries from being mistaken for a
+   * torn write. Errors: see `append`.
    */
   mark(): Promise<void>;
   /** Whether `mark` has nothing to do until the next write. */

@@ -1,8 +1,8 @@
 import { HoldfastError } from "@holdfast/base";
 
 /**
- * The error for data that is intact but was written by a newer version. This is not damage: nothing is changed, the
- * node does not start, and a retry would not help.
+ * Returns the error for intact data that was written by a newer Holdfast version. Such data is not treated as damaged
+ * and is left unchanged. The node refuses to start, and retrying would not help.
  */
 export function writtenByNewerVersion(where: string, what: string): HoldfastError {
   return new HoldfastError(

@@ -41,9 +41,10 @@ export interface OpenedLog {
 }
 
 /**
- * Opens the log in a folder, or creates one if the folder is empty or missing. Errors: `wrongCluster` when it belongs
- * to another cluster or peer, `dataLoss` when it is damaged before its end (see `isRepairable`), `invalidArgument` when
- * a newer version wrote to it, `precondition` when another process uses it, `diskFailed`, `noSpace`.
+ * Opens the log in a folder, or creates a log if the folder is empty or missing. Throws `wrongCluster` if the log
+ * belongs to another cluster or peer, and `dataLoss` if the log is damaged anywhere but at its end (see
+ * `isRepairable`). Throws `invalidArgument` if a newer Holdfast version has written to the log, and `precondition` if
+ * another process is using the log. Other errors: `diskFailed`, `noSpace`.
  */
 export async function openFileLogStore(options: FileLogStoreOptions): Promise<OpenedLog> {
   const clusterIdBytes = new TextEncoder().encode(options.clusterId).length;
@@ -80,8 +81,8 @@ async function createLog(options: FileLogStoreOptions): Promise<LogIdentity> {
 }
 
 /**
- * Removes the remains of a log whose creation was interrupted. Such a crash leaves at most a first segment without
- * records, so any other content means that a real log has lost its identity file.
+ * Removes the remains of a log whose creation was interrupted by a crash. Such a crash can leave only a first segment
+ * without records. If the folder contains any other log data, it holds a real log that has lost its identity file.
  */
 async function removeUnfinishedLog(options: FileLogStoreOptions): Promise<void> {
   const { disk, directory } = options;

@@ -63,8 +63,8 @@ export interface RecordHeader {
 }
 
 /**
- * Returns the initial value of all CRCs in a log folder. It depends on the folder's random id, so neither the data in
- * an entry nor a record from another folder can be mistaken for a record of this log.
+ * Returns the initial value for all CRCs in a log folder. The value is derived from the folder's random id, so neither
+ * an entry's payload nor a record from another folder can be mistaken for a record of this log.
  */
 export function recordSalt(incarnation: Uint8Array): number {
   return crc32(incarnation);

@@ -175,10 +175,10 @@ function beginSegment(
 }
 
 /**
- * Removes a torn write from the end of the log and makes the rest durable. If only the process crashed, its unsynced
- * writes are still readable, and they now become part of the log. The last group of records is rewritten before the
- * sync. If its original sync had failed, the kernel would otherwise treat those pages as clean and lose them in a power
- * cut.
+ * Removes a torn write from the end of the log and makes the rest of the log durable. If the process crashed but the
+ * machine did not, the unsynced writes are still readable, and now become part of the log. The last group of records is
+ * rewritten before the sync, in case an earlier sync of those records failed. After a failed sync, the kernel treats
+ * the pages as clean, so they would be lost in a power cut.
  */
 async function settleTail(options: RecoveryOptions, tail: SegmentTail): Promise<LogEnd> {
   const { sequence, path, sizeBytes, recordCount, endOffset, chain, problem, unsynced } = tail;

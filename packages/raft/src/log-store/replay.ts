@@ -94,8 +94,9 @@ export class Replay {
   }
 
   /**
-   * Whether the entries before and after the damage belong to the same log (Log Matching, §3.5). They do if both sides
-   * share an entry, or if the first known entry after the damage has the same term as the last entry before it.
+   * Whether the entries before and after the damage belong to the same log (Log Matching, §3.5). This is the case if
+   * both sides share an entry, or if the first known entry after the damage has the same term as the last entry before
+   * the damage.
    */
   #isSameLog(known: { readonly index: number; readonly term: number }): boolean {
     const shared = Math.min(known.index, this.#lastIndex) as LogIndex;

@@ -58,10 +58,10 @@ export interface ScanOptions {
 }
 
 /**
- * Reads a segment's records in order. Each record states how much of its segment had been synced when it was written.
- * Unreadable data counts as a torn write only in the last segment, and only if no later record shows that the data had
- * been synced. Any other damage breaks the hash chain, so the scan resumes at the next valid record whose place number
- * matches its position.
+ * Reads a segment's records in order. Each record states how much of the segment had been synced when the record was
+ * written. Unreadable data counts as a torn write only in the last segment, and only if no later record shows that the
+ * data had been synced. Any other damage breaks the hash chain, so the scan resumes at the next valid record whose
+ * `place` field matches its actual position.
  */
 export function scanSegment(bytes: Uint8Array, options: ScanOptions): SegmentScan {
   const { salt, sequence, isLast } = options;

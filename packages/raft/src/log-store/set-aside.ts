@@ -7,7 +7,7 @@ const renewalName = "renewal";
 const setAsideSuffix = ".set-aside";
 const logNames = /^(identity|identity\.new|log-[0-9a-f]{16})$/;
 
-/** Requests that the log is set aside the next time it is opened. Resolves when this is durable. */
+/** Marks the log to be set aside the next time it is opened. Resolves once the mark is durable. */
 export async function requestRenewal(disk: Disk, directory: string): Promise<void> {
   const file = await disk.open(`${directory}/${renewalName}`, "openOrCreate");
   await file.close();

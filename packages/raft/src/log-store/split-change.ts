@@ -5,9 +5,9 @@ import type { RecordedChange } from "./change-codec.ts";
 const recordEntriesBytesMax = 16 * 1024 * 1024;
 
 /**
- * Splits a change into records of limited size, each with consecutive entries. The first record holds everything except
- * the remaining entries. A crash may therefore store a new term without its entries, which is safe, but never entries
- * without their term.
+ * Splits a change into records of limited size, each containing consecutive entries. The first record also holds all
+ * the other fields of the change, including the term. After a crash, the log may therefore contain a new term without
+ * its entries, which is safe, but never contains entries without their term.
  */
 export function splitChange(change: RecordedChange): readonly RecordedChange[] {
   const pieces: Entry[][] = [];

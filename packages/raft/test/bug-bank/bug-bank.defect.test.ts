@@ -7,8 +7,8 @@ import { scenarios } from "./scenarios.ts";
 const effort = { random: 400, explore: 300_000, vopr: 60, lease: 60, script: 1 } as const;
 
 /**
- * For bugs that few seeds find, a seed that is known to find each bug. If that seed stops working, the search continues
- * from it.
+ * Some bugs are found by very few seeds, so the search for each of these bugs starts at a seed that is known to find
+ * it. If that seed stops working, the search continues with the following seeds.
  */
 const firstSeeds: Readonly<Record<string, number>> = {
   longerLogWins: 67,

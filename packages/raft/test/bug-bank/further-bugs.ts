@@ -49,8 +49,8 @@ export const furtherBugs: readonly Defect[] = [
         "this.#unheard.size === 0 || this.#ticks >= this.#options.confirmationTicksMax",
         "true",
       ),
-      // Also remove the lease's wait after startup, because that wait lasts nearly as long as the one under test and
-      // would hide this bug.
+      // The lease's wait after startup is removed too. It lasts nearly as long as the wait being tested, so it would
+      // hide this bug.
       ...noWaitAfterStart,
     ],
   },

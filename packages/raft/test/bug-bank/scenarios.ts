@@ -11,8 +11,8 @@ import { nameOf, SimCluster } from "../sim-cluster.ts";
 import { giveLog, heal, isolate, withoutPreVote } from "../thesis-support.ts";
 
 /**
- * Hand-written sequences that lead to rare states and check them, and the recorded scripts in `testdata`, whose output
- * must stay the same. They throw on a failure.
+ * The scenarios are of two kinds: hand-written sequences that reach and check rare states, and recorded scripts from
+ * `testdata` whose output must not change. A scenario throws if it fails.
  */
 export const scenarios: Readonly<Record<string, () => void | Promise<void>>> = {
   "figure 3.7: an entry of an earlier term is not committed by counting": () => {

@@ -5,8 +5,8 @@ import { errorMessageOf, HoldfastError, isHoldfastError, type ErrorKind } from "
 type Answer = { readonly value: unknown } | { readonly kind: ErrorKind; readonly message: string };
 
 /**
- * Runs a script in a child process and returns the value that it passed to `answerParent`. Throws `internal` if the
- * script exits without answering, and passes on the script's own errors.
+ * Runs a script in a child process and returns the value that the script passed to `answerParent`. Errors thrown by the
+ * script are rethrown. Throws `internal` if the script exits without answering.
  */
 export async function askScript(script: string, parameters: readonly string[]): Promise<unknown> {
   const child = fork(script, parameters, { serialization: "advanced", stdio: ["ignore", "ignore", "inherit", "ipc"] });

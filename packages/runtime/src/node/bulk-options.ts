@@ -30,8 +30,8 @@ export const bulkOptions: {
 } = options;
 
 /**
- * Replaces the program of this process with `script`, run with `bulkOptions`. The process id stays the same.
- * Environment variables that are already set keep their values.
+ * Replaces the running program with `script`, started with `bulkOptions`. The process id stays the same, and
+ * environment variables that are already set keep their values.
  */
 export function replaceProcess(script: string, parameters: readonly string[], environment: NodeJS.ProcessEnv): never {
   const execve = must(process.execve?.bind(process), "Holdfast's servers run on POSIX systems");
@@ -40,8 +40,8 @@ export function replaceProcess(script: string, parameters: readonly string[], en
 }
 
 /**
- * Restarts this program with `bulkOptions` unless it already has them, because Node reads them only at startup. Call it
- * before anything else.
+ * Restarts this program with `bulkOptions`, unless those options are already in effect. A restart is needed because
+ * Node reads the options only at startup. Call this function before doing anything else.
  */
 export function ensureBulkOptions(): void {
   if (bulkOptions.nodeFlags.every((flag) => process.execArgv.includes(flag))) return;

@@ -28,8 +28,8 @@ export class DirectWriter {
     const totalBytes = sumOf(parts, (part) => part.length);
     const lengthBytes = Math.min(bufferBytes, totalBytes - (totalBytes % alignmentBytes));
     if (!this.#isPossible || lengthBytes === 0 || positionBytes % alignmentBytes !== 0) return 0;
-    // Reopen the file by its descriptor, because its name may belong to another file by now. If direct I/O is not
-    // supported, this fails and the caller writes normally.
+    // Reopen the file through its descriptor, because the original path may now refer to a different file. If direct
+    // I/O is not supported, the open fails and the caller falls back to a normal write.
     const path = `/proc/self/fd/${this.#file.fd}`;
     this.#direct ??= open(path, constants.O_WRONLY | constants.O_DIRECT).catch(ignoreSystemError);
     const direct = await this.#direct;

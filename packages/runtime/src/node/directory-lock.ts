@@ -7,9 +7,8 @@ import { diskCall } from "./disk-errors.ts";
 import { openLevelStore } from "./level-store.ts";
 
 /**
- * Locks a folder for this process by opening an empty LevelDB named `lock` inside it, because Node has no `flock`.
- * LevelDB takes an operating system lock, which also excludes processes in other containers and is released when the
- * process exits.
+ * Locks a folder for this process. Node has no `flock`, so the function opens an empty LevelDB named `lock` inside the
+ * folder. LevelDB takes an operating system lock, which works across containers and is released when the process exits.
  */
 export async function lockNodeDirectory(path: string): Promise<DirectoryLock> {
   await diskCall(`lock ${path}`, () => stat(path));

@@ -62,7 +62,7 @@ function parseMount(line: string): readonly Mount[] {
   return [{ point: plain, type, source }];
 }
 
-/** Returns an empty text on systems that have no /proc, or that hide it. */
+/** Reads a file from /proc. Returns an empty string if /proc is missing or hidden on this system. */
 async function readProcFile(path: string): Promise<string> {
   return (await readFile(path, "utf8").catch(ignoreSystemError)) ?? "";
 }

@@ -1,6 +1,7 @@
-// LevelDB stores a checksum with every block, but `classic-level` 3.0.0 has no option to verify them. It skips damaged
-// journal records, serves reads from damaged tables, and may abort the process. The files are therefore verified here
-// before LevelDB opens them. The formats are described in doc/log_format.md and doc/table_format.md of LevelDB 1.20.
+// LevelDB stores a checksum with every block, but `classic-level` 3.0.0 has no option to verify these checksums. As a
+// result, the library skips damaged journal records, serves reads from damaged tables, and may abort the process. This
+// module therefore verifies the files before LevelDB opens them. The formats are described in doc/log_format.md and
+// doc/table_format.md in LevelDB 1.20.
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32c } from "@node-rs/crc32";
@@ -8,8 +9,8 @@ import { ByteReader, HoldfastError, ignoringCodes } from "@holdfast/base";
 import { uncompress } from "snappyjs";
 
 /**
- * Verifies the files of the LevelDB in `folder`, which may be missing or in use. If a file is damaged, it throws a
- * `dataLoss` error that names the file. File system errors are passed on.
+ * Verifies the LevelDB files in `folder`. It is safe to call this function if the database is missing or in use. Throws
+ * a `dataLoss` error that names the file if any file is damaged. File system errors are passed on.
  */
 export async function verifyLevelFiles(folder: string): Promise<void> {
   const names = (await readdir(folder).catch(ignoringCodes("ENOENT"))) ?? [];

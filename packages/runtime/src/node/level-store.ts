@@ -13,12 +13,12 @@ export interface LevelStoreOptions {
 
 /**
  * Opens or creates a LevelDB in the folder `path`, after verifying the checksums in its files. Throws `precondition` if
- * another process has opened it, or `dataLoss` if a file is damaged or missing. It can also throw `noSpace` or
+ * another process has the database open, and `dataLoss` if a file is damaged or missing. Other errors: `noSpace`,
  * `diskFailed`.
  */
 export async function openLevelStore(path: string, options: LevelStoreOptions = {}): Promise<KeyValueStore> {
   await diskCall(`verify the store ${path}`, () => verifyLevelFiles(path));
-  // The module is loaded lazily, so that programs that open no store do not pay for it.
+  // The module is loaded lazily, so that programs without a store avoid the cost of loading it.
   const { Level } = await import("level");
   const level = new Level<Buffer, Buffer>(path, {
     keyEncoding: "buffer",
@@ -46,9 +46,9 @@ export function removeLevelStore(path: string): Promise<void> {
 }
 
 /**
- * Tests whether LevelDB works on a file system, using a temporary store at `path`. LevelDB first maps a file into
- * memory when it writes a table, so an unsuitable file system would otherwise fail only after users have stored data.
- * Throws `invalidArgument` if it does not work, and passes on errors from `openLevelStore`.
+ * Tests whether LevelDB works on a file system, using a temporary store at `path`. LevelDB does not memory-map any file
+ * until it writes a table, so without this test, an unsuitable file system would fail only after users had stored data.
+ * Throws `invalidArgument` if the test fails, and passes on errors from `openLevelStore`.
  */
 export async function probeLevelStore(path: string): Promise<void> {
   await removeLevelStore(path);
@@ -85,8 +85,8 @@ class LevelStore implements KeyValueStore {
   /** Values that are not in LevelDB yet, by key as latin1 text. */
   readonly #pending = new Map<string, PendingValue>();
   /**
-   * The batches that have not been added to `#pending` yet. They are added only at the next read, because by then most
-   * of them have reached LevelDB and can be skipped.
+   * The batches that have not been added to `#pending` yet. Adding is deferred until the next read, because by then
+   * most batches have reached LevelDB and can be skipped.
    */
   #unindexed: Pick<QueuedBatch, "sequence" | "changes">[] = [];
   #queue: QueuedBatch[] = [];
@@ -257,8 +257,8 @@ function asPlain(value: Buffer | undefined): Uint8Array | undefined {
 }
 
 /**
- * V8 stores arrays up to this size in its heap. Reading their `buffer` property moves them out of the heap, which costs
- * more than copying them.
+ * V8 stores typed arrays up to this size inside its heap. Reading the `buffer` property of such an array moves the data
+ * out of the heap, which costs more than copying the array.
  */
 const copiedBytesMax = 64;
 

@@ -184,7 +184,7 @@ class CachedFile extends NodeFile {
 
   /**
    * Whether to try a synchronous read from the page cache. A cache miss can start the kernel's read-ahead, which blocks
-   * while the disk's queue is full. The cache is therefore not tried while an earlier read that missed it is still
+   * while the disk's queue is full. Synchronous reads are therefore avoided while an earlier cache miss is still
    * waiting for a disk.
    */
   #mayTryCache(lengthBytes: number): boolean {

@@ -1,7 +1,10 @@
 import { chmod, stat } from "node:fs/promises";
 import { errorCodeOf, errorMessageOf } from "@holdfast/base";
 
-/** Makes all new files and folders of this process and its children private to their user (modes 0600 and 0700). */
+/**
+ * Sets the umask so that only the owner can access the files and folders that this process and its children create
+ * (modes 0600 and 0700).
+ */
 export function makeFilesPrivate(): void {
   process.umask(0o077);
 }

@@ -29,9 +29,10 @@ const descriptor = 3;
 const isOurs = (name: string): boolean => /^(HOLDFAST|DFS)_/.test(name);
 
 /**
- * Starts a Holdfast process and passes its settings through a pipe, because environment variables, including passwords,
- * are visible in `/proc`. The child gets its own process group, so Ctrl+C reaches only the parent, which can then stop
- * the child cleanly. The child also exits if the parent dies (see `runMain`).
+ * Starts a Holdfast process and passes its settings through a pipe. Environment variables are not used, because the
+ * settings include passwords and the environment is visible in `/proc`. The child gets its own process group, so Ctrl+C
+ * reaches only the parent, which can then stop the child cleanly. If the parent dies, the child exits too (see
+ * `runMain`).
  */
 export function spawnWithSettings({ program, parameters, stdio, environment, settings }: ProcessToSpawn): ChildProcess {
   const inherited = Object.entries(process.env).filter(([name]) => !isOurs(name));
@@ -41,7 +42,8 @@ export function spawnWithSettings({ program, parameters, stdio, environment, set
     env: { ...Object.fromEntries(inherited), ...environment, [descriptorName]: String(descriptor) },
   });
   const pipe = child.stdio[descriptor] as Writable | null | undefined;
-  // The child may end before it has read its settings. Its exit code then reports the problem.
+  // Ignore write errors, which occur if the child exits before reading its settings. The child's exit code then reports
+  // the problem.
   pipe?.on("error", () => undefined);
   pipe?.end(JSON.stringify({ ...settings, HOLDFAST_PARENT_PID: String(process.pid) }));
   return child;

@@ -27,10 +27,10 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
   /** Creates the logger. `write` receives each line; if it is undefined, the log goes to standard error. */
   readonly createLogger: (values: SettingsOf<T>, write?: (line: string) => void) => L;
   /**
-   * Starts the process. If this throws a `HoldfastError`, the process prints the message and exits with code 1. It
-   * exits with code 2 instead if a restart would not help: a setting or file is invalid or from a newer version
-   * (`invalidArgument`), or the data belongs to another cluster (`wrongCluster`) or is lost (`dataLoss`). A failed
-   * start must leave nothing open, because the supervisor may retry it in the same process.
+   * Starts the process. If this function throws a `HoldfastError`, the process prints the message and exits, normally
+   * with code 1. The exit code is 2 for errors that a restart would not fix: `invalidArgument` (a setting or file is
+   * invalid or comes from a newer version), `wrongCluster` and `dataLoss`. A failed start must leave nothing open,
+   * because the supervisor may try again in the same process.
    */
   readonly start: (values: SettingsOf<T>, logger: L) => Promise<RunningProcess>;
   /** Data folders of this process. Permissions of other users are removed from them. */
@@ -61,10 +61,10 @@ export function isLasting(error: unknown): boolean {
 }
 
 /**
- * Runs a process: parses its settings, starts it, and stops it on SIGINT or SIGTERM, or when its parent process exits.
- * An uncaught error is logged and ends the process. A second signal ends it immediately, unless a parent process
- * controls it. The exit code is 0 after a clean stop, 1 after a failure, and 2 after a failure that a restart would not
- * fix.
+ * Runs a program as the main task of this process. The settings are parsed, and the program runs until SIGINT or
+ * SIGTERM arrives or the parent process exits. An uncaught error is logged and ends the process. A second signal forces
+ * an immediate exit, unless the process is controlled by a parent. The exit code is 0 after a clean stop, 1 after a
+ * failure, and 2 after a failure that a restart would not fix.
  */
 export async function runMain<T extends SettingsTable, L extends MainLogger>(
   program: MainProgram<T, L>,
@@ -107,8 +107,8 @@ export interface ProgramRun<L extends MainLogger> {
   readonly logger: L;
   readonly stopWanted: Promise<void>;
   /**
-   * Called after a successful start, with a function that stops the program within its timeout. If the program fails
-   * later, the caller is responsible for stopping it.
+   * Called after a successful start. The `stop` argument stops the program, subject to the program's stop timeout. If
+   * the program fails later, the caller is responsible for stopping it.
    */
   readonly onStarted?: (stop: () => Promise<void>) => void;
   /**
@@ -166,8 +166,9 @@ function stopSignal(logger: MainLogger, environment: EnvironmentSettings): Promi
       process.on(signal, () => {
         logger.info("process.stop_asked", { signal });
         count++;
-        // A second signal forces an exit, unless this process has a supervisor. A service manager may signal all
-        // processes at once, and the supervisor then sends its own signal to stop each process in order.
+        // A second signal forces an exit, unless this process has a supervisor. A supervised process can receive two
+        // signals in a normal shutdown: one from a service manager that signals all processes at once, and one from the
+        // supervisor, which stops the processes in order.
         if (count > 1 && environment["HOLDFAST_PARENT_PID"] === undefined) process.exit(1);
         resolve();
       });
@@ -180,8 +181,8 @@ function stopSignal(logger: MainLogger, environment: EnvironmentSettings): Promi
 }
 
 /**
- * Calls `onGone` when the parent process that started this process has ended. Otherwise this process would keep holding
- * the ports and data folders that are needed when Holdfast next starts. Does nothing if no such parent process is set.
+ * Calls `onGone` when the parent process has exited, so that this process can stop and release the ports and data
+ * folders that Holdfast needs for its next start. Does nothing if `HOLDFAST_PARENT_PID` is not set.
  */
 export function followParent(environment: EnvironmentSettings, onGone: () => void): void {
   const parent = Number(environment["HOLDFAST_PARENT_PID"] ?? "0");

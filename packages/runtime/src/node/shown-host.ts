@@ -1,8 +1,8 @@
 import { networkInterfaces } from "node:os";
 
 /**
- * The host for links that people open. The wildcards "0.0.0.0" and "::" cannot be opened, so they are replaced by an
- * external IPv4 address of this machine.
+ * Returns the host to use in links that are shown to users. A browser cannot open the wildcard addresses "0.0.0.0" and
+ * "::", so they are replaced with one of this machine's external IPv4 addresses.
  */
 export function shownHost(host: string, interfaces = networkInterfaces()): string {
   if (host !== "0.0.0.0" && host !== "::") return host.includes(":") ? `[${host}]` : host;

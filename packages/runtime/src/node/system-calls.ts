@@ -4,8 +4,9 @@ import type * as ffi from "node:ffi";
 /** Linux system calls that Node does not expose. */
 export interface SystemCalls {
   /**
-   * Fills `target` without waiting for a disk, if all its bytes are in the page cache. Otherwise, including on errors
-   * and at the end of the file, it returns false and the caller should read normally. See `RWF_NOWAIT` in readv(2).
+   * Fills `target` from the page cache without waiting for a disk. Returns false if any of the bytes are not cached, if
+   * the file ends too early, or if an error occurs. The caller should then fall back to a normal read. See `RWF_NOWAIT`
+   * in readv(2).
    */
   readFromPageCache(descriptor: number, positionBytes: number, target: Uint8Array): boolean;
   /** Returns the address of an array's memory, which is valid only while the caller keeps a reference to the array. */

@@ -80,7 +80,7 @@ interface JobResults {
 
 interface Job {
   /**
-   * The memory that the job works on. The thread knows only its addresses, so the job holds this reference to stop the
+   * The memory that the job works on. The thread receives only raw addresses, so this reference is needed to keep the
    * memory from being garbage collected.
    */
   readonly pieces: readonly Uint8Array[];

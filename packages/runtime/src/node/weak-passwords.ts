@@ -8,9 +8,10 @@ const require = createRequire(import.meta.url);
 let commonPasswords: ReadonlySet<string> | undefined;
 
 /**
- * Returns a message for the user if a password is easy to guess, and otherwise undefined. Ignoring case, it rejects the
- * 49,000 most common passwords, the product's name and the account's e-mail address, each with up to four trailing
- * digits or symbols, as well as short repeated patterns. See NIST SP 800-63B, section 3.1.1.2.
+ * Returns a message for the user if a password is easy to guess, and undefined otherwise. The check ignores case. It
+ * rejects the 49,000 most common passwords, the product's name and the account's e-mail address, even if they are
+ * followed by up to four digits or symbols. It also rejects short repeated patterns. See NIST SP 800-63B, section
+ * 3.1.1.2.
  */
 export function checkCommonPassword(password: string, email: string): Phrase | undefined {
   commonPasswords ??= loadCommonPasswords();

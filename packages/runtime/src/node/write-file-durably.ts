@@ -2,8 +2,8 @@ import { open, rename } from "node:fs/promises";
 import path from "node:path";
 
 /**
- * Replaces a small file durably; after a power cut it has the old or the new content. Only its owner can read it. File
- * system errors are passed on.
+ * Replaces a small file atomically and durably, so that after a power cut the file has either the old or the new
+ * content. The file is readable only by its owner. File system errors are passed on.
  */
 export async function writeFileDurably(file: string, content: string): Promise<void> {
   const temporary = `${file}.tmp`;

@@ -3,8 +3,8 @@ import { dayMs } from "@holdfast/base";
 const kept = { newest: 7, weeks: 5 };
 
 /**
- * Returns the times of the backups to delete. The seven newest are kept, and so is the first backup in each of the five
- * most recent weeks that have one.
+ * Returns the times of the backups to delete. The seven newest backups are kept. The first backup of each week is also
+ * kept, for the five most recent weeks in which backups were made.
  */
 export function planPruning(timesMs: readonly number[]): readonly number[] {
   const sorted = timesMs.toSorted((left, right) => left - right);

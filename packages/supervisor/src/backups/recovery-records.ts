@@ -50,8 +50,8 @@ type RecoverySource = Pick<LeaderLink, "fetchLabels" | "fetchBackup" | "awaitRev
 
 /**
  * Stores the recovery records of all files next to the chunks of this machine's first node
- * (docs/reference/formats/recovery-records.md). A rewrite fills a second file and can take a long time, so new records
- * are still appended to the current file meanwhile.
+ * (docs/reference/formats/recovery-records.md). Rewriting the records into a second file can take a long time, so new
+ * records continue to be appended to the current file during a rewrite.
  */
 export class RecoveryRecordStore {
   readonly #node: string;

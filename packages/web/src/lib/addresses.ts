@@ -11,14 +11,14 @@ const storageKey = "holdfast.cacheKey";
 let cacheKey: string | undefined;
 let clusterKey = "";
 
-/** Adds the cluster's id to file URLs, so that the browser never shows a file that it cached from another cluster. */
+/** Adds the cluster's id to file URLs, so that the browser never shows a cached file from another cluster. */
 export function setClusterId(clusterId: string): void {
   clusterKey = clusterId.slice(0, 12);
 }
 
 /**
- * Makes the browser download all files again. Call it when the session changes. The browser caches files by URL, and a
- * new cluster at the same address reuses the ids in those URLs for different files.
+ * Changes the cache key, so that the browser downloads all files again. Call this function when the session changes.
+ * The browser caches files by URL, and a new cluster at the same address would reuse the same URLs for different files.
  */
 export function renewCacheKey(): string {
   const key = crypto.getRandomValues(new Uint32Array(1)).join("");

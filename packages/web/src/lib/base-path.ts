@@ -1,8 +1,9 @@
 const scriptPath = new URL(import.meta.url).pathname;
 
 /**
- * The path of the web app in this browser, with slashes at both ends. It is "/" unless a proxy adds a prefix such as
- * "/drive/". It needs no configuration, because it is derived from the URL of this script (`<path>assets/...`).
+ * The path at which this browser reaches the web app, with slashes at both ends. The path is "/" unless a proxy adds a
+ * prefix such as "/drive/". No configuration is needed, because the path is derived from this script's URL
+ * (`<path>assets/...`).
  */
 export const appPath = import.meta.env.DEV ? "/" : scriptPath.slice(0, scriptPath.lastIndexOf("assets/"));
 
@@ -15,8 +16,8 @@ export const isLinkPage = linkPath !== undefined;
 export const basePath = isLinkPage ? `${appPath}${linkPath}/` : appPath;
 
 /**
- * The header that identifies the web app when the browser sends no `Sec-Fetch-Site`, for example over plain HTTP. Every
- * request that changes data must include it.
+ * The header that identifies the web app when the browser sends no `Sec-Fetch-Site`, for example over plain HTTP. This
+ * header is required on every request that changes data.
  */
 export const pageMark = ["X-Holdfast-Page", "1"] as const;
 

@@ -1,8 +1,8 @@
 import { t } from "./i18n.ts";
 
 /**
- * The patterns that identify a client by its user agent. The first match is used, because the user agent of most
- * browsers also names the browsers that they are based on.
+ * The patterns that identify a client by its user agent string. The first match wins. The order matters because a
+ * browser's user agent usually also names the browsers from which it is derived.
  */
 const clients: readonly (readonly [RegExp, string])[] = [
   [/^(connect-es|node)\b/i, t("Command line")],

@@ -1,7 +1,7 @@
 /**
- * Copies text to the clipboard and returns whether that worked. `navigator.clipboard` exists only over HTTPS and on
- * localhost. Elsewhere, the text is copied from a hidden field next to `near`. Call this function in a click handler,
- * before any `await`.
+ * Copies text to the clipboard and returns true on success. `navigator.clipboard` exists only over HTTPS and on
+ * localhost. Elsewhere, the text is copied from a hidden field that is placed next to the `near` element. Call this
+ * function in a click handler, before any `await`.
  */
 export async function copyText(text: string, near: Element): Promise<boolean> {
   if (!isSecureContext) return copyFromField(text, near);

@@ -18,9 +18,9 @@ export function passkeyObstacle(): string | undefined {
 }
 
 /**
- * Signs in with a passkey. With `isOffered`, the browser does not open a dialog, but suggests passkeys in the e-mail
- * field until the user chooses one. Throws the errors of `SessionService.FinishPasskeySignIn`, or an error that
- * `isPasskeyCancelled` recognises.
+ * Signs in with a passkey. If `isOffered` is set, the browser suggests passkeys in the e-mail field instead of opening
+ * a dialog, and the function waits until the user chooses a passkey. Throws any error from
+ * `SessionService.FinishPasskeySignIn`, or a cancellation error that `isPasskeyCancelled` recognises.
  */
 export async function signInWithPasskey({ isOffered }: { readonly isOffered: boolean }): Promise<void> {
   const { startAuthentication } = await library();

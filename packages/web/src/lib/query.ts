@@ -39,8 +39,8 @@ export function useMutation<Data, Input = void>(
 }
 
 /**
- * Reloads a query after `value` changes. If a request is already in progress, the query is reloaded once that request
- * has finished, because its response may not include the change.
+ * Reloads a query after `value` changes. If a request is already in progress, its response may not include the change,
+ * so the query is reloaded after that request has finished.
  */
 export function useRefetchOnChange(
   { isFetching, refetch }: { readonly isFetching: boolean; readonly refetch: () => Promise<unknown> },

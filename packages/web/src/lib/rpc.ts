@@ -13,8 +13,8 @@ export function onSignedOut(listener: () => void): void {
 }
 
 /**
- * Reports that the session has expired or was signed out. Code that sends requests without Connect must call this
- * itself.
+ * Reports that the session has expired or the user was signed out. Any code that sends requests without using Connect
+ * must call this function explicitly.
  */
 export function reportSignedOut(): void {
   signedOutListener();
@@ -23,8 +23,9 @@ export function reportSignedOut(): void {
 let askForPassword: () => Promise<boolean> = () => Promise.resolve(false);
 
 /**
- * Registers the function that asks for the user's password when the server requires it before a sensitive change. The
- * function returns true if the password was correct, and the call is then repeated.
+ * Registers a callback that prompts for the user's password. The callback runs when the server requires the password
+ * before a sensitive change. If the password was correct, the callback returns true and the original request is
+ * repeated.
  */
 export function onPasswordNeeded(ask: () => Promise<boolean>): void {
   askForPassword = ask;
@@ -45,11 +46,11 @@ export function fromConnect(thrown: unknown): HoldfastError {
 }
 
 /**
- * Wraps a client so that its unary calls fail with `HoldfastError`, ask for the password when the server requires it,
- * and report the end of the session. An interceptor cannot do this, because the library wraps its errors. Streams are
- * not changed, so their readers must call `fromConnect`.
- *
- * In the session service, `unauthenticated` can mean a wrong password, so it is not reported as the end of the session.
+ * Wraps a client so that its unary calls fail with `HoldfastError`, prompt for the password when the server requires
+ * it, and report when the session has ended. An interceptor cannot do this job, because Connect wraps any error that an
+ * interceptor throws. Streaming calls are not wrapped, so code that reads a stream must call `fromConnect`. In the
+ * session service, an `unauthenticated` error can mean a wrong password, so that error is not reported as the end of
+ * the session.
  */
 export function translated<Client extends object>(client: Client, isSessionService = false): Client {
   return new Proxy(client, {

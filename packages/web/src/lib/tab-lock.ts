@@ -34,8 +34,8 @@ export async function inOneTab(
   }
   if (!hasStorage()) return work(signal);
   const tab = randomHex(8);
-  // A page keeps running briefly after the user leaves it. If it took the lease again, the next page would have to wait
-  // for that lease to expire.
+  // A page keeps running briefly after the user navigates away. The old page must not take the lease again during that
+  // time, because the next page would then have to wait for the lease to expire.
   let isLeft = false;
   const onLeft = (): void => {
     isLeft = true;

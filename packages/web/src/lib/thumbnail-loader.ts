@@ -16,8 +16,8 @@ interface ThumbnailRequest {
 const loadingMax = 3;
 const attemptsMax = 6;
 /**
- * Requests that arrive within this interval form a batch. The newest batch is loaded first, in the order of its
- * requests.
+ * Requests that arrive within this interval form a batch. The newest batch is loaded first. Within a batch, thumbnails
+ * are loaded in request order.
  */
 const sameBatchMs = 100;
 const defaultRetrySeconds = 2;

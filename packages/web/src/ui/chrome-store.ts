@@ -9,8 +9,8 @@ export interface Chrome {
   readonly version: string;
   readonly isDrawerOpen: boolean;
   /**
-   * Whether the tab was opened at an Admin page that is still waiting for its first response. Less urgent code is
-   * loaded after that response.
+   * True if the tab was opened on an Admin page and that page is still waiting for its first server response. Less
+   * urgent code is not loaded until the response has arrived.
    */
   readonly isAdminStarting: boolean;
   /** The state of the connection to the change feed. The top bar shows a warning while it is "lost". */

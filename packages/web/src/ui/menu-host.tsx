@@ -6,7 +6,7 @@ import styles from "./overlay.module.css";
 /** Renders the open menu. Only one menu can be open at a time. */
 export function MenuHost(): ReactNode {
   const open = useOverlays((state) => state.menu);
-  // The last menu stays rendered while it closes, so that it can return the focus.
+  // A closing menu stays rendered, so that it can restore the keyboard focus.
   const last = useRef<OpenMenu | undefined>(undefined);
   if (open !== undefined) last.current = open;
   const menu = last.current;

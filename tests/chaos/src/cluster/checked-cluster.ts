@@ -19,7 +19,10 @@ export interface CheckedCluster {
   readonly shape: Pick<ClusterShape, "clusterId" | "replication" | "chunkSizeBytes" | "basePath">;
   /** URLs of all gateways, such as "http://10.1.2.8:8080". */
   readonly origins: readonly string[];
-  /** For each kind of fault, the reason why this machine cannot simulate it, or undefined if it can. */
+  /**
+   * Maps each kind of fault to the reason why this machine cannot simulate that fault. The value is undefined for
+   * supported faults.
+   */
   readonly missing: Readonly<Record<string, string | undefined>>;
   readonly unexpectedExits: readonly UnexpectedExit[];
   ofRole(role: "master" | "node"): readonly string[];

@@ -141,7 +141,8 @@ export class MachineCluster implements CheckedCluster {
     const account = { DFS_DEFAULT_USER_EMAIL: chaosUser.email, DFS_DEFAULT_USER_PASSWORD: chaosUser.password };
     const launcher = spawn(process.execPath, [launcherScript, "start", ...words], {
       stdio: ["ignore", "pipe", "pipe"],
-      // This makes the launcher exit together with this process, as it does under npm.
+      // Setting `npm_lifecycle_event` makes the launcher behave as it does under npm, so it exits when this process
+      // exits.
       env: { ...process.env, ...account, HOLDFAST_S3_PORT: "0", npm_lifecycle_event: "start" },
     });
     this.#launcher = launcher;

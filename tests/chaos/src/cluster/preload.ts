@@ -1,8 +1,8 @@
 import "./wrong-clock.ts";
 
 /**
- * The chaos tests load this module before each process's program (`node --import`). The module plants the defects that
- * are named in this environment variable.
+ * The chaos tests preload this module into every process with `node --import`. The module plants the defects that are
+ * named in `CHAOS_PLANTED`.
  */
 const planted = process.env["CHAOS_PLANTED"];
 

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 
-/** Runs a program and returns its output. Rejects with its error output if it fails. */
+/** Runs a program and returns its output. If the program fails, the promise rejects with the program's error output. */
 export async function runCommand(command: readonly string[], input?: string): Promise<string> {
   const [program = "", ...parameters] = command;
   return new Promise((resolve, reject) => {

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 
 /**
- * These tests load this module before each process's program. It shifts the clock by an offset, which it reads from a
- * file at startup and after every SIGUSR2. Holdfast itself has no setting for this.
+ * The chaos tests preload this module into every process. The module shifts the clock by an offset that is read from a
+ * file at startup and after every SIGUSR2. Holdfast itself has no setting for shifting the clock.
  */
 const clockFile = process.env["CHAOS_CLOCK_FILE"];
 

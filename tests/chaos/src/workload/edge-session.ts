@@ -62,7 +62,7 @@ export interface EdgeSessionOptions {
 const retryPauses = { minMs: 30, maxMs: 500 };
 
 /**
- * A client that retries each request across all gateways, with the same request id, until it receives a response. It
+ * A client that retries each request on all gateways, with the same request id, until a response arrives. The client
  * therefore knows the outcome of every request.
  */
 export class EdgeSession {

@@ -46,7 +46,8 @@ export class WideFolder {
       listed.push(...page.entries.map(({ name }) => name));
       ({ cursor, totalCount: total } = page);
     } while (cursor.length > 0);
-    // The folder may have one extra entry, if the request that created it was never answered.
+    // The folder may contain one extra entry, because a request to create an entry may have succeeded without being
+    // answered.
     const at = this.#names.findIndex((name, position) => listed[position] !== name);
     if (at >= 0) return `entry ${at} of ${this.#names.length} is ${listed[at] ?? "not there"}, ${listed.length} listed`;
     if (listed.length > this.#names.length + 1) return `${listed.length} listed, ${this.#names.length} acknowledged`;

@@ -6,7 +6,8 @@ import path from "node:path";
 import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
 
 /**
- * A client's checks, keyed by their names in the table. They run in order in one `Workplace`, and throw if they fail.
+ * A client's checks, keyed by the names under which they appear in the client table. The checks run in order in a
+ * single `Workplace`, and a failing check throws.
  */
 type Checks = Readonly<Record<string, (workplace: Workplace) => Promise<void>>>;
 

@@ -1,7 +1,7 @@
 /**
- * `npm run soak -- clients`: runs every real client against real processes, directly and behind nginx. S3 clients also
- * run over HTTPS. With HOLDFAST_WRITE_CLIENT_TABLE=1, it writes the checks that passed in every setup to the client
- * tables.
+ * `npm run soak -- clients` runs every real client against real processes, both directly and behind nginx. S3 clients
+ * also run over HTTPS. If HOLDFAST_WRITE_CLIENT_TABLE=1 is set, the client tables are updated to list the checks that
+ * passed in every setup.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";

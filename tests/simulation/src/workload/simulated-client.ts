@@ -29,8 +29,9 @@ const stagedBytes = 4100;
 const sharedNames = ["s-0", "s-1"] as const;
 
 /**
- * A client that creates, replaces, uploads in parts, copies, renames, deletes and reads files, one step at a time. Everything
- * it reads is compared with a model; operations on shared names are recorded in a history.
+ * A client that performs one file operation at a time: creating, replacing, uploading in parts, copying, renaming,
+ * deleting or reading. The result of every read is compared with a model. Operations on shared names are recorded in a
+ * history.
  */
 export class SimulatedClient {
   readonly model = new ModelDrive();

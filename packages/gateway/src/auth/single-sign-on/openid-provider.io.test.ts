@@ -19,8 +19,9 @@ const defaults = {
 };
 
 /**
- * Creates a real provider with a new key, at which Bob is signed in. It is as strict as the strictest common providers.
- * Like Authelia, it accepts the client secret only in the header. Like Keycloak, it refuses the scope "groups".
+ * Creates a real OpenID provider with a new key, and with Bob already signed in. The provider copies the restrictions
+ * of common providers: it accepts the client secret only in the header (like Authelia), and it refuses the scope
+ * "groups" (like Keycloak).
  */
 async function createProvider(issuer: string, expiredSeconds: number | undefined) {
   const { privateKey } = await generateKeyPair("RS256", { extractable: true });

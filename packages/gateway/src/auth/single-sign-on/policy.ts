@@ -33,8 +33,8 @@ export type Admission =
 export type RefusalReason = "disabled" | "last-administrator" | "no-email" | "no-account" | "unverified-email";
 
 /**
- * Returns the person's groups that match one of the patterns. A pattern is a name, or a prefix followed by "*", and
- * ignores case. Returns undefined if the person's memberships should not change.
+ * Returns those of the person's groups that match any of the patterns, ignoring case. A pattern is either a group name
+ * or a prefix followed by "*". Returns undefined if the person's memberships should not change.
  */
 export function chooseGroups(
   patterns: readonly string[],

@@ -17,8 +17,8 @@ export interface GarbageControllerOptions {
 }
 
 /**
- * Commits trim commands for the replicas of garbage chunks; nodes delete nothing without one. Each chunk is checked again
- * when the command is decided, so a chunk that is in use by then stays.
+ * Commits trim commands for the replicas of garbage chunks. Nodes never delete a replica without a trim command. Each
+ * chunk is checked again just before its command is issued, so a chunk that has come into use in the meantime is kept.
  */
 export function createGarbageController(options: GarbageControllerOptions): Controller {
   const { intervalMs, store, submitter, clock } = options;

@@ -21,12 +21,15 @@ export interface MastersControllerOptions {
 }
 
 /**
- * A member counts as responsive for this long after its last answer. Raft's own record of who has answered is not
- * enough, because Raft resets it at each quorum check.
+ * A member counts as responsive for this long after its last reply. The controller tracks replies itself, because Raft
+ * resets its own record of replies at each quorum check.
  */
 const answerLastsMs = 1000;
 
-/** Changes Raft's membership, one step at a time, until it matches the masters that the machines should run. */
+/**
+ * Changes the Raft membership one step at a time, until the members are exactly the masters that the machines should
+ * run.
+ */
 export function createMastersController(options: MastersControllerOptions): Controller {
   const { raft, store, machines, clock, logger } = options;
   const answeredAtMs = new Map<number, number>();
@@ -46,8 +49,8 @@ export function createMastersController(options: MastersControllerOptions): Cont
       const readyIds = answering.filter(({ matchIndex }) => matchIndex >= (last?.commitIndex ?? 0)).map(({ id }) => id);
       const memberIds = [...voters, ...learners];
       const level = readLevel(readerOf(store));
-      // A master that does not support the cluster's feature level stops as soon as it receives an event of that level,
-      // so no majority may depend on that master.
+      // A master that does not support the cluster's feature level stops as soon as it receives an event of that level.
+      // Such a master must therefore never be needed to form a majority.
       const outdatedIds = rows
         .filter(({ machineId }) => (machines.conditionOf(machineId)?.featureLevel ?? level) < level)
         .flatMap(({ masters }) => masters.map(({ id }) => id));

@@ -25,9 +25,9 @@ export type MastersStep =
   | { readonly kind: "transfer"; readonly id: number };
 
 /**
- * Returns the next membership change towards the goal of one master on each machine that has the master role, or
- * undefined if nothing can be changed at the moment. The result does not depend on earlier steps, so a new leader
- * continues where the previous leader stopped. After every step, a majority of the voters is ready.
+ * Returns the next membership change, or undefined if nothing can be changed at the moment. The goal is to run one
+ * master on each machine that has the master role. The result does not depend on earlier steps, so a new leader
+ * continues where the previous leader stopped. Every step leaves a majority of the voters ready.
  */
 export function planMasters(view: MastersView): MastersStep | undefined {
   const leavingIds = view.machines.flatMap(({ masters }) =>
@@ -53,7 +53,10 @@ export function areMastersSettled({ leaderId, members, machines }: MastersView):
   return planMasters(atBest) === undefined;
 }
 
-/** Assigns a master to a machine that needs one, adds a started master as a learner, or releases one that has left. */
+/**
+ * Returns one of three steps: assigning a master to a machine that needs one, adding a newly started master as a
+ * learner, or releasing a master that has left the Raft group.
+ */
 function startOrStop({ machines, members }: MastersView): MastersStep | undefined {
   for (const { machineId, wantsMaster, masters, isAway } of machines) {
     for (const { id, address, isLeaving } of masters) {
@@ -80,9 +83,9 @@ function promote(staying: readonly Member[]): MastersStep | undefined {
 }
 
 /**
- * Removes one leaving member. A learner is removed immediately. A voter is removed only if a majority of the other
- * voters is ready, and at least one of the ready voters is staying. If another master is about to join, a working voter
- * is not removed until it has joined. The leader transfers its leadership before it is removed.
+ * Removes one member that is marked as leaving. A learner is removed immediately. A voter is removed only if a majority
+ * of the other voters is ready and at least one ready voter is staying. If a new master is about to join, a working
+ * voter is kept until the new master has joined. The leader hands over leadership before being removed.
  */
 function remove({ members, machines, leaderId }: MastersView, staying: readonly Member[]): MastersStep | undefined {
   const hasJoined = (id: number): boolean =>
@@ -103,8 +106,8 @@ function remove({ members, machines, leaderId }: MastersView, staying: readonly 
 }
 
 /**
- * The first machine starts with several masters, and retires them as other machines take over. If only two voters
- * remain, one of them becomes a standby.
+ * The first machine starts with several masters, which are retired as other machines take over. If only two voters
+ * remain, one of the two becomes a standby.
  */
 function retireSurplus({ members, machines, leaderId }: MastersView): MastersStep | undefined {
   const readyIds = members.filter(({ isVoter, isReady }) => isVoter && isReady).map(({ id }) => id);

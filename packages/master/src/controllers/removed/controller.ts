@@ -17,8 +17,9 @@ export interface RemovedControllerOptions {
 }
 
 /**
- * Cleans up after removed nodes, which never report again: their trim commands count as carried out and their replicas as
- * lost. Otherwise chunks would wait for them, and the number of copy sets would grow.
+ * Cleans up after removed nodes. A removed node never reports again, so the controller records the node's trim commands
+ * as carried out and its replicas as lost. Otherwise, chunks would wait for the node forever, and the number of copy
+ * sets would grow.
  */
 export function createRemovedController({ intervalMs, store, submitter }: RemovedControllerOptions): Controller {
   const tables = readerOf(store);

@@ -33,8 +33,9 @@ export function isWantedBack(tables: TableReader, nodeId: number, replica: HeldR
 }
 
 /**
- * Returns the events that repeat a compaction which the log has lost. Versions whose pack cannot be read move into the
- * found pack if it contains exactly their bytes. There are no events if no version qualifies.
+ * Returns the events that redo a compaction whose record was lost from the log. A file version whose own pack is
+ * unreadable is moved to the found pack, provided that the found pack contains an exact copy of the version's content.
+ * Returns no events if no version qualifies.
  */
 export function planAdoptPack(tables: TableReader, pack: FoundPack): readonly DomainEvent[] {
   const { nodeId, chunkId, generation, lengthBytes, sha256 } = pack;

@@ -54,9 +54,9 @@ const trashTimeoutMs = 600_000;
 const sliceReplicasMax = 500;
 
 /**
- * Searches the nodes for chunks that files need but that no node is known to have (ADR 34). It looks in the nodes'
- * trash and, after a recovery, in packs that the lost masters created by compaction. It searches again when more chunks
- * are missing or another node is available.
+ * Searches the nodes for missing chunks, which are chunks that files need but that have no known replica (ADR 34). The
+ * search covers the nodes' trash. After a recovery, it also covers any packs that the lost masters created by
+ * compaction. The search is repeated when more chunks go missing or another node becomes available.
  */
 export class ReplicaSearch implements Controller {
   readonly name = "replica-search";
@@ -130,8 +130,8 @@ export class ReplicaSearch implements Controller {
   async #search({ nodes, uncheckedNodes }: Situation, isLeading: () => boolean): Promise<boolean> {
     const observed = this.#options.observer.observedNodes();
     const liveNodes = nodes.filter(({ nodeId }) => observed.get(nodeId)?.liveness === "live");
-    // A pack must be adopted for all its files at the same time, because compaction would drop the files that were left
-    // out. Packs are therefore searched only once every missing chunk is known.
+    // All the files in a pack must be adopted at the same time, because compaction would drop any files that were left
+    // out. Packs are therefore searched only after every missing chunk has been identified.
     const searchesPacks = readCounter(this.#tables, idFloorCounter) > 0 && uncheckedNodes.length === 0;
     const adoptedIds = new Set<number>();
     let isComplete = liveNodes.length === nodes.length;

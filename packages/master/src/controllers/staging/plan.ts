@@ -5,8 +5,8 @@ import { clusterTable } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
 /**
- * No more files are staged once the Raft log is larger than this. The limit is needed because staged bytes stay in the
- * log until it is compacted, and compaction is triggered by the number of entries rather than their size.
+ * No more files are staged once the Raft log exceeds this size. The limit is needed because staged content stays in the
+ * log until the log is compacted, and compaction is triggered by the number of log entries rather than by their size.
  */
 const logBytesMax = 256 * 2 ** 20;
 
@@ -16,8 +16,9 @@ export interface StagingView extends Pick<DecideContext, "nodes" | "writeCopiesM
 }
 
 /**
- * Whether files may be staged. A commit must reach at least two masters, and at least as many masters as the number of
- * nodes that a write requires. There must also be enough usable nodes for all replicas of the pack.
+ * Whether files may be staged. Staging requires that a Raft majority consists of at least two masters, and of no fewer
+ * masters than the minimum number of copies for a write. There must also be enough usable nodes for all replicas of the
+ * pack.
  */
 export function allowsStaging(tables: TableReader, view: StagingView): boolean {
   const cluster = tables.get(clusterTable, []);

@@ -78,8 +78,8 @@ export class StagingController implements Controller {
   }
 
   /**
-   * Waits until the files that are currently staged have been moved to the nodes, and returns how many are left. It
-   * waits for at most a second, and returns immediately while moves are failing.
+   * Waits until the currently staged files have been moved to the nodes, and returns the number of those files that are
+   * still staged. The wait lasts at most a second, and is skipped if moves are currently failing.
    */
   async untilMoved(): Promise<number> {
     const newestId = readCounter(this.#tables, "id:version");
@@ -96,7 +96,7 @@ export class StagingController implements Controller {
   async step(isLeading: () => boolean): Promise<number> {
     const { clock } = this.#options;
     const newestId = readCounter(this.#tables, "id:version");
-    // Files that are staged during this step wait for the next one, which results in fewer and larger packs.
+    // Files that are staged during this step are left for the next step, so that the packs are fewer and larger.
     while (isLeading() && countStaged(this.#tables, newestId) > 0) {
       if (clock.monotonicMs() < this.#retryAtMs) return this.#retryAtMs - clock.monotonicMs();
       this.#movingSinceMs = clock.monotonicMs();
@@ -158,7 +158,10 @@ export class StagingController implements Controller {
     }
   }
 
-  /** Sends a pack to the nodes of its grant. `decideStagedPacked` then checks that enough of them have confirmed it. */
+  /**
+   * Sends a pack to the nodes named in the grant. `decideStagedPacked` later checks that enough nodes have confirmed
+   * the write.
+   */
   async #write(grant: Grant, bytes: Uint8Array): Promise<WrittenChunk> {
     const { network, clock, timers, random } = this.#options;
     const { chunkId, places } = must(grant.chunks[0], "a grant has a chunk");

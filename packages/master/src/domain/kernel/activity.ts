@@ -23,7 +23,7 @@ export interface Action {
   readonly folder: ActionFolder | undefined;
   /** The folder that the entry was moved out of. */
   readonly source?: ActionFolder | undefined;
-  /** The other person or group that is involved, and the role that they get. */
+  /** The other person or group involved in the action, and the role granted to that person or group. */
   readonly granteeId?: number;
   readonly role?: number;
   /** The account that performed the action, if it differs from the actor of the batch. */

@@ -31,8 +31,8 @@ export interface FleetCommand {
   readonly kind: "fleet";
   readonly request: AdminCommand;
   /**
-   * For a drill that damages a replica, the chunks that `prepareFleetCommand` found suitable. The decision checks them
-   * again.
+   * The chunks that `prepareFleetCommand` selected as candidates for a drill that damages a replica. The decision
+   * checks again that each chunk is suitable.
    */
   readonly candidateChunkIds: readonly number[];
 }

@@ -47,7 +47,7 @@ export interface DecideContext {
 /** The state of a node, according to the heartbeats that the leader has received. */
 export interface ObservedNode {
   readonly nodeId: number;
-  /** Whether this leader has verified that the node has every replica that the tables expect of it. */
+  /** Whether the current leader has verified that the node stores every replica that the tables list for that node. */
   readonly isCompared?: boolean;
   /** The liveness is "unknown" until the node has reported in this term. */
   readonly liveness: "unknown" | "live" | "suspect" | "dead";

@@ -44,8 +44,8 @@ interface RingRecord {
   readonly requestId: string;
   readonly atMs: number;
   /**
-   * The ids of the other requests in the same batch, separated by spaces. Each of them takes one of the sequence
-   * numbers that follow this row's number.
+   * The ids of the other requests in the same batch, separated by spaces. These requests take the sequence numbers that
+   * immediately follow this row's number.
    */
   readonly furtherIds?: string | undefined;
 }

@@ -17,8 +17,8 @@ export interface EventBatch {
   /** The leader time, which never decreases within the log. Durations and expiry are measured with it. */
   readonly atMs: number;
   /**
-   * The date that is shown to users. It is set only if it is earlier than `atMs`, which happens if the clocks of most
-   * masters ran ahead and were then set back.
+   * The date that is shown to users. The field is set only if this date is earlier than `atMs`, which happens if the
+   * clocks of most masters ran ahead and were then set back.
    */
   readonly datedAtMs?: number;
   readonly events: readonly DomainEvent[];

@@ -14,7 +14,10 @@ export function readLevel(tables: TableReader): number {
   return readCounter(tables, counter);
 }
 
-/** Returns the event that raises the cluster to a level, or no event if it already has that level or a higher one. */
+/**
+ * Returns the event that raises the cluster's feature level to `level`. Returns no event if the cluster is already at
+ * that level or higher.
+ */
 export function eventsToReach(tables: TableReader, level: number): readonly EventOf<"featureLevelRaised">[] {
   return hasLevel(tables, level) ? [] : [{ kind: "featureLevelRaised", level }];
 }
@@ -35,7 +38,7 @@ export function checkFeatureLevel(tables: TableReader, level: number): Refused |
 
 /**
  * Returns the last entry id that was issued before feature level 10, or 0 if the cluster has not reached that level.
- * The indexes that level 10 added do not initially contain these entries.
+ * Entries up to this id are initially missing from the indexes that level 10 introduced.
  */
 export function lastEntryIdBeforeIsolation(tables: TableReader): number {
   return readCounter(tables, isolationCounter);

@@ -19,8 +19,9 @@ import type { NotificationRule } from "./notifications.ts";
 export type Since = "first" | keyof typeof featureLevels;
 
 /**
- * Looks up an object that a request refers to, and checks that the principal has the required access. If it returns a
- * refusal, the request ends. Resources are defined in `kernel/resources.ts` and `files/tree/access.ts`.
+ * A function that looks up an object named in a request, and checks that the principal has the required access. If the
+ * function returns a refusal, the request fails. Resources are defined in `kernel/resources.ts` and
+ * `files/tree/access.ts`.
  */
 export type Resource<T> = (tables: TableReader, principal: Principal) => Result<T, Refusal>;
 
@@ -52,13 +53,14 @@ export interface SparesFolders {
 }
 
 /**
- * The values that distinguish a retry from a different request with the same request id (ADR 36). Leave out whatever
- * may differ in a retry, such as chunk ids, times and salts. Every release must produce the same values, so add new
- * ones at the end. With `aspects`, each aspect is compared separately, and only if both requests state it.
+ * The values that distinguish a retry from a different request with the same request id (ADR 36). Omit any value that
+ * may differ in a retry, such as chunk ids, times and salts. Every release must produce the same list, so add new
+ * values only at the end. With `aspects`, each aspect is compared separately, and only if both requests include that
+ * aspect.
  */
 export type RequestIdentity = readonly unknown[] | { readonly aspects: readonly (readonly unknown[] | undefined)[] };
 
-/** Use "allow" for commands that free up space, that users need in order to free up space, or that revoke access. */
+/** Use "allow" if the command frees up space, is needed by users who are freeing up space, or revokes access. */
 type OnFullDisk = "allow" | "refuse";
 
 /** The declaration of a command. */
@@ -69,8 +71,8 @@ export interface CommandRules<C, R extends Resources> {
   readonly identify: (command: C) => RequestIdentity;
   readonly access: (command: C, tables: TableReader) => R;
   /**
-   * Decides the command. It receives the resources that `access` returned but not the principal, so it cannot bypass
-   * the shared access rules.
+   * Decides the command. The function receives the resources that `access` returned, but does not receive the
+   * principal, so it cannot bypass the shared access rules.
    */
   readonly decide: (
     tables: TableReader,
@@ -155,7 +157,7 @@ export interface EventRules<E> {
    */
   readonly changes: "none" | ((event: E, tables: TableReader) => readonly FeedChange[]);
   /**
-   * A lock normally refuses every event that reports the locked entry in `changes`. Set this to exempt an event that
+   * Normally, an event is refused if its `changes` include a locked entry. Set this flag to exempt an event that
    * changes neither names nor content.
    */
   readonly passesLocks?: true;
@@ -170,8 +172,8 @@ export interface EventRules<E> {
    */
   readonly changesAccess?: true | ((event: E, tables: TableReader) => boolean);
   /**
-   * The change to add to the change journal. It is required for events that move or delete entries, because a restore
-   * would otherwise undo them.
+   * The record to add to the change journal. Events that move or delete entries must provide a record, because a
+   * restore would otherwise undo those events.
    */
   readonly journal: "none" | ((event: E, tables: TableReader) => JournalChange);
   /** The line in an account's recent activity. If you set this, also add a sentence for the event to the web app. */
@@ -259,8 +261,8 @@ export interface ControllerRules {
    */
   readonly dueAtMs: "never" | ((tables: TableReader) => number);
   /**
-   * Returns the user to whom an action is attributed, or undefined to record no activity. Set this for a controller
-   * that continues a user's work. By default, the activity is attributed to the cluster.
+   * Returns the user to whom an action is attributed, or undefined to record no activity. Define this function if the
+   * controller continues work that a user started. By default, the activity is attributed to the cluster.
    */
   readonly actsFor?: (tables: TableReader, event: DomainEvent, action: Action) => number | undefined;
 }

@@ -34,8 +34,8 @@ export interface Membership {
 }
 
 /**
- * The groups that each user belongs to, by user id. All of a user's groups are stored in one row, because they are read
- * whenever the user accesses another user's entry.
+ * The groups that each user belongs to, keyed by user id. All of a user's groups are stored in one row, because the
+ * whole list is needed whenever the user accesses another user's entry.
  */
 export const membershipsTable = defineTable({
   name: "memberships",

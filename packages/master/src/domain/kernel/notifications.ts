@@ -9,8 +9,8 @@ import type { TableReader } from "../store/tables.ts";
 export interface NotificationRule<E> {
   readonly kind: NotificationKind;
   /**
-   * Reads the tables as they are before the event. Returns undefined if nobody is notified this time. `actorId` is the
-   * account that sent the command, or `clusterActorId`.
+   * Returns the notice for an event, or undefined if nobody needs to be notified. The function sees the tables as they
+   * were before the event. `actorId` is the account that sent the command, or `clusterActorId`.
    */
   readonly notice: (event: E, tables: TableReader, actorId: number) => Notice | undefined;
 }

@@ -1,4 +1,4 @@
-/** Describes users, groups and team folders in one form. They share one sequence of ids. */
+/** Describes users, groups and team folders in a common format. All three take their ids from the same sequence. */
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { orderedCount } from "../store/ordered-index.ts";

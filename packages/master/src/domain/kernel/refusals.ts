@@ -65,7 +65,10 @@ const notFoundMessages = {
 
 type Subject = keyof typeof notFoundMessages;
 
-/** Refuses a command because its subject does not exist, or because the caller must not learn that it exists. */
+/**
+ * Refuses a command with `notFound`. Use this if the subject does not exist, or if its existence must be hidden from
+ * the caller.
+ */
 export function notFound(subject: Subject): Refused {
   return refuse("notFound", notFoundMessages[subject]);
 }

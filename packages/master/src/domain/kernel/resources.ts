@@ -20,8 +20,8 @@ export const firstVisitorWriterId = 2 ** 50;
 
 /**
  * Returns the account to which a principal's new versions, unfinished uploads and zip files are attributed. A link is
- * treated as its own account, and each visitor as a restricted app password of that account. Returns undefined for the
- * cluster.
+ * treated as a separate account, and each of the link's visitors is treated as a restricted app password of that
+ * account. Returns undefined if the principal is the cluster.
  */
 export function writerOf(principal: Principal): AccountPrincipal | undefined {
   if (principal.kind !== "link") return principal.kind === "account" ? principal : undefined;
@@ -66,7 +66,10 @@ export function isPermittedByGateway(resources: Resources): boolean {
   return Object.keys(resources).length === 1 && resources["unlimited"] === unlimited;
 }
 
-/** Makes a resource optional: it resolves to undefined if it is refused, or if the request does not name one. */
+/**
+ * Makes a resource optional. The result resolves to undefined if access is refused, or if the request does not name the
+ * resource.
+ */
 export function optional<T>(resource: Resource<T> | undefined): Resource<T | undefined> {
   return (tables, principal) => {
     const found = resource?.(tables, principal);

@@ -1,4 +1,7 @@
-/** Helpers that stop reading a lazy sequence as soon as they have their result. Node 20 has no iterator helpers. */
+/**
+ * Helpers that read only as much of a lazy sequence as necessary. They are needed because Node 20 has no iterator
+ * helpers.
+ */
 
 /** Returns up to `count` items from the start of a sequence. */
 export function takeFirst<T>(items: Iterable<T>, count: number): T[] {

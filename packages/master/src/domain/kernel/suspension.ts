@@ -1,6 +1,6 @@
 /**
- * If a restore may have lost revocations, it suspends all credentials by writing a single row (ADR 80). Each credential
- * stores the epoch in which it was created or last confirmed, and works only if that epoch is recent enough.
+ * If revocations may have been lost in a restore, all credentials are suspended by writing a single row (ADR 80). Each
+ * credential stores the epoch in which it was created or last confirmed, and works only if that epoch is recent enough.
  */
 import type { SuspensionReason } from "@holdfast/base";
 import { defineTable, type TableReader } from "../store/tables.ts";

@@ -9,8 +9,8 @@ import { accessEpochField, isSuspended, type Credential } from "./suspension.ts"
 export interface UserRecord extends Credential {
   readonly email: string;
   /**
-   * The password hash as a PHC string. It is empty until an invited user has set a password. The masters send it only
-   * to gateways that check a password.
+   * The password hash as a PHC string, or an empty string if an invited user has not set a password yet. The masters
+   * send the hash to a gateway only when that gateway needs to check a password.
    */
   readonly passwordHash: string;
   readonly isAdmin: boolean;

@@ -13,9 +13,9 @@ type AnyRow = Row<readonly unknown[], unknown>;
 type RowsByPart = Map<unknown, AnyRow | RowsByPart>;
 
 /**
- * Caches decoded rows, and delays writing them until `flush`. A batch of many files changes the same counters and
- * folders hundreds of times, but each is decoded and encoded only once. The underlying tables must not change
- * meanwhile.
+ * Caches decoded rows, and delays writes until `flush` is called. A batch of many files changes the same counters and
+ * folders hundreds of times, and the cache ensures that each row is decoded and encoded only once. The underlying
+ * tables must not change while the cache is in use.
  */
 export class DecodedRows implements Tables {
   readonly #below: Tables;
@@ -82,8 +82,8 @@ export class DecodedRows implements Tables {
 }
 
 /**
- * Returns a reader that reads and decodes each row only once. Use it only briefly, because it keeps every row in memory
- * and the tables must not change while it is in use.
+ * Returns a reader that reads and decodes each row only once. The reader should be short-lived, because it keeps every
+ * row in memory, and because the tables must not change during its lifetime.
  */
 export function decodingOnce(tables: TableReader): TableReader {
   return new DecodedRows(readOnly(tables));

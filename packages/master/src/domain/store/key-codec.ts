@@ -24,7 +24,10 @@ export const uint8Part: KeyPart<number> = {
   read: (reader) => reader.bigEndian(1),
 };
 
-/** UTF-8 followed by NUL, so that a text sorts before longer ones that begin with it. The text must not contain NUL. */
+/**
+ * Encodes a string as UTF-8 followed by NUL, so that a prefix sorts before any longer string. The string must not
+ * contain NUL.
+ */
 export const textPart: KeyPart<string> = {
   write: (value, writer) => {
     assert(!value.includes("\0"), "a text in a key has no NUL");

@@ -1,11 +1,11 @@
 import { assert } from "@holdfast/base";
 
 /**
- * A node of an ordered set as bytes. It is read and modified without parsing, so an insertion only copies bytes.
- * Layout, big-endian: kind (1 byte: 0 leaf, 1 inner), number of items (2), the end of each item relative to the first
- * one's start (2 each), then the items. An item of a leaf is a key. An item of an inner node is a child: node number
- * (4), number of keys below it (4), and the lowest key that may be below it. Nodes are immutable; a change creates a
- * new one.
+ * An encoded node of an ordered set. Nodes are used without parsing, so an insertion only copies bytes. The layout is
+ * big-endian: the kind (1 byte: 0 for a leaf, 1 for an inner node), the item count (2 bytes), the end offset of each
+ * item from the start of the first item (2 bytes each), and then the items. In a leaf, each item is a key. In an inner
+ * node, each item describes a child: its node number (4 bytes), the number of keys in its subtree (4 bytes), and the
+ * lowest key allowed in that subtree. Nodes are immutable, so every change creates a new node.
  */
 export type NodeBytes = Uint8Array;
 

@@ -3,11 +3,11 @@ import type { KeyPart } from "./key-codec.ts";
 import type { ValueCodec } from "./value-codec.ts";
 
 /**
- * The tables that `decide` reads and `evolve` writes, as a synchronous key-value store of bytes. A key consists of the
- * table's tag and the key's parts, encoded so that bytes sort in the order of the table. Ranges of tags: 0x01-0x1f
- * files, accounts, uploads, cluster; 0x20-0x2f chunks; 0x30-0x3f nodes; 0x40-0x43 rows that are derived from others;
- * 0x44-0x5f signing in, devices; 0x60-0x7f projections, which `evolve` does not use; 0x80-0xfe tables of any
- * feature that were added from feature level 10 on.
+ * A synchronous key-value store of bytes, which holds the tables that `decide` reads and `evolve` writes. A key
+ * consists of the table's tag followed by the key parts, encoded so that byte order matches the table's sort order.
+ * Tags 0x01-0x1f are for files, accounts, uploads and the cluster. Tags 0x20-0x2f are for chunks, 0x30-0x3f for nodes,
+ * 0x40-0x43 for derived rows, and 0x44-0x5f for sign-in and devices. Tags 0x60-0x7f are for projections, which `evolve`
+ * does not use. Tags 0x80-0xfe are for all tables that were added in feature level 10 or later.
  */
 export interface ByteView {
   get(key: Uint8Array): Uint8Array | undefined;
@@ -32,8 +32,8 @@ export const firstDerivedTag = 0x40;
 const lastDerivedTag = 0x43;
 
 /**
- * Whether a row is derived from other rows. In the key of an ordered set, the family follows the tag. The set is
- * derived if its family is in the same range as the derived tags.
+ * Whether a key belongs to a row that is derived from other rows. In the key of an ordered set, the byte after the tag
+ * is the set's family. The set counts as derived if that byte lies in the range of the derived tags.
  */
 export function isDerivedKey(key: Uint8Array): boolean {
   const [tag = 0, family = 0] = key;

@@ -157,9 +157,9 @@ export function nested<V extends object>(fields: FieldsOf<V>): Field<V> {
 }
 
 /**
- * Wraps a codec so that it caches the decoded value of a byte array for as long as the array exists. Use it for the few
- * rows that are read constantly. It works because the store's cache returns the same array until the row changes.
- * Readers must not modify the value.
+ * Wraps a codec so that the decoded value of a byte array is cached for as long as the array exists. Use this for the
+ * few rows that are read constantly. The caching is effective because the store returns the same array until the row
+ * changes. Readers must not modify the decoded value.
  */
 export function remembered<V extends object>(codec: ValueCodec<V>): ValueCodec<V> {
   const known = new WeakMap<Uint8Array, V>();

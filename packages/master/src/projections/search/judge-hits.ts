@@ -18,9 +18,9 @@ import type { NameIndex } from "./name-index.ts";
 import { describePage } from "./search.ts";
 
 /**
- * Filters the hits of a gateway's search index, and returns one page of them. A hit remains if the asker may read it,
- * it is outside the trash, it passes the filter, and its version is current. Hits in folders that the asker cannot see
- * cost no reads. Errors: `invalidArgument`.
+ * Filters the hits from a gateway's search index, and returns one page of results. A hit is kept only if the asker may
+ * read the file, the file is outside the trash and passes the filter, and the indexed version is still current. Hits in
+ * folders that the asker cannot see are discarded without any table reads. Errors: `invalidArgument`.
  */
 export function* judgeHits(
   tables: TableReader,
@@ -63,7 +63,7 @@ export function* judgeHits(
 /** The matching rows. An undefined item tells the consumer to yield to other work. */
 type Rows = Iterable<SortedRow | undefined>;
 
-/** Runs a search by name over the hits, and leaves out those that `exceptText` already finds by their name. */
+/** Runs a name search over the hits, and omits any hit whose name already matches `exceptText`. */
 function visibleHits(
   tables: TableReader,
   { names, positions }: { readonly names: NameIndex; readonly positions: ReadonlyMap<number, number> },

@@ -41,8 +41,8 @@ interface Slice {
 }
 
 /**
- * Yields the matches in folders that the asker can see, block by block, with the highest id of each block first. It
- * yields undefined when other work should get a turn.
+ * Yields the matching entries in folders that the asker can see. Matches are produced block by block, in descending id
+ * order within each block. The generator yields undefined when it should pause to let other work run.
  */
 export function* matches(
   tables: TableReader,
@@ -120,15 +120,15 @@ function* accessTests(
       const { ownerId, isTransferring } = resolveOwnerId(tables, storedOwnerId);
       return isTransferring || ownerIds.has(ownerId);
     }),
-    // The asker can see an entry that was shared with them even if they cannot see its folder.
+    // A shared entry is visible to the asker even if the entry's parent folder is not.
     seesEntry: (entryId, parentId) =>
       isEverywhere && sharedIds.has(entryId) ? view.find(entryId) !== undefined : seesFolder(parentId),
   };
 }
 
 /**
- * Returns a function that builds the row for a slot of the index. It reads the tables only if the request needs a value
- * that the index lacks: an unknown date, or the size of a folder.
+ * Returns a function that builds the row for a slot of the index. The function reads the tables only if the request
+ * needs a date or a folder size that the index does not hold.
  */
 function rowReader(tables: TableReader, { order, newest, filter }: SearchRequest, slice: Slice) {
   const needsFolderSize = order?.by === SortKey.SIZE;

@@ -66,8 +66,8 @@ export function describePage(
 }
 
 /**
- * Returns the ids of a `NewestPage`. It searches the blocks with the latest dates first. Once the page is full, a slot
- * that is older than the page's last entry costs only one comparison.
+ * Returns the entry ids for a `NewestPage`. The blocks with the latest dates are searched first. Once the page is full,
+ * any slot that is older than the page's last entry is rejected with a single comparison.
  */
 function* newestMatches(
   tables: TableReader,

@@ -15,7 +15,10 @@ import { copiedBytesMax, copyCodec } from "./copy-message.ts";
 const copyOf = <M extends Message>(schema: DescMessage, message: M): M =>
   copyCodec.encode(schema, message).message as M;
 
-/** For each type: values that the wire carries as they are, and values that it changes or refuses. */
+/**
+ * Sample values for each type. The usual values survive encoding unchanged, whereas the unusual values are altered or
+ * rejected.
+ */
 const samples: Partial<Record<ScalarType, readonly [usual: readonly unknown[], unusual: readonly unknown[]]>> = {
   [ScalarType.BOOL]: [[true, false], [1]],
   [ScalarType.DOUBLE]: [[0, 0.5, Infinity, NaN], ["1"]],

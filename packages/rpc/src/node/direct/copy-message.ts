@@ -13,14 +13,14 @@ export interface CopiedMessage {
 /** Byte arrays up to this length are copied. Longer ones are file data, which sender and receiver share. */
 export const copiedBytesMax = 4096;
 
-/** The most bytes that the tag and the varint of one field can take when they are encoded. */
+/** The maximum encoded size of one field's tag and varint, in bytes. */
 const fieldBytesMax = 15;
 
 /**
- * The codec for direct calls. It deep-copies a message, which gives the same result as encoding and decoding it but is
- * much faster. Sender and receiver may each change their copy; only long byte arrays are shared. A message with an
- * unusual value, such as a number out of range or an unpaired surrogate, is really encoded and decoded, so that it is
- * rejected or normalized exactly as on the wire.
+ * The codec for direct calls. It deep-copies a message, which gives the same result as encoding and decoding but is
+ * much faster. The sender and the receiver may each modify their own copy, although long byte arrays are shared. If a
+ * message contains an unusual value, such as an out-of-range number or an unpaired surrogate, the codec falls back to
+ * real encoding and decoding, so that the value is rejected or normalised exactly as it would be over the network.
  */
 export const copyCodec: Codec<CopiedMessage, CopiedMessage> = {
   encode(schema, original) {

@@ -84,8 +84,9 @@ export class DirectClient {
 }
 
 /**
- * The direct calls in progress. Most calls end in the same turn of the event loop in which they began. A timer and an
- * abort listener are expensive to set up, so only calls that outlast that turn get them.
+ * The direct calls in progress. Timers and abort listeners are expensive to set up, and most calls finish within a
+ * single turn of the event loop. A call therefore gets a timer and an abort listener only if it outlasts its first
+ * turn.
  */
 class OpenCalls {
   readonly all = new InFlightSet<DirectCall>();

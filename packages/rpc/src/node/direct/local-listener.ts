@@ -11,7 +11,10 @@ const listenersByPort = new Map<number, readonly LocalListener[]>();
 /** How long the machine's IP addresses are cached. Reading them is slow, but they can change. */
 const ownHostsCacheMs = 5000;
 
-/** The part of a listener that accepts calls from its own process. `LocalListener.at` finds it until it is closed. */
+/**
+ * The part of a listener that accepts calls from within the same process. While the listener is open, it can be looked
+ * up with `LocalListener.at`.
+ */
 export class LocalListener {
   readonly dispatcher: Dispatcher;
   readonly #host: string;
@@ -29,7 +32,7 @@ export class LocalListener {
     listenersByPort.set(this.#port, [...(listenersByPort.get(this.#port) ?? []), this]);
   }
 
-  /** The listener of this process that a connection to this address would reach, if there is one. */
+  /** Returns the listener in this process that serves the given address, or undefined if there is none. */
   static at({ host, port }: { readonly host: string; readonly port: number }): LocalListener | undefined {
     return listenersByPort.get(port)?.find((listener) => listener.#isReachedAt(host));
   }

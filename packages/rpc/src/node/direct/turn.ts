@@ -4,8 +4,8 @@ import type { Clock, Timers } from "@holdfast/runtime";
 const turnMsMax = 5;
 
 /**
- * Limits how long direct calls run within one turn of the event loop. They use only promises, so a long series of them
- * would otherwise starve the timers, sockets and disk I/O of the whole process.
+ * Limits how long direct calls may run within one turn of the event loop. Direct calls use only promises, so without
+ * this limit, a long series of calls would starve the timers, sockets and disk I/O of the whole process.
  */
 export class Turn {
   readonly #clock: Clock;

@@ -18,8 +18,8 @@ export interface GrpcJsConnectionOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   /**
-   * Resolves if the server is reachable and its certificate is trusted, and otherwise rejects with the reason. This is
-   * checked first, so that grpc-js is not loaded needlessly when the server is a role in this process that has not
+   * Resolves if the server is reachable and its certificate is trusted, and otherwise rejects with the reason. The
+   * check runs before grpc-js is loaded. This avoids loading grpc-js for a server that runs in this process but has not
    * started listening yet.
    */
   readonly reach: () => Promise<void>;

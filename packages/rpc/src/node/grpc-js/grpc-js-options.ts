@@ -2,7 +2,10 @@ import type { ChannelOptions, Server } from "@grpc/grpc-js";
 import type { Logger } from "@holdfast/observability";
 import { wireMessageBytesMax } from "../../binding/call.ts";
 
-/** A client sends this server name (SNI) in its TLS handshake to be served by grpc-js. It is not a real host name. */
+/**
+ * A client sends this server name (SNI) in the TLS handshake to ask for the grpc-js server. The name is not a real host
+ * name.
+ */
 export const grpcJsServerName = "grpc-js.holdfast.invalid";
 
 const windowBytes = 4 * 1024 * 1024;
@@ -39,10 +42,10 @@ interface Http2Session {
 }
 
 /**
- * Increases the HTTP/2 receive windows of a grpc-js server, which grpc-js 1.14 does only for clients. With Node's
- * default of 64 KiB, a server receives 0.2 GB/s instead of 0.8 GB/s (see bench/src/rpc/throughput.ts). This function
- * uses a private field of grpc-js. If the field is missing, it logs a warning, and the server still works but is
- * slower.
+ * Increases the HTTP/2 receive windows of a grpc-js server, because grpc-js 1.14 increases them only for clients. With
+ * Node's default window of 64 KiB, a server receives 0.2 GB/s instead of 0.8 GB/s (see bench/src/rpc/throughput.ts).
+ * This function relies on a private field of grpc-js. If that field is missing, a warning is logged and the server runs
+ * at the lower speed.
  */
 export function raiseServerWindows(server: Server, logger: Logger): void {
   const http2Servers: unknown = Reflect.get(server, "http2Servers");

@@ -18,9 +18,9 @@ import { appPasswordIdOf, parseCredentialId, type Confirmable } from "./credenti
 type Confirmation = Omit<EventOf<"credentialsConfirmed">, "kind">;
 
 /**
- * Resolves credential ids if the principal may confirm all of them. Users may confirm their own app passwords, and the
- * links and shares that they manage. Administrators may also confirm accounts and all shares. Errors: `notFound`,
- * `denied`, `invalidArgument`.
+ * Looks up the given credentials and checks that the principal may confirm every one of them. Users may confirm their
+ * own app passwords, and the links and shares that they manage. Administrators may also confirm accounts and all
+ * shares. Errors: `notFound`, `denied`, `invalidArgument`.
  */
 export function confirmation(credentialIds: readonly string[]): Resource<Confirmation> {
   return (tables, principal) => {

@@ -102,8 +102,8 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
 }
 
 /**
- * Describes the access that a link gives. It also names the creator of another user's link, because they may have
- * revoked it after the backup was made.
+ * Describes the access that a link gives. If another user created the link, the description names that user, who may
+ * have revoked the link after the backup was made.
  */
 function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRecord): Phrase {
   const purpose = link.isUploadOnly ? phrase("Allows uploads only.") : phrase("Allows viewing and downloading.");

@@ -78,9 +78,10 @@ export function revokeJoinTokens(tables: TableReader): readonly DomainEvent[] {
 }
 
 /**
- * Compares the log position that a machine had recorded before the last recovery with the position from which that
- * recovery continued, and returns the resulting events. Every change requires a majority of the masters. If a majority
- * of the master machines recorded nothing newer, no change can have been lost, so the suspension is lifted.
+ * Compares two log positions and returns the resulting events. The first is the position that a machine had recorded
+ * before the last recovery, and the second is the position from which that recovery resumed. Committing a change
+ * requires a majority of the masters. Therefore, if a majority of the master machines recorded no newer position, no
+ * change can have been lost, and the suspension is lifted.
  */
 export function compareRecords(
   tables: TableReader,

@@ -6,8 +6,8 @@ import { reliableReplicas, trimOf } from "./decide-replicas.ts";
 import { chunkTable, isHeld, isTrimPending } from "./tables.ts";
 
 /**
- * Trims the damaged replicas of chunks that have enough replicas on other nodes. Only reliable replicas are counted, as
- * they are whenever a needed chunk is trimmed. The decision is idempotent.
+ * Trims a chunk's damaged replicas if the chunk has enough replicas on other nodes. As with any trim of a needed chunk,
+ * only reliable replicas count towards that number. The decision is idempotent.
  */
 export function decideDropDamaged(
   tables: TableReader,

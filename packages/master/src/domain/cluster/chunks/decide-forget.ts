@@ -13,8 +13,9 @@ export interface ExpectedOfNode {
 }
 
 /**
- * Cleans up after a node is removed. Its trim commands are recorded as carried out, its needed replicas as lost, and
- * its other replicas as trimmed. Otherwise garbage collection would wait for the node forever.
+ * Cleans up after a node has been removed, so that garbage collection does not wait for the node forever. The node's
+ * trim commands are recorded as carried out. Its replicas are recorded as lost if they are still needed, and as trimmed
+ * otherwise.
  */
 export function decideForgetReplicas(tables: TableReader, expected: ExpectedOfNode): readonly DomainEvent[] {
   const { nodeId, trimChunkIds, confirmedChunkIds } = expected;

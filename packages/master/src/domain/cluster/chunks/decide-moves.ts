@@ -23,9 +23,9 @@ export function decideBeginMoves(tables: TableReader, wanted: readonly WantedRep
 }
 
 /**
- * Cancels moves whose target node has no replica yet, by removing that node from the chunk's places. A move is left
- * alone if the replica has arrived in the meantime. It is also left alone if the chunk is short of replicas, because a
- * repair can then use the target node.
+ * Cancels replica moves by removing the target node from each chunk's places. A move is not cancelled if the replica
+ * has already arrived on the target node, or if the chunk has too few replicas, in which case a repair can use the
+ * target node.
  */
 export function decideCancelMoves(
   tables: TableReader,

@@ -21,11 +21,13 @@ export interface ReplicaReport {
   readonly added: readonly HeldReplica[];
   /** Replicas that the node found damaged and set aside. */
   readonly corrupt: readonly HeldReplica[];
-  /** Trim commands that the node has carried out, including those for replicas that it did not have. */
+  /**
+   * The trim commands that the node has carried out. A command is included even if the node did not have the replica.
+   */
   readonly trimmed: readonly HeldReplica[];
   /**
-   * The replicas that appear in the node's full listing. Being listed proves that a replica exists, but not that the
-   * node has verified it again.
+   * The replicas that appear in the node's full listing. The listing proves that a replica exists, but not that the
+   * node has verified the replica's content again.
    */
   readonly listed: readonly HeldReplica[];
   /** Chunks that the log expects on the node, but that are missing from the node's full listing. */
@@ -82,10 +84,10 @@ export function decideReplicaReport(
 }
 
 /**
- * Whether a replica that has no chunk row arrived after its chunk was deleted. This happens if a write to one node is
- * delayed while the chunk is committed on other nodes, purged and trimmed. Chunk ids are never reused, so such a
- * replica cannot be needed. The same does not hold for an id that this log did not issue, because the log itself may be
- * out of date.
+ * Whether a replica that has no chunk row arrived after its chunk was deleted. This can happen if the write to one node
+ * is delayed for so long that the chunk is committed on other nodes, purged and trimmed in the meantime. Chunk ids are
+ * never reused, so such a replica cannot be needed. However, a replica whose chunk id was not issued by this log may
+ * still be needed, because the log itself may be out of date.
  */
 function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boolean {
   if (chunkId > readCounter(tables, "id:chunk") || chunkId <= readCounter(tables, idFloorCounter)) return false;

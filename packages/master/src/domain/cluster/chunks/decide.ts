@@ -22,9 +22,10 @@ export const grantLifetimeMs = 15 * minuteMs;
 export const grantChunksMax = 256;
 
 /**
- * Checks that written chunks may be committed, and returns a `chunkPlaced` event for each. A chunk must have a valid
- * grant, length and hash, must not be in use, and needs the minimum number of durable replicas on known nodes. The
- * caller adds the events that give the chunks their holders. Errors: `invalidArgument`, `precondition`, `unavailable`.
+ * Checks that written chunks may be committed, and returns a `chunkPlaced` event for each chunk. A chunk must have a
+ * valid grant, length and hash, must not be in use, and must have the minimum number of durable replicas on known
+ * nodes. The caller is responsible for adding the events that link the chunks to their holders. Errors:
+ * `invalidArgument`, `precondition`, `unavailable`.
  */
 export function decideChunksWritten(
   tables: TableReader,
@@ -131,9 +132,9 @@ export function decideReleaseChunks(
 }
 
 /**
- * Handles a reader's report of a missing or damaged replica. The report is ignored if the replica is not confirmed. It
- * is also ignored for a chunk's last usable replica, because only the node that stores that replica may declare it
- * lost. Errors: `notFound`, `invalidArgument`.
+ * Handles a reader's report of a missing or damaged replica. The report is ignored if the replica is unconfirmed or is
+ * the chunk's last usable replica. A last replica may be declared lost only by the node that stores it. Errors:
+ * `notFound`, `invalidArgument`.
  */
 export function decideReportBadReplica(
   tables: TableReader,

@@ -23,7 +23,7 @@ export interface HealthView {
   readonly isUp: (nodeId: number) => boolean;
 }
 
-/** Counts the nodes that are up. It avoids allocating an array, because it runs for every copy set. */
+/** Counts the nodes that are up. The function runs for every copy set, so it avoids allocating an array. */
 function countUp(nodeIds: readonly number[], isUp: (nodeId: number) => boolean): number {
   let count = 0;
   for (const nodeId of nodeIds) if (isUp(nodeId)) count += 1;

@@ -19,8 +19,8 @@ export interface NodeCopySet {
 }
 
 /**
- * Returns the copy sets that contain a node. It reads rows individually instead of by range, so decisions see changes
- * that have not been applied yet.
+ * Returns the copy sets that contain a node. The rows are read individually rather than with a range scan, so that
+ * decisions see changes that have not been applied yet.
  */
 export function copySetsOfNode(tables: TableReader, nodeId: number): readonly NodeCopySet[] {
   return orderedPage(tables, copySetKeysOf(nodeId), { offset: 0, limit: Infinity }).map((bytes) => {

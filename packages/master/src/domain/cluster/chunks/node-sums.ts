@@ -1,6 +1,6 @@
 /**
- * Stores one number per node in an array that is indexed by node id. It is used to add up tens of thousands of copy
- * sets, where a map would be ten times slower. Node ids start at 1, and reading an unknown id returns 0.
+ * Stores one number per node in an array indexed by node id. An array is ten times faster than a map when summing over
+ * tens of thousands of copy sets. Node ids start at 1, and reading an unknown id returns 0.
  */
 export class NodeSums {
   readonly #sums: Float64Array;

@@ -6,8 +6,9 @@ import { trimOf } from "./decide-replicas.ts";
 import { chunkTable, grantedTable, isTrimPending } from "./tables.ts";
 
 /**
- * Whether a node's replica belongs to a chunk that was known only to the masters from before the last recovery. No
- * running upload can use such a chunk, because a recovery ends all grants, and later grants have higher chunk ids.
+ * Whether a node's replica is an orphan, which means that the masters lost all record of its chunk in the last
+ * recovery. No running upload can be using such a chunk, because a recovery ends all grants, and later grants have
+ * higher chunk ids.
  */
 export function isOrphan(tables: TableReader, nodeId: number, chunkId: number): boolean {
   if (chunkId > readCounter(tables, idFloorCounter) || tables.get(chunkTable, [chunkId]) !== undefined) return false;

@@ -16,8 +16,8 @@ import {
 } from "./tables.ts";
 
 /**
- * Changes a chunk's row; all changes must use this function. It also updates copy sets, expected inventories and the
- * list of damaged chunks. If `after` is undefined, the chunk is removed.
+ * Changes a chunk's row, or removes the chunk if `after` is undefined. Every change to a chunk row must go through this
+ * function, because it also updates the copy sets, the expected inventories and the list of damaged chunks.
  */
 export function changeChunk(tables: Tables, chunkId: number, after: ChunkRow | undefined): void {
   const before = tables.get(chunkTable, [chunkId]);

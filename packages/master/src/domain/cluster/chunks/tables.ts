@@ -3,9 +3,9 @@ import { blob, later, listOf, optionalIds, optionalUint, record, text, uint } fr
 import { defineTable, type TableReader } from "../../store/tables.ts";
 
 /**
- * A committed chunk. `placedNodeIds` lists the nodes that should have a replica. The replicas in `confirmedNodeIds`
- * count as long as their nodes are not down. A chunk that no upload or file needs is garbage, and its row is removed
- * once all its replicas have been trimmed.
+ * A committed chunk. `placedNodeIds` lists the nodes that should have a replica. `confirmedNodeIds` lists the nodes
+ * with a confirmed replica, and each such replica counts unless its node is down. A chunk is garbage if no upload or
+ * file needs it. The row of a garbage chunk is removed once all the replicas have been trimmed.
  */
 export interface ChunkRow {
   readonly generation: number;
@@ -21,10 +21,16 @@ export interface ChunkRow {
   readonly holderUploadId: string;
   /** The file that `holderVersionId` belongs to. */
   readonly holderEntryId: number;
-  /** One of the versions that need the chunk; 0 if there is none. `holdersOf` lists all of them. */
+  /**
+   * The id of one file version that needs the chunk, or 0 if no version does. Use `holdersOf` to list all such
+   * versions.
+   */
   readonly holderVersionId: number;
   readonly crc32?: number | undefined;
-  /** For a pack, the total size of its holders, plus the size of its index if it has one. */
+  /**
+   * Set only for packs: the total size of the file versions that need the pack, plus the size of the pack's index, if
+   * any.
+   */
   readonly packedBytes?: number | undefined;
   /** Only for a pack that was made by compaction: its key in `compactedTable`. */
   readonly compactionId?: number | undefined;
@@ -84,9 +90,9 @@ export const grantExpiryTable = defineTable({
 });
 
 /**
- * A copy set counts the chunks whose confirmed replicas are on exactly the same nodes. The key lists these nodes in
- * ascending order, such as "1,2,3", and is empty if there are none. The health of the whole cluster can be computed
- * from these few rows and the nodes' states, however many chunks there are.
+ * A copy set counts the chunks whose confirmed replicas are on exactly the same nodes. The key lists the node ids in
+ * ascending order, such as "1,2,3", and is empty for chunks with no confirmed replica. The health of the whole cluster
+ * can be computed from these few rows and the nodes' states, regardless of the number of chunks.
  */
 export interface CopySetRow {
   /** All chunks with this set, including garbage. */
@@ -185,8 +191,9 @@ export interface MoveRow {
 }
 
 /**
- * The balancing moves in progress, by chunk. A move begins when the chunk is assigned to an additional node, and ends
- * when one of its replicas is trimmed or lost. Because the moves are recorded in the log, a new leader continues them.
+ * The balancing moves in progress, keyed by chunk. A move begins when the chunk is assigned to an additional node, and
+ * ends when one of the chunk's replicas is trimmed or lost. Moves are recorded in the log, so a new leader can continue
+ * them.
  */
 export const moveTable = defineTable({
   name: "move",
@@ -212,8 +219,9 @@ export function parseCopySetKey(key: string): readonly number[] {
 }
 
 /**
- * Returns the number of bytes in a held pack that no version needs any more, or 0 for any other chunk. The result is
- * too low if files in the pack have been copied, because each copy is counted in the held bytes.
+ * Returns the number of unused bytes in a pack that is still needed, or 0 for any other chunk. Bytes are unused if no
+ * file version needs them any more. The result is an underestimate if files in the pack have been copied, because each
+ * copy adds to the count of used bytes.
  */
 export function deadBytesOf(row: ChunkRow): number {
   return isHeld(row) && row.packedBytes !== undefined ? Math.max(0, row.lengthBytes - row.packedBytes) : 0;

@@ -87,8 +87,8 @@ export type MasterAssignment =
   | { readonly kind: "retire" | "release"; readonly machineId: number; readonly masterId: number };
 
 /**
- * Records one of the leader's assignment steps. It is never refused, but produces no event if a command has made the
- * step obsolete. `memberIds` lists the members of the Raft group.
+ * Records one step of the leader's assignment of masters to machines. The step is never refused, but produces no event
+ * if a command has since made it obsolete. `memberIds` lists the members of the Raft group.
  */
 export function decideAssignment(
   tables: TableReader,

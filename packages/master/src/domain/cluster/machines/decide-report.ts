@@ -57,7 +57,8 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
   const crashes = report.crashes.map((crash) => plainOf(CrashSchema, crash));
   events.push(...eventsOfCrashes(tables, row.machineId, crashes));
 
-  // A cluster that keeps one replica on each node adds replicas as nodes join, until it reaches its goal.
+  // If the cluster currently keeps a replica on every node, the replica count grows as nodes join, until the
+  // replication goal is reached.
   const machines = listMachines(tables);
   const nodeCount = machines.flatMap(({ nodeIds }) => nodeIds).length;
   const goal = Math.max(0, ...machines.map(({ replicationGoal }) => replicationGoal));

@@ -13,7 +13,10 @@ export type MachineMaster = MachineRow["masters"][number];
  */
 export const foundingMasterIdMax = 5;
 
-/** One row with all machines, ordered by id. Removed machines are kept, so that they can be told of their removal. */
+/**
+ * A single row that lists all machines, ordered by id. A removed machine stays in the list, so that the masters can
+ * tell the machine that it has been removed.
+ */
 export const machinesTable = defineTable({
   name: "machines",
   tag: 0x3c,
@@ -63,7 +66,10 @@ export function isReachableUrl(url: string): boolean {
   return url !== "" && !/^https?:\/\/(127\.|localhost[:/]|\[::1\])/.test(url);
 }
 
-/** Returns the machine that runs a node. A node that was started manually is matched to a machine by its address. */
+/**
+ * Returns the machine that runs a node. If the node was started manually, the machine is identified from the node's
+ * address.
+ */
 export function machineOfNode(
   machines: readonly MachineRow[],
   { nodeId, address }: { readonly nodeId: number; readonly address: string },

@@ -33,8 +33,8 @@ export interface NodeIntroduction {
 const howToJoin = "Create a join token with `holdfast admin machine add` or on the Admin pages.";
 
 /**
- * Finds the join token that allows a new node to join. If there is no valid token, it returns a `denied` refusal that
- * explains why and what to do.
+ * Finds the join token that allows a new node to join. If no valid token exists, the result is a `denied` refusal whose
+ * message explains the problem and how to fix it.
  */
 export function admitByToken(
   tables: TableReader,

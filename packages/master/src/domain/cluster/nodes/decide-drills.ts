@@ -33,9 +33,9 @@ export interface WantedDrill extends StartDrill {
 }
 
 /**
- * Starts a drill. Refuses with `precondition` if another drill is running on the node or has cut off another node, if
- * chunks would have no live replica, if writes would stop, or if no replica can be damaged safely. Other errors:
- * `notFound`, `invalidArgument`.
+ * Starts a drill. Refuses with `precondition` if the node is already in a drill, or if a drill has cut off another
+ * node. The same refusal applies if the new drill would leave chunks without a live replica, would stop writes, or
+ * cannot safely damage any replica. Other errors: `notFound`, `invalidArgument`.
  */
 export function decideStartDrill(tables: TableReader, wanted: WantedDrill, context: DecideContext): DecideResult {
   const { nodeId, durationMs, delayMs } = wanted;

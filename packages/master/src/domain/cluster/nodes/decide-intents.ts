@@ -118,8 +118,8 @@ export function decideFail(tables: TableReader, request: AdminCommandOf<"failNod
 
 /**
  * Removes a node. Refuses with `notFound` if the node is unknown, and with `precondition` if chunks would be left with
- * too few replicas. With `isForced`, it refuses only if the node has a chunk's last replica. Removing a node for a
- * second time changes nothing.
+ * too few replicas. If `isForced` is set, the `precondition` refusal applies only if the node has a chunk's last
+ * replica. Removing an already removed node changes nothing.
  */
 export function decideRemove(tables: TableReader, request: AdminCommandOf<"removeNode">): DecideResult {
   const found = findNode(tables, request.nodeId);

@@ -13,8 +13,9 @@ const lifetimeMsMin = minuteMs;
 const lifetimeMsMax = 7 * dayMs;
 
 /**
- * Issues a join token. Repeating the request with the same hash returns the same token id. Errors: `invalidArgument`,
- * `tooBusy` (too many valid tokens), and `notFound` or `precondition` for the node to be replaced.
+ * Issues a join token. Repeating the request with the same hash returns the same token id. Refuses with `tooBusy` if
+ * too many valid tokens exist, and with `notFound` or `precondition` if the request names a node that cannot be
+ * replaced. Other errors: `invalidArgument`.
  */
 export function decideIssueJoinToken(
   tables: TableReader,

@@ -12,7 +12,7 @@ import { replacementTable, tokenReplacesTable } from "./replacements.ts";
 import { standingsIn } from "./standing.ts";
 import { listNodes, nodeByNameTable, nodeIntent, nodeName, nodeTable, type NodeRow } from "./tables.ts";
 
-/** The name and labels of a new node: its own, or those of the node that it replaces. */
+/** The name and labels of a new node. A replacement node inherits them from the old node. */
 export interface Place {
   readonly name: string;
   readonly zone: string;
@@ -61,8 +61,8 @@ export function takePlace(
 }
 
 /**
- * Removes replaced nodes that are no longer needed. A controller calls this function. If a node is up, it is removed
- * once it has been drained. If it is down, it is removed once all its chunks have enough replicas on other nodes.
+ * Removes replaced nodes that are no longer needed. A controller calls this function. A node that is up is removed once
+ * it has been drained. A node that is down is removed once all its chunks have enough replicas elsewhere.
  */
 export function decideRetire(tables: TableReader): Decision {
   const events = listNodes(tables)

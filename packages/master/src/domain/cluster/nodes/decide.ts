@@ -21,8 +21,9 @@ import {
 } from "./tables.ts";
 
 /**
- * A capacity change that is smaller than this fraction produces no event. The capacity changes constantly on a disk
- * that other software also uses, and the stored value is shown only while the leader has no heartbeat from the node.
+ * If a node's capacity changes by less than this fraction, no event is recorded. The capacity changes constantly on a
+ * disk that is shared with other software. The stored value need not be exact, because it is shown only while the
+ * leader has no heartbeat from the node.
  */
 const capacityChangeShareMin = 0.25;
 
@@ -52,7 +53,10 @@ export function decideIntroduction(
   return row === undefined ? decideJoin(tables, introduction, entry) : decideReturn(tables, row, introduction);
 }
 
-/** Returns `nodeDown` events for nodes that are not down yet. Each names the drill that caused it, if there is one. */
+/**
+ * Returns `nodeDown` events for the given nodes, except those that are already down. If a drill caused the outage, the
+ * event names that drill.
+ */
 export function decideNodesDown(
   tables: TableReader,
   nodes: readonly { readonly nodeId: number; readonly reason: string }[],

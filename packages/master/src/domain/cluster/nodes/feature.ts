@@ -47,8 +47,8 @@ function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, acto
   tables.delete(nodeByNameTable, [name]);
   tables.set(nodeByNameTable, [retiredName], { nodeId });
   changeNode(tables, nodeId, { name: retiredName });
-  // A node that was declared failed is not drained, because changing its intent to draining would make its replicas
-  // count again.
+  // A node that was declared failed is not drained, because the cluster would start counting the node's replicas again
+  // if the intent changed to draining.
   if (intent === nodeIntent.failed) return;
   const details = { reason: `replaced by ${name}`, sinceMs: atMs, endsAtMs: 0, copiesTotal, actor };
   changeIntent(tables, nodeId, { intent: nodeIntent.draining, details });
@@ -104,9 +104,9 @@ const aboutNode = {
 };
 
 /**
- * Nodes and the administrators' commands for them. None of these events changes a chunk. Whether a replica counts is
- * derived from its node's row (see `standing.ts`), so a node failure changes only one row, however much data the node
- * stores.
+ * The events and administrator commands for nodes. None of these events changes a chunk. The node's row determines
+ * whether the node's replicas count (see `standing.ts`), so a node failure changes only one row, however much data the
+ * node stores.
  */
 export const nodesFeature = [
   defineCommand("fleet", {

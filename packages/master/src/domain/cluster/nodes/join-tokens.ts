@@ -28,8 +28,8 @@ export interface JoinTokenRow {
 /** Maximum number of valid tokens. */
 export const joinTokensOutMax = 100;
 /**
- * The number of used, revoked and expired tokens that are kept, so that a node that presents such a token can be told
- * why it is refused.
+ * The number of used, revoked and expired tokens to keep. Keeping them lets the masters tell a node why its token was
+ * refused.
  */
 const joinTokensEndedMax = 200;
 

@@ -3,7 +3,10 @@ import { listMachines, machineOfNode } from "../machines/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
-/** The information about a node that placement needs. It combines the node's committed row with its observed state. */
+/**
+ * The details of a node that are needed for placing replicas, taken from the node's committed row and its observed
+ * state.
+ */
 export interface PlacementNode {
   readonly nodeId: number;
   readonly name: string;

@@ -31,9 +31,10 @@ export const tokenReplacesTable = defineTable({
 });
 
 /**
- * Returns the node that receives a replaced node's replicas. If the replacement has itself been replaced, this is the
- * last node in the chain. Returns undefined if the node was not replaced, or if the last node in the chain was removed.
- * The loop always ends, because a replacement has a higher id than the node it replaces.
+ * Returns the node that receives a replaced node's replicas. If the replacement has itself been replaced, the result is
+ * the last node in the chain of replacements. Returns undefined if the node was not replaced, or if the last node in
+ * the chain was removed. The chain cannot contain a cycle, because a replacement always has a higher id than its
+ * predecessor.
  */
 export function successorOf(tables: TableReader, nodeId: number): NodeRow | undefined {
   let next = tables.get(replacementTable, [nodeId])?.byNodeId;

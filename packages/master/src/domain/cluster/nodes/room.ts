@@ -1,10 +1,10 @@
 import { sumOf } from "@holdfast/base";
 
 /**
- * Returns how many bytes of file content can still be stored if each replica goes to a different node. This is normally
- * the total free space divided by the number of replicas. If one node's free space exceeds that figure, the node is
- * assumed to take one replica of everything, and the calculation is repeated for the other nodes with one replica
- * fewer.
+ * Returns how many more bytes of file content can be stored, given that each replica must go to a different node. The
+ * result is normally the total free space divided by the number of replicas. If one node has more free space than that
+ * figure, the node is assumed to take one replica of everything, and the calculation is repeated for the remaining
+ * nodes and replicas.
  */
 export function roomForFiles(freeBytesOfNodes: readonly number[], replicaCount: number): number {
   const largestFirst = freeBytesOfNodes.toSorted((left, right) => right - left);

@@ -36,8 +36,9 @@ interface SharedDisk {
 }
 
 /**
- * Several nodes on one disk each report all of its free space. This function gives each an equal part, so that sums
- * over nodes count every disk once. Cost: proportional to the number of nodes and disks.
+ * When several nodes share a disk, each node reports the disk's entire free space. This function divides that space
+ * equally among the nodes, so that cluster totals count every disk only once. The cost is proportional to the number of
+ * nodes and disks.
  */
 export function shareDisks(nodes: readonly ReportedStorage[]): ReadonlyMap<number, RoomShare> {
   const shared = new Map<string, SharedDisk>();
@@ -64,8 +65,8 @@ interface UsableRoom {
 }
 
 /**
- * Returns the free space of each node, assuming that only these nodes store new replicas. A drained or removed node
- * therefore leaves its part of a shared disk to the others.
+ * Returns the free space of each given node, assuming that no other nodes store new replicas. If a drained or removed
+ * node is on a shared disk, its share of the space goes to the other nodes on that disk.
  */
 export function freeBytesAmong(nodes: readonly UsableRoom[]): readonly number[] {
   const reported = nodes.map((node, nodeId) => {

@@ -13,10 +13,10 @@ const skippedIdKinds = ["entry", "version", "user", "chunk"] as const;
 export const knownVersionCounter = "recovery:knownVersionId";
 
 /**
- * Returns a term and a log index that are higher than any that the lost masters can have reached. The index also serves
- * as the floor for new ids. Both values are derived from the current time, so they exceed the values of any earlier
- * recovery, even if this state has no record of it. This holds as long as the cluster averages less than one election
- * per second, and fewer than 100,000 entries or ids per second (ADR 18).
+ * Returns a term and a log index that are higher than any that the lost masters could have reached. The index also
+ * serves as the floor for new ids. Both values are derived from the current time, so they also exceed the values chosen
+ * by any earlier recovery, even one that the restored state does not record. This guarantee holds as long as the
+ * cluster averages less than one election per second, and fewer than 100,000 entries or ids per second (ADR 18).
  */
 export function recoveryPosition(
   known: { readonly term: number; readonly index: number },

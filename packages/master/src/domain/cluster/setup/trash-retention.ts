@@ -17,7 +17,10 @@ export interface TrashRetention {
   readonly days: number;
   /** Files that were trashed earlier count as trashed at this time. */
   readonly sinceMs: number;
-  /** The last time at which the log recorded that the cluster was running with this retention, or 0 if it never has. */
+  /**
+   * The most recent time at which the log recorded the cluster as running with this retention period, or 0 if no such
+   * time has been recorded.
+   */
   readonly notedAtMs: number;
 }
 
@@ -47,8 +50,8 @@ export function readTrashRetention(tables: TableReader, nowMs: number): TrashRet
 }
 
 /**
- * Sets how long items stay in the trash. If the period is shortened, it is counted from now, so that a typing error
- * does not delete anything immediately. Refuses with `invalidArgument` if the number of days is invalid.
+ * Sets how long items stay in the trash. A shortened retention period is counted from the time of the change, so that a
+ * typing error does not delete anything immediately. Refuses with `invalidArgument` if the number of days is invalid.
  */
 export function decideTrashRetention(
   tables: TableReader,

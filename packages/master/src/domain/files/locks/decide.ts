@@ -28,7 +28,10 @@ import { deepLocks, lockCountsOf, ownLocks, shownLock, type PlacedLock } from ".
 import { checkAllSeen, endEvents, hasAccess, isActive, isPresented, lockedBelow, locksCovering } from "./judge.ts";
 import { lockedRefusal, mayBreak, type Asker } from "./refusal.ts";
 
-/** The most locks that one account can hold. davfs2 holds a lock for every file that is waiting to be uploaded. */
+/**
+ * The maximum number of locks that one account can hold. The limit is high because davfs2 holds a lock for every file
+ * that is waiting to be uploaded.
+ */
 export const locksOfAccountMax = 10_000;
 /** The most shared locks on one entry. */
 export const locksOfEntryMax = 20;
@@ -105,8 +108,8 @@ export function decideLockEntry(
 }
 
 /**
- * Creates the empty file for a lock on a name that does not exist yet. The quota must have at least one free byte,
- * because some clients tell the user about a full quota only if the lock request fails.
+ * Creates an empty file when a client locks a name that does not exist yet. At least one byte of the quota must be
+ * free, because some clients tell the user about a full quota only if the lock request fails.
  */
 function decideEmptyFile(
   tables: TableReader,

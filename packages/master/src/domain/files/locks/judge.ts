@@ -1,6 +1,7 @@
 /**
- * Enforces WebDAV locks. The dispatcher checks the events of every command here, so no decision can bypass a lock. A
- * lock protects an entry's content and, for a folder, the names in it (RFC 4918, section 7).
+ * Enforces WebDAV locks. The dispatcher passes the events of every command through this module, so no decision can
+ * bypass a lock. A lock protects an entry's content. A lock on a folder also protects the names of the items in the
+ * folder (RFC 4918, section 7).
  */
 import { asAccount, ok, phrase, type Principal } from "@holdfast/base";
 import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
@@ -37,8 +38,8 @@ const reviewedMax = 100;
 const endsAccess: ReadonlySet<EventKind> = new Set(["userDisabled", "userChanged", "userRemoved", "appPasswordEnded"]);
 
 /**
- * An entry that a decision changes. `isLeaving` is set if it is moved or deleted, which affects everything below it
- * too.
+ * An entry that is changed by a decision. `isLeaving` is set if the entry is being moved or deleted, in which case all
+ * its descendants are affected too.
  */
 interface Touch {
   readonly entryId: number;
@@ -46,9 +47,9 @@ interface Touch {
 }
 
 /**
- * Refuses a decision that changes a locked entry, unless the request presents the lock's token. If the decision is
- * accepted, events are added to remove the locks on moved or deleted entries. Expired locks are also removed when
- * someone other than their holder changes the entry.
+ * Refuses any decision that would change a locked entry, unless the request presents the lock's token. If the decision
+ * is accepted, events are added to remove the locks on moved or deleted entries. An expired lock is also removed if the
+ * entry is changed by someone other than the lock's holder.
  */
 export function judgeLocks(tables: TableReader, decision: Decision, context: Asker & ReadsDeclarations): DecideResult {
   const touches: Touch[] = [];
@@ -59,8 +60,8 @@ export function judgeLocks(tables: TableReader, decision: Decision, context: Ask
     needsReview ||= endsAccess.has(event.kind) || changes.some(({ kind }) => kind === "access");
     if (rules.passesLocks !== true) touches.push(...touchesOf(tables, event, changes));
   }
-  // Locks whose holders have lost access are removed now, so that they do not come back if this decision restores that
-  // access.
+  // If a lock's holder has lost access to the entry, the lock is removed now. Otherwise, the lock would take effect
+  // again if this decision restored the holder's access.
   const ended = needsReview ? [...(reviewStep(tables, context.atMs)?.lost ?? [])] : [];
   for (const touch of touches) {
     const refusal = judgeTouch(tables, touch, context, ended);
@@ -98,8 +99,8 @@ function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly Fe
 }
 
 /**
- * Returns whether locks apply to an attribute change. Times and Windows attributes are exempt, because Microsoft Office
- * sets them on a document that it has locked without sending the token.
+ * Returns whether locks apply to an attribute change. Timestamps and Windows attributes are exempt, because Microsoft
+ * Office omits the lock token when it sets them on a locked document.
  */
 function isProtected({ propertyChanges, propertiesSourceId, clientChecksums }: EventOf<"attributesSet">): boolean {
   return (propertiesSourceId ?? clientChecksums) !== undefined || propertyChanges.some(isProtectedProperty);
@@ -113,7 +114,7 @@ function leaving(tables: TableReader, entryId: number): readonly Touch[] {
 function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, ended: PlacedLock[]): Refused | undefined {
   const belowIds = touch.isLeaving === true ? lockedBelow(tables, touch.entryId) : [];
   for (const entryId of [touch.entryId, ...belowIds]) {
-    // An entry that this decision creates does not exist yet. Its folder is checked instead.
+    // If this decision creates the entry, the entry does not exist yet, so the parent folder is checked instead.
     const found = locate(tables, entryId);
     if (found === undefined || found.isInTrash) continue;
     const locks = locksCovering(tables, found);

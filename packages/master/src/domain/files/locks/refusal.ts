@@ -1,4 +1,4 @@
-/** Explains to a user which lock prevents their change, and whether they may break it. */
+/** Builds the message that tells a user which lock is blocking a change, and whether the user may break that lock. */
 import { dayMs, hourMs, joinSentences, minuteMs, phrase, type Phrase, type Principal } from "@holdfast/base";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";

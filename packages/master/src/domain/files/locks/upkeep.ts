@@ -1,5 +1,5 @@
 /**
- * The leader's background work on locks. It marks them as expired, and removes those whose holders have lost access.
+ * The leader's background work on locks: marking locks as expired, and removing locks whose holders have lost access.
  */
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -9,7 +9,10 @@ import { firstIds } from "../tree/ids.ts";
 import { dueAtMsOf, lockCountsOf, lockExpirySet, ownLocks, reviewCounter, type PlacedLock } from "../tree/locks.ts";
 import { endEvents, reviewStep } from "./judge.ts";
 
-/** The most entries that one step handles. Each changes its own rows and the index of every folder above it. */
+/**
+ * The maximum number of entries handled in one step. Handling an entry changes the entry's own rows and the index of
+ * every ancestor folder.
+ */
 const stepEntriesMax = 100;
 /** The most expired locks that are kept for an account. Additional locks are removed as soon as they expire. */
 export const lapsedOfAccountMax = 1000;

@@ -1,6 +1,6 @@
 /**
- * Sends notifications by e-mail. A recipient is queued with the time at which their next e-mail may be sent. The leader
- * then marks the e-mail as due, and the first gateway that claims it sends it.
+ * Sends notifications by e-mail. Each recipient is queued with the earliest time at which another e-mail may be sent to
+ * them. At that time, the leader marks the e-mail as due. The e-mail is sent by whichever gateway claims it first.
  */
 import { dayMs, minuteMs, ok } from "@holdfast/base";
 import { ListDueEmailsResponseSchema, type ListDueEmailsResponse } from "@holdfast/proto/master/v1/activity";

@@ -64,7 +64,10 @@ export function notificationsFor(
     .map((worded) => toMessage(tables, worded, readerId));
 }
 
-/** Returns a person's own notifications, and those that their groups have received since they joined, newest first. */
+/**
+ * Returns a person's notifications, newest first. The result includes notifications sent to the person's groups after
+ * the person joined each group.
+ */
 function receivedBy(tables: TableReader, kinds: NotificationKinds, readerId: number): readonly Received[] {
   const received: Received[] = [];
   for (const { granteeId: recipientId, sinceMs: joinedAtMs } of holderOf(tables, readerId).grantees)

@@ -7,7 +7,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { locate } from "../tree/locate.ts";
 import { granteesSet, shareTable } from "../tree/shares.ts";
 
-/** One notification goes to at most this many people and groups, which limits the size of its batch. */
+/** The maximum number of people and groups that receive one notification. The limit keeps the event batch small. */
 export const recipientsMax = 20;
 
 /**

@@ -1,4 +1,7 @@
-/** A transfer waits as an offer until the receiver accepts it, so that nobody's quota is used without their consent. */
+/**
+ * A transfer remains a pending offer until the receiver accepts it, so the receiver's quota is never used without
+ * consent.
+ */
 import { asAccount, dayMs, must, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ListTransferOffersResponseSchema, type ListTransferOffersResponse } from "@holdfast/proto/master/v1/teams";
 import { messageOf } from "@holdfast/proto/plain";
@@ -39,7 +42,8 @@ const listedMax = 200;
 export type Offer = Omit<EventOf<"transferOffered">, "kind">;
 
 /**
- * Transfer offers; key: entry id. An offer that is no longer valid stays until it expires, so read it with `openOffer`.
+ * Transfer offers, keyed by entry id. An offer that has become invalid stays in the table until it expires, so use
+ * `openOffer` to read offers.
  */
 export const offerTable = defineTable({
   name: "transferOffer",

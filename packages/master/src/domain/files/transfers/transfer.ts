@@ -1,7 +1,7 @@
 /**
- * A transfer moves an entry into another owner's folder. Access and quota depend on the entry's location, so they
- * change immediately. A controller then updates the stored `ownerId` of the entries inside it, which
- * `tree/new-owners.ts` tracks.
+ * A transfer moves an entry into another owner's folder. Access and quota usage are derived from the entry's location,
+ * so both change immediately. A controller then updates the stored `ownerId` of the entry's descendants, and
+ * `tree/new-owners.ts` tracks the progress of that update.
  */
 import { asAccount, concatBytes, distinctBytesFormat, must, ok, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -73,9 +73,9 @@ export function decideTransfer(
 }
 
 /**
- * Returns a refusal if the entry does not fit within the receiver's limits. The refusal may disclose the receiver's
- * usage and limits, because it is the receiver who accepts the transfer and sees the message. No older versions are
- * deleted to make room for a transfer.
+ * Returns a refusal if the entry does not fit within the receiver's limits. The refusal can safely include the
+ * receiver's usage and limits, because the message is shown to the receiver when accepting the transfer. Older versions
+ * are never deleted to make room for a transfer.
  */
 function checkRoom(tables: TableReader, { entryId, entry }: LocatedEntry, receiverId: number): Refused | undefined {
   const { bytes, oldBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
@@ -102,8 +102,8 @@ function checkRoom(tables: TableReader, { entryId, entry }: LocatedEntry, receiv
 }
 
 /**
- * Moves an entry to its new owner. It changes only the entry and its old and new ancestors, regardless of the entry's
- * size.
+ * Moves an entry to its new owner. However large the entry is, only the rows of the entry and of its old and new
+ * ancestors are changed.
  */
 export function evolveEntryTransferred(
   tables: Tables,
@@ -154,8 +154,9 @@ export function evolveTransferAdvanced(tables: Tables, { folderId, childCount }:
 }
 
 /**
- * Returns the keys that remain to be handled in a folder: first its children, then its delete markers and hidden files.
- * Each key ends with an entry id, which is 0 for a marker. A permanently deleted folder has no keys.
+ * Returns the keys that are still to be processed in a folder. The folder's children come first, followed by its delete
+ * markers and hidden files. Each key ends with an entry id, which is 0 for a delete marker. A permanently deleted
+ * folder has no keys.
  */
 function pendingChildren(tables: TableReader, folderId: number, limit: number): readonly Uint8Array[] {
   const { afterKey: key } = must(tables.get(pendingFolderTable, [folderId]), "a pending folder has a row");

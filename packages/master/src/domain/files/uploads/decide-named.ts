@@ -86,9 +86,9 @@ export function decideStartNamedUpload(
 }
 
 /**
- * Limits the size of uploads whose destination is not known yet. The limit is the largest quota that the uploads could
- * end up counting towards. That is either the writer's own quota or the quota of an owner who has given the writer edit
- * access. Shares are read only if the writer's own quota is exceeded.
+ * Limits the size of uploads whose destination is not known yet. The limit is the largest quota to which the uploads
+ * could eventually be charged. The candidates are the writer's own quota and the quotas of all owners who have given
+ * the writer edit access. The shares are looked up only if the writer's own quota is exceeded.
  */
 function checkUnplacedBytes(tables: TableReader, writer: AccountPrincipal, heldBytes: number): Refused | undefined {
   const fits = (ownerId: number) => heldBytes <= quotaLimitOf(tables, ownerId);
@@ -125,8 +125,8 @@ export function checkSegmentChunks(
 type IncomingSegment = Omit<CommandOf<"storeUploadPiece">, "kind" | "userId">;
 
 /**
- * Adds a segment to a piece of an upload, and includes `fields` in the event. If the client sends a piece again, the
- * complete earlier piece is kept until the new one is complete too.
+ * Adds a segment to a piece of an upload, and includes `fields` in the event. If the client resends a piece that was
+ * already complete, the earlier copy is kept until the new copy is complete.
  */
 export function decideSegment(
   tables: TableReader,

@@ -35,8 +35,9 @@ export function discarded(tables: TableReader, uploadId: string, upload: UploadR
 }
 
 /**
- * Decides the controller's next step in removing expired and cancelled uploads. A large upload first loses its parts,
- * starting with the last. Each event and each chunk costs 1, up to `costMax` per step.
+ * Decides the controller's next step in removing expired and cancelled uploads. For a large upload, the parts are
+ * removed first, in reverse order. Each event and each chunk has a cost of 1, and the total cost of a step is limited
+ * to `costMax`.
  */
 export function decideExpireUploads(
   tables: TableReader,

@@ -80,7 +80,7 @@ function addToPiece(tables: Tables, event: EventOf<"uploadPartStored">): void {
   tables.set(uploadPieceTable, [uploadId, pieceNumber], { ...piece, ...completed, parts: [...piece.parts, part] });
 }
 
-/** Removes a segment from its piece. A complete piece that loses one of its segments becomes incomplete. */
+/** Removes a segment from a piece. If the piece was complete, it becomes incomplete. */
 function removeFromPiece(
   tables: Tables,
   { uploadId, part }: EventOf<"uploadPartDropped">,
@@ -122,8 +122,8 @@ export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPa
 }
 
 /**
- * Removes an upload, and returns the chunks that it still holds. If the upload was committed, these are only the chunks
- * that it shared with existing versions.
+ * Removes an upload and returns the chunks that the upload still held. For a committed upload, the result contains only
+ * the chunks that were shared with existing versions.
  */
 export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">): readonly number[] {
   const { uploadId, isCommitted } = event;

@@ -45,8 +45,8 @@ export const uploadsFeature = [
     identify: (start) => [start.uploadId, start.sizeBytes, ...identifyPlace(start)],
     access: (start) => (start.object === undefined ? accessToStore(start) : accessToUpload(start.object)),
     decide: (tables, start, context) => {
-      // An S3 upload is attached to its bucket until it is committed, so its name must not conflict with anything
-      // there.
+      // Until an S3 upload is committed, it is attached to the bucket itself. KEEP_BOTH prevents the upload's name from
+      // conflicting with an existing entry in the bucket.
       const file = start.object === undefined ? start : { ...start, conflict: ConflictPolicy.KEEP_BOTH };
       return decideIn(tables, context, (now, parent) =>
         decideStartUpload(now, named(file, context.target), parent, context),

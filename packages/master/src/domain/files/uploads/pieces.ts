@@ -26,7 +26,7 @@ export function segmentsOf(tables: TableReader, uploadId: string, number: number
   }));
 }
 
-/** Returns every stored part of an upload. It takes one read for each part that the upload has ever had. */
+/** Returns every stored part of an upload. The cost is one table read for each part that the upload has ever had. */
 export function allSegments(
   tables: TableReader,
   { uploadId, partLimit }: { readonly uploadId: string; readonly partLimit: number },

@@ -87,7 +87,7 @@ export function getUpload(
 }
 
 /**
- * Returns a page of an account's unfinished uploads, including those that visitors are sending to its folders and team
+ * Returns a page of an account's unfinished uploads, including visitors' uploads to the account's folders and team
  * folders.
  */
 export function listUploads(
@@ -140,8 +140,8 @@ function senderOf(tables: TableReader, { ownerId: linkId, appPasswordId }: Uploa
 }
 
 /**
- * Returns an upload's destination as the uploader sees it. A file that is shared on its own appears in "Shared with
- * me". The folder id is 0 if the folder belongs to somebody else and is not visible to the uploader.
+ * Returns an upload's destination as the uploader sees it. If a file is shared without its folder, the destination is
+ * "Shared with me". The folder id is 0 if the folder belongs to somebody else and is not visible to the uploader.
  */
 function shownPlace(
   tables: TableReader,

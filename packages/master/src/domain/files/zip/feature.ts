@@ -100,8 +100,8 @@ function ownArchive(archiveId: string): Resource<ArchiveRecord> {
 }
 
 /**
- * Downloads of several files as one zip file. They keep working on a full disk, so that people can always get their
- * files out.
+ * Supports downloading several files as one zip archive. These downloads keep working when the disk is full, so that
+ * users can always retrieve their files.
  */
 export const zipFeature = [
   // These two commands need no access check on entries, because they store only information about files that the same

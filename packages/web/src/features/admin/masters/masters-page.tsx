@@ -18,7 +18,7 @@ import { useAdmin } from "../use-admin.ts";
 export function MastersPage(): ReactNode {
   const { cluster, overview, isStale } = useAdmin();
   const { masters } = cluster;
-  // A deposed leader may still be listed with its former role, so the one with the highest term is the real one.
+  // A former leader may still be listed as a leader, so the current leader is identified by the highest term.
   const [leader] = masters.filter(({ role }) => role === "leader").toSorted((left, right) => right.term - left.term);
   const quorum = quorumOf(masters);
   const crowded = overview.machines.find(({ masterIds }) => masterIds.length > 1);
