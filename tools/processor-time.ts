@@ -33,10 +33,10 @@ function timesOf(pid: number): ProcessTimes | undefined {
 
 /**
  * Measures the processor time of this process and, on Linux, of its descendants. Returns a function that ends the
- * measurement and returns the time in ms.
- * The kernel only counts descendants that their parents waited for, which excludes Chromium's renderers and the
- * children of a killed supervisor. With `isSampled`, the descendants are also sampled regularly, which misses the last
- * moments of each. The larger of the two sums is used. Containers are not descendants, so they are not counted.
+ * measurement and returns the time in ms. The kernel counts a descendant only if its parent waited for it, which
+ * excludes Chromium's renderers and the children of a killed supervisor. With `isSampled`, the descendants are also
+ * sampled regularly, although sampling misses the time that a process uses after its last sample. The larger of the two
+ * totals is used. Containers are not descendants, so they are not counted.
  */
 export function measureProcessorTime({ isSampled }: { readonly isSampled: boolean }): () => number {
   const ownAtStart = process.cpuUsage();

@@ -21,7 +21,8 @@ process.env["XDG_STATE_HOME"] = `${tmpdir()}/holdfast-test-state-${userInfo().ui
 
 fc.configureGlobal({ seed: inject("seed") });
 
-// Vitest compares bytes one by one, which takes seconds per megabyte. It still handles unequal arrays, to print a diff.
+// Vitest compares byte arrays one byte at a time, which takes seconds per megabyte, so this tester recognises equal
+// arrays first. Unequal arrays are still left to Vitest, so that it can print a diff.
 expect.addEqualityTesters([
   (one: unknown, other: unknown) =>
     one instanceof Uint8Array &&

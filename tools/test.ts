@@ -21,8 +21,8 @@ const computingProjects = ["sim", "unit", "defect"];
 const projects = [...waitingProjects, ...computingProjects];
 
 /**
- * The number of concurrent jobs. Process and browser tests wait for about a third of their time, so three jobs keep two
- * cores busy on average. A computing project runs in the background to use any idle time.
+ * The number of concurrent jobs. Process and browser tests spend about a third of their time waiting, so three jobs
+ * keep two cores busy on average. A CPU-bound project runs in the background to use any idle time.
  */
 const jobsAtOnce = 3;
 
@@ -32,7 +32,10 @@ interface Job {
   readonly shard?: string;
 }
 
-/** Projects that run their files sequentially, and would finish long after the others unless they were split. */
+/**
+ * These projects run their files sequentially, so they would finish long after the other projects if they were not
+ * split.
+ */
 const halvedProjects = ["process", "browser"];
 
 /**

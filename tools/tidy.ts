@@ -263,7 +263,7 @@ export function checkDocument(root: string, file: string, text: string): readonl
 const recordsFolder = "docs/internals/adr";
 const recordStatuses = ["accepted", "amended", "proposed", "withdrawn"];
 
-/** Checks that a decision record has a status, and that the text of the index lists it with that status. */
+/** Checks that a decision record has a status, and that the index lists the record with the same status. */
 export function checkDecisionRecord(file: string, text: string, index: string): readonly Finding[] {
   const status = /^Status: (\w+)/m.exec(text)?.[1];
   if (status === undefined || !recordStatuses.includes(status))

@@ -16,7 +16,9 @@ import { dropFiles, goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf
 /** Three masters and four nodes, as after plain `npm start`, but in one process. */
 const firstMachine = ["--masters", "3", "--chunkservers", "4", "--backup-interval-seconds", "5"];
 
-/** Starts a machine. Each gateway gets its own host name, so that the browser keeps their cookies apart. */
+/**
+ * Starts a machine. Each gateway gets its own host name, so that the browser stores separate cookies for each gateway.
+ */
 async function start(
   name: string,
   flags: readonly string[],

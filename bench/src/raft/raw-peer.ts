@@ -1,5 +1,6 @@
-// The other side of raw-limits.ts: node raw-peer.ts LOG RECORD_BYTES. A request that begins with 0 is sent back,
-// one that begins with 1 is a record to be appended and answered with one byte. One request at a time, in one piece.
+// The peer process for raw-limits.ts. Usage: node raw-peer.ts LOG RECORD_BYTES. If a request begins with 0, the peer
+// echoes it. If it begins with 1, the peer appends it to the log and answers with one byte. Requests must arrive one at
+// a time, each in one piece.
 import { createServer } from "node:net";
 import { openRawLog } from "./raw-log.ts";
 

@@ -19,8 +19,8 @@ const visitor = {
 } as const;
 const signs = { allowed: "y", denied: "n", absent: "-" };
 
-// The columns are the root, the folder, an entry inside it, an entry beside it, and an entry inside it while it is in
-// the trash. Each column shows read, add and change.
+// The five columns stand for the root, the folder, an entry inside the folder, an entry next to the folder, and a
+// trashed entry inside the folder. The three characters in each column are the verdicts for read, add and change.
 it.each<[string, string, Principal]>([
   ["yyy yyy yyy yyy yyy", "the cluster", { kind: "cluster" }],
   ["yyy yyy yyy yyy yyy", "the owner", asAccount(ownerId)],

@@ -2,8 +2,8 @@ import { assert } from "./assert.ts";
 import { utf8Length, writeUtf8 } from "./utf8.ts";
 
 /**
- * V8 stores typed arrays up to this size in its heap, which makes them 20 times cheaper, as long as `buffer` is not
- * accessed.
+ * V8 stores typed arrays up to this size in its own heap. Such arrays are 20 times cheaper, provided that their
+ * `buffer` property is never accessed.
  */
 const smallBytesMax = 64;
 

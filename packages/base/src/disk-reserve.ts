@@ -6,8 +6,9 @@ export interface ReserveWrite {
 }
 
 /**
- * Whether compaction may write the pack to a disk that has `freeBytes`, including its reserve. The check assumes that
- * all replicas land on this disk, and leaves half of the free space for the masters' logs.
+ * Whether compaction may write the pack to a disk with `freeBytes` of free space, a figure that includes the disk's
+ * reserve. The check assumes that all replicas are written to this disk, and it leaves half of the free space for the
+ * masters' logs.
  */
 export function fitsInReserve({ lengthBytes, replicaCount }: ReserveWrite, freeBytes: number): boolean {
   return 2 * lengthBytes * replicaCount <= freeBytes;

@@ -1,6 +1,6 @@
 /**
- * Handlers for `catch` that name the errors which a caller expects. They turn such an error into undefined and rethrow
- * every other one, so that a bug or a failing disk never looks like an empty result.
+ * Handlers for `catch` that list the errors a caller expects. Each handler turns an expected error into undefined and
+ * rethrows all other errors, so that a bug or a failing disk never looks like an empty result.
  */
 import { type ErrorKind, isFailedPrecondition, isHoldfastError, type PreconditionReason } from "./errors.ts";
 import { errorCodeOf, isSystemError } from "./thrown.ts";

@@ -39,8 +39,8 @@ export class FairQueue<T> {
   }
 
   /**
-   * Adds an item. If that exceeds a limit, the newest item of the client with the most items is removed and returned,
-   * and the caller must refuse it. This can be `item` itself.
+   * Adds an item. If the queue then exceeds a limit, the newest item of the client with the most items is removed and
+   * returned, and the caller must refuse it. The removed item may be the one that was just added.
    */
   push(client: ClientId, item: T): T | undefined {
     const tree = this.#tree;

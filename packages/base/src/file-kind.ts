@@ -50,8 +50,9 @@ interface Named {
 }
 
 /**
- * Determines the kind from the extension, or from the whole name for files such as "Makefile" and ".gitignore". A ".ts"
- * or ".mts" file counts as a video if it is too large for source code, or if it ends in ".MTS" as cameras write it.
+ * Determines a file's kind from its extension, or from the whole name for files such as "Makefile" and ".gitignore". A
+ * ".ts" or ".mts" file counts as a video if it is too large to be source code, or if its name ends in upper-case
+ * ".MTS", which cameras use.
  */
 export function kindOf(entry: Named & { readonly kind: "folder" | "file" }): FileKind {
   if (entry.kind === "folder") return "folder";
@@ -61,7 +62,7 @@ export function kindOf(entry: Named & { readonly kind: "folder" | "file" }): Fil
   return kindByExtension.get(extension) ?? "other";
 }
 
-/** Whether a file has the name and size of an MPEG transport stream. Only its content can confirm that it is one. */
+/** Whether a file's name and size fit an MPEG transport stream. Only the content can confirm the format. */
 export function mayBeTransportStream({ name, sizeBytes = 0 }: Named): boolean {
   return ambiguousExtension.test(name) && packetSizesBytes.some((packetBytes) => sizeBytes % packetBytes === 0);
 }

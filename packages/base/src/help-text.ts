@@ -44,8 +44,8 @@ export function didYouMean(typed: string, known: readonly string[]): string {
 }
 
 /**
- * Returns up to three known words that begin with the typed word or differ from it by one or two typos, depending on
- * its length. Case and leading dashes are ignored.
+ * Returns up to three known words that begin with the typed word or differ from it by one or two typos. Longer words
+ * may have more typos. Case and leading dashes are ignored.
  */
 export function closestWords(typed: string, known: readonly string[]): readonly string[] {
   const bare = (word: string): string => word.replace(/^-+/, "").toLowerCase();

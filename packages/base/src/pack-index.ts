@@ -1,5 +1,5 @@
 /**
- * The index that compaction puts at the end of a pack, so that a restore finds its files
+ * The index that compaction writes at the end of a pack, so that a restore can find the files in the pack
  * (docs/reference/formats/chunk-file.md).
  */
 import { sumOf } from "./sum-of.ts";

@@ -1,6 +1,6 @@
-/** Limits that one process enforces and that other processes must know in order to split their requests. */
+/** Request size limits. The receiving process enforces them, and senders need them in order to split large requests. */
 
-/** The maximum number of members that one request can add to a group and remove from it, in total. */
+/** The maximum number of group members that one request can add or remove, counting additions and removals together. */
 export const membersAtOnceMax = 250;
 
 /** The maximum number of people and groups that one request can share an item with. */

@@ -92,9 +92,9 @@ function escaped(text: string): string {
 }
 
 /**
- * Returns a test for a term with wildcards. A match starts and ends at word boundaries, and if the term has an
- * extension, it ends at the end of the name. The pieces between the stars are searched for one by one, because a single
- * regular expression with many stars could backtrack for a very long time.
+ * Returns a function that matches names against a term with wildcards. A match must start and end at word boundaries.
+ * If the term has an extension, the match must end where the name ends. The pieces between the asterisks are searched
+ * for one by one, because a single regular expression with many wildcards could backtrack for a very long time.
  */
 function wildcardTest(term: string): (name: string) => boolean {
   const sources = term.split("*").map((piece) => escaped(piece).replaceAll("?", "."));

@@ -27,9 +27,9 @@ const waitingMax = 10_000;
 const quietMs = 1000;
 
 /**
- * Creates the small thumbnails of files that were uploaded through this gateway, before anybody requests them. It works
- * on one file at a time, in the pauses between transfers, and at a lower priority than requested thumbnails. Clients
- * take turns. The queue is lost when the gateway stops.
+ * Creates small thumbnails in advance for files that were uploaded through this gateway. Files are processed one at a
+ * time, in the pauses between transfers, and at a lower priority than thumbnails that a client has requested. The queue
+ * serves clients in turn, and is lost when the gateway stops.
  */
 export class EarlyThumbnails {
   readonly #deps: EarlyThumbnailsDeps;

@@ -23,7 +23,10 @@ export interface GatewayConfig {
   readonly inlineBytesMax: number;
   /** Size of the parts of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;
-  /** A larger file that arrives in one request is stored in segments of this size, a multiple of the chunk size. */
+  /**
+   * The segment size for files that arrive in a single request. A file above this size is stored in several segments.
+   * The value is a multiple of the chunk size.
+   */
   readonly segmentBytes: number;
   /** How often the masters are asked for packs that need compaction. */
   readonly compactionIntervalMs: number;

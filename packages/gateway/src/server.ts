@@ -278,8 +278,8 @@ function assembleFiles(
 }
 
 /**
- * Creates the first accounts, and then re-encrypts all stored secrets with the newest key.
- * It never rejects: a failure is logged, and without accounts the gateway does not become ready.
+ * Creates the first accounts, and then re-encrypts all stored secrets with the newest key. The promise never rejects. A
+ * failure is logged instead, and the gateway does not become ready if there are no accounts.
  */
 async function runFirstAccounts(
   deps: FirstAccountsDeps & {

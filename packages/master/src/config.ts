@@ -158,8 +158,8 @@ export interface MasterConfig extends PresetConfig {
   /** Clients' changes are refused while less disk space than this is free. The default is 256 MiB. */
   readonly diskReserveBytes?: number;
   /**
-   * The secret that lets any node join, with at least 32 characters. If it is empty, nodes need a join token. If it is
-   * undefined, every node may join, which only tests and the simulator use.
+   * A shared secret of at least 32 characters that lets any node join. If the secret is empty, nodes need a join token.
+   * If it is undefined, nodes may join without any credentials. Only tests and the simulator leave it undefined.
    */
   readonly joinSecret?: string;
   /** The shortest time between two scrubs of the tables. Default one minute. */

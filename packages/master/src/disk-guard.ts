@@ -23,9 +23,9 @@ export interface DiskGuardOptions {
 }
 
 /**
- * Refuses changes while the master's disk is nearly full. A master that can't write its log fails, so commands that
- * make the cluster store more are refused early. The remaining space is for elections, for records of replicas and dead
- * nodes, and for commands that free space.
+ * Refuses changes while the master's disk is nearly full. A master fails if it cannot write its log, so commands that
+ * would store more data are refused early. The remaining space is reserved for elections, for records of replicas and
+ * dead nodes, and for commands that free space.
  */
 export class DiskGuard {
   readonly #options: DiskGuardOptions;

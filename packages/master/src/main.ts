@@ -51,9 +51,8 @@ async function readAddedEncryptionKeys(file: string): Promise<string> {
 }
 
 /**
- * Opens LevelDB with a journal that is limited to two thirds of the ballast size. LevelDB rewrites its journal as a
- * table when it opens, and on a full disk the only space available for that table is the space that the ballast
- * reserves.
+ * Opens LevelDB and limits its journal to two thirds of the ballast size. On opening, LevelDB rewrites the journal as a
+ * table. If the disk is full, that table has to fit into the space reserved by the ballast.
  */
 async function openStoreWithin(ballast: MaintainedBallast, path: string): Promise<KeyValueStore> {
   const writeBufferSizeBytes = Math.floor(((await ballast.sizeBytes()) * 2) / 3);

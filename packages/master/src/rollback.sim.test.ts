@@ -35,8 +35,8 @@ async function start(seed: number) {
       return must((await cluster.execute({ case: "createFolder", value })).outcome, "it has an outcome").entryId;
     },
     /**
-     * Returns a function that stops the master and restores the log that it has now. The master rebuilds its tables
-     * from that log.
+     * Takes a copy of the master's current log. Returns a function that stops the master and restores that copy, from
+     * which the master then rebuilds its tables.
      */
     async snapshot(id: number): Promise<() => Promise<void>> {
       await world.runFor(500);

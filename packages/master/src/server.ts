@@ -36,8 +36,8 @@ export interface Master {
    */
   readiness(): MasterReadiness;
   /**
-   * Resolves with the reason when this master cannot continue, because its disk has failed or its tables are wrong. The
-   * caller must then stop it. Its state is recovered at the next start.
+   * Resolves with the reason if this master cannot continue because its disk has failed or its tables are wrong. The
+   * caller must then stop the master, which recovers its state at the next startup.
    */
   readonly failed: Promise<HoldfastError>;
   /** The Raft node, for checks and metrics only. */
@@ -53,9 +53,9 @@ export interface Master {
 }
 
 /**
- * Starts a master: opens its log and projections, repairs them if they are damaged, serves requests, and takes part in
- * Raft. Errors: `wrongCluster`, `precondition` (the data folder or the port is in use), `dataLoss` (the message names
- * the command to run), `diskFailed`, `noSpace`.
+ * Starts a master. The master opens its log and projections, repairs them if they are damaged, serves requests, and
+ * takes part in Raft. Throws `precondition` if the data folder or the port is in use. Can also throw `wrongCluster`,
+ * `diskFailed`, `noSpace` or `dataLoss`. The message of a `dataLoss` error names the command to run.
  */
 export async function buildMaster(config: MasterConfig, givenPorts: MasterPorts): Promise<Master> {
   const ports = { ...givenPorts, logger: givenPorts.logger.child({ master: config.name }) };
@@ -194,7 +194,7 @@ async function startMaster(
 }
 
 /**
- * Refuses to start a cluster's only master if it has lost both its tables and its log, because it would otherwise found
+ * Refuses to start a cluster's only master if both its tables and its log are lost. Starting such a master would create
  * a new, empty cluster.
  */
 async function refuseEmptyLoneMaster(
@@ -227,8 +227,8 @@ function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }:
         return fail(cause);
       }
       logger.error("master.disk_failed", { message });
-      // An `invalidArgument` error means that the data comes from a newer Holdfast version, so its kind is kept to show
-      // that a restart will not help. After damage, a restart does help.
+      // An `invalidArgument` error means that the data comes from a newer Holdfast version. The error kind is preserved
+      // to show that a restart will not help. If the data is damaged instead, a restart does help.
       fail(new HoldfastError(isHoldfastError(cause, "invalidArgument") ? cause.kind : "internal", message, { cause }));
     });
   });

@@ -16,8 +16,8 @@ export interface LeaderCallerOptions {
   /** How long to wait for one master before trying another. The default is 5 s. */
   readonly tryTimeoutMs?: number;
   /**
-   * Asks a master whether it is the leader. If this is given, an attempt at an unresponsive master is abandoned as soon
-   * as another master reports that it is the leader.
+   * Asks a master whether it is the leader. If this function is provided, a call to an unresponsive master is abandoned
+   * as soon as another master claims leadership.
    */
   readonly isLeading?: (address: string) => Promise<boolean>;
 }

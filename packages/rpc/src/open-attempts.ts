@@ -22,9 +22,9 @@ interface Attempt {
 }
 
 /**
- * Detects a leader change while attempts are waiting for an unresponsive master, such as one that has lost power. It
- * asks the other masters whether they are the leader. If one of them is, the waiting attempts fail long before their
- * timeout. Attempts continue if the leader is merely slow.
+ * Detects a leader change while attempts are waiting for an unresponsive master, such as a master that has lost power.
+ * The class asks each of the other masters whether it is the leader. If one says yes, the waiting attempts fail long
+ * before their timeout. If the current leader is merely slow, the attempts continue.
  */
 export class OpenAttempts {
   readonly #options: OpenAttemptsOptions;
@@ -82,8 +82,8 @@ export class OpenAttempts {
     }
     const error = new HoldfastError("unavailable", "The previous leader is not responding.", { leaderAddress });
     for (const attempt of this.#attempts.values()) {
-      // Keep attempts that are addressed to the new leader. Also keep attempts that began after the question was sent,
-      // because the answer may be out of date for them.
+      // Keep attempts that are addressed to the new leader. Also keep attempts that began after the masters were asked
+      // who leads, because the answer may be older than those attempts.
       if (attempt.address === leaderAddress || attempt.firstRound > askedRound) continue;
       this.#forget(attempt);
       attempt.reject(error);

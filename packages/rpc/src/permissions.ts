@@ -49,10 +49,7 @@ export function isOpenToAnybody(path: string): boolean {
   return callersOf[serviceOf(path)] === "anybody";
 }
 
-/**
- * Whether this method's handler also receives calls from peers that the cluster refuses, so that the handler can
- * explain the refusal.
- */
+/** Whether calls from refused peers still reach this method's handler, so that the handler can explain the refusal. */
 export function explainsRefusals(path: string): boolean {
   return serviceOf(path) === "holdfast.master.v1.FleetService";
 }

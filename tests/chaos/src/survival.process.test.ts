@@ -41,8 +41,8 @@ async function killAndAwaitRestart(name: string): Promise<void> {
 }
 
 /**
- * Uploads with three clients while `disturb` runs, and returns the acknowledged files. `untilUploaded` waits until each
- * client has uploaded another file of every size. It is also awaited once before `disturb` starts.
+ * Uploads files from three clients while `disturb` runs, and returns the acknowledged files. `untilUploaded` waits
+ * until each client has uploaded another file of every size. The same wait also happens once before `disturb` starts.
  */
 async function uploadDuring(
   client: EdgeClient,

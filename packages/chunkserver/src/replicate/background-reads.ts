@@ -15,8 +15,8 @@ export interface BackgroundReadsOptions {
 }
 
 /**
- * Serves the reads of nodes that copy chunks from this one. It limits their concurrency and slows them down while
- * clients use this node.
+ * Serves reads for other nodes that are copying chunks from this node. The reads have a concurrency limit, and are
+ * throttled while clients are using this node.
  */
 export class BackgroundReads {
   readonly #options: BackgroundReadsOptions;

@@ -23,8 +23,9 @@ export interface BadSourceReporterOptions {
 }
 
 /**
- * Returns a function that reports a bad replica to the leader. It does not wait or retry, because the next reader of
- * the replica will report it again. The masters never delete the last healthy replica because of such a report.
+ * Returns a function that reports a bad replica to the leader. The function does not wait for an answer or retry,
+ * because the next reader of the replica will send another report. The masters never delete the last healthy replica
+ * because of such a report.
  */
 export function createBadSourceReporter(options: BadSourceReporterOptions): (bad: BadSource) => void {
   const { network, random, logger, nodeId, leaderAddress } = options;

@@ -12,8 +12,8 @@ export interface ForegroundView {
 
 export interface ThrottlePolicy {
   /**
-   * The smallest fraction of its rate limit that copying is allowed. Copying never stops completely, because chunks are
-   * at risk while they wait for repair.
+   * Copying may always use at least this fraction of the rate limit. It never stops completely, because chunks are at
+   * risk while they wait for repair.
    */
   readonly shareMin: number;
   /** With this many client streams, copying gets at most `crowdedShareMax` of its rate. */

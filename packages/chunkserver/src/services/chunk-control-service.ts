@@ -23,8 +23,8 @@ export function createChunkControlService(
   return {
     async statChunk(request) {
       checkCluster(node().clusterId, request.clusterId);
-      // If the footer is damaged, the store logs that, reports it to the leader and quarantines the replica before it
-      // throws `dataLoss`. The replica is therefore no longer present.
+      // If the footer is damaged, the store logs the damage, reports it to the leader, quarantines the replica and then
+      // throws `dataLoss`. That error therefore means that the replica is no longer present.
       const info = await store.info(chunkKeyFromWire(request)).catch(ignoringKinds("dataLoss"));
       if (info === undefined) return create(StatChunkResponseSchema, { isPresent: false });
       const { lengthBytes, sha256, crc32 } = info;

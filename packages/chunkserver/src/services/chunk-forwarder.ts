@@ -10,8 +10,8 @@ export interface ForwardLimits {
   /** Data that may be buffered for the next node. */
   readonly backlogBytesMax: number;
   /**
-   * The timeout of the first wait for a slow next node. Each later wait gets half the time of the previous wait. When a
-   * wait times out, forwarding is abandoned.
+   * How long to wait the first time that the next node in the chain is slow to accept data. Each later wait is half as
+   * long as the previous one. If a wait times out, forwarding is abandoned.
    */
   readonly stallMs: number;
   /** The time allowed between the trailer and the last acknowledgement. */

@@ -22,8 +22,8 @@ export interface ChunkRange extends ChunkKey {
 /** A chunk that is about to be written. */
 export interface NewChunk extends HeldChunk {
   /**
-   * Set only for a write by compaction, which may use the disk's reserve. It is the number of replicas that compaction
-   * writes. For all other writes it is absent or 0.
+   * The number of replicas that compaction is writing. Only compaction sets this field, because only its writes may use
+   * the disk's reserve. For all other writes, the field is absent or 0.
    */
   readonly reserveReplicaCount?: number;
   /**
@@ -94,15 +94,15 @@ export interface InventoryListener {
 /** A write in progress. Call `append` in order, then `commit` or `abort`. After an error, only `abort` is allowed. */
 export interface ChunkWrite {
   /**
-   * Adds data; the array must not change until the write ends. The promise settles when the caller may send more,
-   * which can be before the data is on disk. Errors: tooLarge (more than announced), noSpace, diskFailed, cancelled
-   * (store closed).
+   * Adds data to the replica. The array must not change until the write ends. The promise settles when the caller may
+   * send more, which can be before the data is on disk. Throws `tooLarge` if there is more data than announced,
+   * `cancelled` if the store is closed, and `noSpace` or `diskFailed` for disk problems.
    */
   append(bytes: Uint8Array): Promise<void>;
   /**
-   * Verifies the data and stores the replica durably. Returns the CRC-32 of all data. Errors: invalidArgument (less
-   * data than announced), checksumMismatch (the data does not match `sha256`, or the chunk exists with other data),
-   * noSpace, diskFailed.
+   * Verifies the data, stores the replica durably and returns the CRC-32 of all data. Throws `invalidArgument` if there
+   * is less data than announced, and `checksumMismatch` if the data does not match `sha256` or the chunk already exists
+   * with different data. Also throws `noSpace` or `diskFailed` for disk problems.
    */
   commit(sha256: Uint8Array): Promise<number>;
   /** Deletes the unfinished replica. Idempotent; does nothing after a successful `commit`. */
@@ -133,8 +133,8 @@ export interface ChunkStore {
    */
   readUnverified(range: ChunkRange): Promise<Uint8Array>;
   /**
-   * Returns the path of a replica's file. It reads the first byte, so that a missing file or a failing disk is detected
-   * here. Errors from `read` are passed on.
+   * Returns the path of a replica's file. The first byte of the file is read, so that this call detects a missing file
+   * or a failing disk. Errors from `read` are passed on.
    */
   locate(key: ChunkKey): Promise<LocatedChunk>;
   /** Reads a replica's footer. Returns undefined if there is no such replica. Errors: dataLoss. */

@@ -109,8 +109,8 @@ export class DiskHealth {
   }
 
   /**
-   * Whether the free space must be measured again before this write is admitted, because this node and other nodes on
-   * the disk could have used it up since the last measurement.
+   * Whether the free space must be measured again before a write is admitted. This is the case if the nodes that share
+   * the disk could have filled it since the last measurement.
    */
   isTight(lengthBytes: number): boolean {
     const wantedBytes = this.#reservedBytes + lengthBytes;

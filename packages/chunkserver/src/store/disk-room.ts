@@ -6,9 +6,9 @@ export interface FileSystemRoom {
 }
 
 /**
- * Returns the free space that chunks must not use. It is 5 % of the file system, but on small file systems it is 10 %,
- * up to 512 MiB. Masters on the same disk reserve less (see `masterReserveBytes`), so the nodes always stop writing
- * first.
+ * Returns the amount of free space that chunks must not use. The reserve is 10 % of the file system up to a limit of
+ * 512 MiB, but never less than 5 % of the file system. Masters on the same disk reserve less (see
+ * `masterReserveBytes`), so the nodes always stop writing first.
  */
 export function reserveBytesOf({ totalBytes }: Pick<FileSystemRoom, "totalBytes">): number {
   return Math.max(0.05 * totalBytes, Math.min(512 * mebibyte, 0.1 * totalBytes));

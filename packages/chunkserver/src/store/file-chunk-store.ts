@@ -52,8 +52,9 @@ export class FileChunkStore implements ChunkStore {
   readonly #publisher: Publisher;
   readonly #trimmer: Trimmer;
   /**
-   * The file names of replicas that are not in the inventory but may still be on disk, after a failed or unfinished
-   * write, trim or move to quarantine. A restart could find them, so their trim is not reported until they are gone.
+   * The file names of replicas that are not in the inventory but may still be on disk, because a write, a trim or a
+   * move to quarantine failed or is unfinished. The node could find these files again after a restart, so it does not
+   * report such a replica as trimmed until the file is gone.
    */
   readonly #leftoverFiles = new Set<string>();
   readonly #health: DiskHealth;

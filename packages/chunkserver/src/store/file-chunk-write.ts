@@ -8,8 +8,8 @@ import type { ChunkInfo, ChunkWrite, NewChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
 /**
- * Data is collected up to this size before each write to disk. With its footer, a smaller chunk stays below the 512 KiB
- * that Node writes in one step.
+ * Data is buffered up to this size before each write to disk. A chunk below this size, together with its footer, fits
+ * into the 512 KiB that Node.js writes in one step.
  */
 const flushBytesMin = 480 * 1024;
 /** The maximum amount of data that one write may queue for the disk before its sender has to wait. */

@@ -49,7 +49,10 @@ export class OpenFiles {
     }
   }
 
-  /** Closes the file of a replica as soon as no read uses it, so that deleting it frees its space. */
+  /**
+   * Closes a replica's file as soon as no read is using it. A deleted file frees its disk space only after it has been
+   * closed.
+   */
   close({ chunkId }: Pick<ChunkKey, "chunkId">): void {
     const open = this.#keptByChunkId.get(chunkId);
     if (open === undefined) return;

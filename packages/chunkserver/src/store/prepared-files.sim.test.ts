@@ -49,8 +49,8 @@ async function interrupt(world: SimWorld, running: Promise<unknown>, stepCount: 
 }
 
 /**
- * Restarts the store and returns the first guarantee that it has broken, if any. The chunks that it lists must exist
- * from now on.
+ * Restarts the store and returns the first broken guarantee, if any. Every chunk that the restarted store lists is
+ * expected to exist from then on.
  */
 async function restart(world: SimWorld, wrap: Wrap, promised: Map<number, boolean>): Promise<string | undefined> {
   const { store, machine } = await openStoreInWorld(world, {}, { wrap });

@@ -26,9 +26,10 @@ export interface PreparedFilesOptions {
 }
 
 /**
- * Keeps a pool of empty files in `prepared/` whose names are already durable, so that a small replica needs one sync
- * instead of two consecutive ones (ADR 55). A filled file is hard-linked to its final name, and its name in `prepared/`
- * is removed once the final name is durable. After a crash in between, the footer identifies the replica.
+ * Keeps a pool of empty files in `prepared/`. Their names are already durable, so storing a small replica takes one
+ * sync instead of two consecutive syncs (ADR 55). Once a file has been filled, it is hard-linked to its final name. The
+ * name in `prepared/` is removed when the final name is durable. If the node crashes between these steps, the file's
+ * footer identifies the replica.
  */
 export class PreparedFiles {
   readonly #options: PreparedFilesOptions;

@@ -35,9 +35,9 @@ export class Publisher {
   }
 
   /**
-   * Publishes a synced temporary file, or deletes it if an identical replica exists. Throws `checksumMismatch` (the
-   * replica exists with different content) or `precondition` (it was trimmed meanwhile), and passes on errors from the
-   * disk.
+   * Publishes a synced temporary file, or deletes the file if an identical replica already exists. Throws
+   * `checksumMismatch` if the replica exists with different content, and `precondition` if the replica was trimmed
+   * during the write. Disk errors are passed on.
    */
   async publish(info: ChunkInfo, temporaryPath: string): Promise<void> {
     const { disk, folders } = this.#options;
@@ -56,7 +56,7 @@ export class Publisher {
 
   /**
    * Moves a synced file into its folder, which must exist. Returns false if the inventory already has the replica.
-   * Throws `precondition` (it was trimmed meanwhile), and passes on errors from the disk.
+   * Throws `precondition` if the replica was trimmed during the write. Disk errors are passed on.
    */
   move(chunk: HeldChunk, sourcePath: string): Promise<boolean> {
     const { disk, paths, index, serial, writing, syncFolder } = this.#options;

@@ -16,9 +16,9 @@ export function removalUncertain(key: ChunkKey): HoldfastError {
 }
 
 /**
- * Returns the error for a damaged replica. Later readers get this error too, instead of `notFound`. Otherwise they
- * would report the replica as missing, and their report could be overridden by an older report from this node that is
- * still in transit.
+ * Returns the error for a damaged replica. Later readers also get this error. If they got `notFound` instead, they
+ * would report the replica as missing, and an older report that is still on its way from this node could override their
+ * report.
  */
 export function replicaSetAside({ chunkId }: ChunkKey): HoldfastError {
   const message = `This node's replica of chunk ${chunkId} is damaged and has been quarantined. Read another replica.`;

@@ -1,7 +1,9 @@
 import { HoldfastError } from "@holdfast/base";
 import type { ChunkKey } from "./chunk-store.ts";
 
-/** Tracks the replicas that are being written, so that a replica that is trimmed during its write is not stored. */
+/**
+ * Tracks the replicas that are being written. If a replica is trimmed during its write, the write must not store it.
+ */
 export class WritingReplicas {
   /** Number of writes in progress, by file name. */
   readonly #counts = new Map<string, number>();
@@ -21,7 +23,7 @@ export class WritingReplicas {
     };
   }
 
-  /** Records a trim, so that writes of this replica that are in progress are not stored. */
+  /** Records that a replica was trimmed, so that any write still in progress does not store the replica. */
   noteTrimmed(name: string): void {
     if (this.#counts.has(name)) this.#trimmed.add(name);
   }

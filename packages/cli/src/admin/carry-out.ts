@@ -28,9 +28,9 @@ export interface Consent {
 
 /**
  * Prints the predicted effect to standard error, and asks for confirmation if there is a terminal. Without a terminal,
- * the command continues unless it would lose data and `--yes` was not given. Throws `precondition` if the cluster would
- * refuse the command, `UsageError` if confirmation is needed but there is no terminal, and `ExitSignal` if the user
- * declines.
+ * a command that would lose data needs `--yes`, and other commands simply continue. Throws `precondition` if the
+ * cluster would refuse the command, `UsageError` if confirmation is needed but there is no terminal, and `ExitSignal`
+ * if the user declines.
  */
 export async function requireConsent(
   session: Session,

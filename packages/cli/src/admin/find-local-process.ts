@@ -4,8 +4,8 @@ import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status"
 
 /**
  * Returns the name of the local process that the user means. `word` is first looked up among the cluster's node names,
- * because a replacement node takes over the name of the old one. Otherwise it is treated as a process name. Throws
- * `notFound` if the node with this name runs on another machine.
+ * because a replacement node takes over the old node's name. If no node matches, `word` is treated as a process name.
+ * Throws `notFound` if the matching node runs on another machine.
  */
 export function findLocalProcess(
   { nodes }: Pick<GetClusterStatusResponse, "nodes">,

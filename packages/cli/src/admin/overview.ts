@@ -67,8 +67,8 @@ export function roomForFilesSentence({ capacity }: GetOverviewResponse): string 
 }
 
 /**
- * Finds a machine by name. Throws `notFound` if there is no such machine, and `precondition` if its id is 0, which
- * means that it has no supervisor to execute commands.
+ * Finds a machine by name. Throws `notFound` if there is no such machine, and `precondition` if the machine has no
+ * supervisor to execute commands (its id is then 0).
  */
 export function findMachine({ machines }: GetOverviewResponse, name: string): Machine {
   const machine = machines.find((each) => each.name === name);

@@ -115,8 +115,8 @@ export function nodeDocument(node: Node): Record<string, unknown> {
 const livenessLabels = { live: "online", suspect: "not responding", dead: "offline", unknown: "unknown" } as const;
 
 /**
- * Names a node's state for people, such as "online" or "offline, draining". The cluster does not use a node that was
- * marked as failed, so its heartbeats do not affect its label.
+ * Returns a readable label for a node's state, such as "online" or "offline, draining". A node that was marked as
+ * failed has the same label whether or not it sends heartbeats, because the cluster no longer uses it.
  */
 function stateLabel(node: Node): string {
   const intent = intentWord(node.intent);
@@ -169,7 +169,10 @@ export function mastersTable(status: GetClusterStatusResponse): string {
   );
 }
 
-/** Shows the log index of the master's snapshot, or its progress while it joins or receives one. */
+/**
+ * Shows the log index of the master's snapshot. If the master is joining the cluster or receiving a snapshot, shows
+ * that status instead.
+ */
 function snapshotCell(master: Master): string {
   if (master.isReceivingSnapshot) return `receiving, ${master.snapshotPercent} %`;
   if (master.standing === "undecided" || master.standing === "joining") return "joining";

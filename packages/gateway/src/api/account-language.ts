@@ -39,8 +39,8 @@ export async function setLanguage({ language }: SetLanguageRequest, call: Call):
 }
 
 /**
- * Records the language of the browser in which a user has signed in, and returns the cookies that apply the user's own
- * choice. A failure is ignored, because it must not undo the sign-in and the next sign-in tries again.
+ * Records the language of the browser in which a user has signed in, and returns the cookies that apply the user's
+ * chosen language. Errors are ignored, because they must not make the sign-in fail. The next sign-in tries again.
  */
 export async function languageCookiesAtSignIn(
   { masters, random }: Gateway,

@@ -37,8 +37,8 @@ interface ConnectDeps {
   readonly gateway: Gateway;
   readonly logger: Logger;
   /**
-   * Identifies the caller while the request body is still arriving, so that its memory is charged to the right client.
-   * Authentication errors are ignored at this point, because `admit` reports them later.
+   * Identifies the caller while the request body is still arriving, so that the memory for the body is charged to the
+   * right client. Authentication errors are ignored at this point, because `admit` reports them later.
    */
   readonly identify: (exchange: Exchange) => Promise<unknown>;
   readonly admit: Admit;
@@ -144,7 +144,7 @@ async function answer(deps: ConnectDeps, call: IncomingCall): Promise<Message> {
 
 /**
  * Yields the messages of a streaming call. The caller's permission is checked again before every message, usually
- * against the session cache. Idle streams send heartbeats, so they also end when the session is revoked.
+ * against the session cache. Heartbeats are checked too, so even an idle stream ends when its session is revoked.
  */
 async function* answerAsStream(deps: ConnectDeps, call: IncomingCall): AsyncGenerator<unknown> {
   try {

@@ -20,7 +20,7 @@ export async function putFiles({ files, folders }: PutFilesRequest, { gateway, c
     );
   const filesAt = (position: number) =>
     gateway.files(caller, { ...scope, requestId: must(requestIds[position], "each item has a request id") });
-  // If one item is refused, its error is returned as its result and the other items are still stored.
+  // A refused item gets an error as its result, and the other items are still stored.
   const refusalOf = (error: unknown) => {
     if (!isHoldfastError(error)) throw error;
     return { error: errorDetailOf(error, scope.requestId, language) };

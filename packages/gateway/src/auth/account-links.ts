@@ -26,8 +26,8 @@ import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 /** Manages invitation links and password reset links, which let a user set a password without being signed in. */
 export interface AccountLinks {
   /**
-   * Sends a password reset link if the account exists. Returns before the account is looked up, so that the response
-   * time does not reveal whether it exists. Errors: invalidArgument, tooBusy, unavailable.
+   * Sends a password reset link if the account exists. The method returns before looking up the account, so that the
+   * response time does not reveal which accounts exist. Errors: invalidArgument, tooBusy, unavailable.
    */
   request(asker: { readonly email: string; readonly ip: string | undefined }, scope: RequestScope): Promise<void>;
   /** Returns the account of a link. Errors: denied (the link is wrong, was used or has expired), unavailable. */
@@ -53,8 +53,8 @@ export interface AccountLinksDeps {
   readonly random: Random;
   readonly logger: Logger;
   /**
-   * The URL of the web app, without a trailing slash. It is never taken from a request, because an attacker could then
-   * request another user's link and point it at their own server.
+   * The URL of the web app, without a trailing slash. The URL is never taken from a request. Otherwise, an attacker
+   * could request a link for another user and make that link point to the attacker's server.
    */
   readonly pageUrl: string;
 }

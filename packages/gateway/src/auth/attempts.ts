@@ -51,8 +51,8 @@ export function keysOf(attempts: readonly Attempt[]): AttemptKey[] {
 }
 
 /**
- * Returns the two counters that a sign-in is charged to. The first counter belongs to the browser if that browser has
- * signed in to this account before, and otherwise to the account. The second counter belongs to the IP address.
+ * Returns the two counters that a sign-in attempt is charged to. The first is the browser's counter if the browser has
+ * signed in to this account before, and the account's counter otherwise. The second is the counter for the IP address.
  */
 export async function attemptsOf(
   deps: { readonly encryptor: Encryptor },

@@ -20,8 +20,9 @@ export interface Authenticators {
   /** Generates a secret for the user's authenticator app. Nothing is stored until `set` is called. */
   prepare(caller: Caller): { readonly secret: string; readonly uri: string };
   /**
-   * Turns on the authenticator app that was given the secret, and returns ten recovery codes. Only their hashes are
-   * stored. Errors: invalidArgument (the code does not match the secret), precondition.
+   * Enables the authenticator app that was set up with `secret`, and returns ten recovery codes. Only hashes of the
+   * codes are stored. Throws `invalidArgument` if the code does not match the secret, and can also throw
+   * `precondition`.
    */
   set(
     caller: Caller,

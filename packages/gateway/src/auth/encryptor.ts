@@ -87,7 +87,9 @@ export function createEncryptor({ queries }: Pick<Masters, "queries">, random: R
   };
 }
 
-/** Encrypts state that a client keeps and sends back later, so that any gateway can continue with it. */
+/**
+ * Encrypts state that a client keeps and sends back later, so that any gateway can handle the client's next request.
+ */
 export function encryptState(encryptor: Encryptor, purpose: string, state: object, signal: AbortSignal) {
   return encryptor.encrypt(purpose, encodeUtf8(JSON.stringify(state)), signal);
 }

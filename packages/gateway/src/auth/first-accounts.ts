@@ -128,8 +128,8 @@ export async function followSetUp(
 }
 
 async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
-  // Issuing a new token invalidates any link that another gateway has published, so issue one only if this gateway can
-  // show its own link.
+  // A new token invalidates any setup link that another gateway has published. A token is therefore issued only if this
+  // gateway can publish a link of its own.
   if (deps.setupLink.publish === undefined) return;
   const token = newToken(deps.random);
   const value = create(IssueSetupTokenSchema, {

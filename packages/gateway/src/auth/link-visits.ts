@@ -122,10 +122,9 @@ export class LinkVisits {
   }
 
   /**
-   * Looks up the link and chooses the visitor's id. Requests without a cookie count as one visitor if they have the
-   * same origin (IP address and user agent). The exceptions are upload links and links with a visitor limit. Their
-   * visitors have rights that others on the same network must not inherit, so each such request counts as a new
-   * visitor.
+   * Looks up the link and chooses the visitor's id. Requests without a cookie normally count as one visitor if they
+   * have the same origin (IP address and user agent). For upload links and links with a visitor limit, however, each
+   * such request counts as a new visitor, because other people on the same network must not inherit a visitor's rights.
    */
   async #resolve(
     { token, intent }: VisitorRequest,

@@ -15,8 +15,8 @@ const requestPurpose = "device request";
 const passwordPurpose = "device password";
 const approvalMsMax = 20 * minuteMs;
 /**
- * How long an app may poll for its password. This is longer than the time allowed for approval, because the Android app
- * polls only after the user has switched back to it.
+ * How long an app may poll for its password. The period is longer than the time allowed for approval, because the
+ * Android app polls only after the user has switched back from the browser.
  */
 const pollMsMax = 30 * minuteMs;
 const requestCharactersMax = 1000;

@@ -30,8 +30,8 @@ export interface PasskeyAnswer {
 }
 
 /**
- * Manages passkeys (WebAuthn) and signs users in with them. A passkey is bound to the domain at which it was created.
- * Methods that take an address fail with precondition if browsers do not allow passkeys there.
+ * Manages passkeys (WebAuthn) and uses them to sign users in. A passkey is bound to the domain on which it was created.
+ * Methods that take an address throw `precondition` if browsers do not allow passkeys at that address.
  */
 export interface Passkeys {
   beginSignIn(address: string, scope: RequestScope): Promise<PasskeyRequest>;

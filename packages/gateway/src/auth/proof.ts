@@ -10,7 +10,7 @@ import { typedCode } from "./one-time-code.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 import { plainRecoveryCode, tokenSha256 } from "./token.ts";
 
-/** The code that a user typed after the password, with the sign-in that it belongs to. */
+/** The code that a user typed after the password, together with details of the sign-in attempt. */
 export interface TypedProof {
   readonly code: string;
   /** See `Factor.kind`. */

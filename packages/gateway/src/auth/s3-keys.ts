@@ -25,12 +25,12 @@ export interface S3Key {
 
 type S3KeysDeps = Pick<SessionsDeps, "masters" | "encryptor" | "cache" | "uses" | "clock" | "random">;
 
-/** Invalid key ids are remembered for up to this time, so that the masters are not asked about them again. */
+/** An invalid key id is remembered for up to this long, to avoid repeated queries to the masters. */
 const periodMs = 2000;
 /**
- * Limits lookups of key ids that this gateway has not yet found to be valid. The queue is large enough for every
- * connection, so a flood of invalid ids can delay a valid key from the same IP address but cannot cause that key to be
- * refused.
+ * Limits lookups of key ids that this gateway has not yet validated. The queue has room for a lookup from every
+ * connection. A flood of invalid ids can therefore delay a valid key from the same IP address, but never causes that
+ * key to be refused.
  */
 const firstLookupLimits = { runningMax: 2, waiting: { perClientMax: 2000, totalMax: 2000 } } as const;
 const knownMax = 10_000;
@@ -77,8 +77,9 @@ export class S3Keys {
   }
 
   /**
-   * Returns the key, or undefined if it does not exist or is no longer valid. `ip` is the client's address, or
-   * undefined if a proxy hides it. Errors: tooBusy (too many unknown ids), unavailable.
+   * Returns the key, or undefined if the key does not exist or is no longer valid. `ip` is the client's address, or
+   * undefined if a proxy hides the address. Throws `tooBusy` if too many unknown ids are being looked up, and can also
+   * throw `unavailable`.
    */
   async find(accessKeyId: string, ip: string | undefined, scope: RequestScope): Promise<S3Key | undefined> {
     if (!isAccessKeyIdShaped(accessKeyId)) return undefined;
@@ -87,8 +88,8 @@ export class S3Keys {
     const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs - this.#period.beganAtMs >= periodMs) this.#period = newPeriod(nowMs);
     if (this.#period.absentIds.has(accessKeyId)) return undefined;
-    // Other requests share this lookup, so it must not be cancelled with this request. The master client applies its
-    // own deadline.
+    // Other requests share the lookup, so cancelling the current request must not cancel the lookup. The master client
+    // applies its own deadline.
     const shared = { ...scope, signal: new AbortController().signal };
     const ask = () => this.#refresh(accessKeyId, shared);
     const answer = this.#known.has(accessKeyId) ? ask() : this.#firstLookups.run(anonymousClient(ip), ask);

@@ -24,8 +24,8 @@ import { requestsNaming } from "../testing/abuse/requests-naming.ts";
 import { parseSeed } from "./authenticator-code.ts";
 
 /**
- * These files may contain a secret in plain text, because a person needs to read it. They are readable only by their
- * owner.
+ * These files may contain a secret in plain text, because a person needs to read the secret. Only the owner of the
+ * files can read them.
  */
 const shownOnPurpose = [
   // The first administrator opens this link. It is deleted when there is an account.

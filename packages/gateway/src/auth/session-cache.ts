@@ -31,7 +31,8 @@ export class SessionCache {
   readonly #limits: SessionCacheLimits;
   readonly #sessions = new Map<string, Cached>();
   /**
-   * The sessions that have ended, oldest first. They are remembered so that a delayed response cannot add them again.
+   * The sessions that have ended, oldest first. The list prevents a delayed response from putting an ended session back
+   * into the cache.
    */
   readonly #gone = new Set<string>();
   /**

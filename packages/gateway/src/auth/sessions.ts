@@ -31,8 +31,8 @@ export interface Sessions {
   signIn(attempt: SignInAttempt, scope: RequestScope): Promise<StartedSession | TwoFactorChallenge>;
   /**
    * Sends another code, and returns the number of milliseconds until the next code can be sent by the same method.
-   * Errors: notFound (the sign-in has expired), precondition (too early), tooBusy (too many codes), invalidArgument,
-   * unavailable.
+   * Throws `notFound` if the sign-in has expired, `precondition` if it is too early for another code, and `tooBusy` if
+   * too many codes were sent. Other errors: invalidArgument, unavailable.
    */
   sendCode(request: CodeRequest, scope: RequestScope): Promise<number>;
   /**

@@ -15,9 +15,9 @@ export type Numbered<T> = T & { readonly shareNumber: number };
 type Secret = "tokenSha256" | "sealedToken" | "passwordHash";
 
 /**
- * Manages a caller's shares and links for one request, which may make at most one change. This class encrypts tokens
- * and hashes passwords, and the masters authorise everything else. The mount must check the permission `writeAll`
- * first. Errors: those of the masters' commands.
+ * Manages a caller's shares and links during one request. The request may make at most one change. This class encrypts
+ * tokens and hashes passwords, but leaves authorisation to the masters, except that the mount must first check the
+ * `writeAll` permission. Errors from the masters' commands are passed on.
  */
 export class Sharing {
   readonly #requester: Requester;

@@ -8,7 +8,7 @@ export interface SignInPaceLimits {
   readonly perSecond: number;
 }
 
-/** A client that has used up its first attempts may use only this fraction of the bucket. */
+/** Once a client has made `firstTriesMax` attempts in a period, it may use only this fraction of the token bucket. */
 const repeatedTriesShare = 0.5;
 /** In each period, a client may draw on the whole bucket for this many attempts. */
 const firstTriesMax = 3;
@@ -40,9 +40,9 @@ export class SignInPace {
   }
 
   /**
-   * Takes a token and calls `admit`. If `admit` fails, the token is put back, so that attackers who are already
-   * rate-limited cannot empty the bucket. `client` is a `ClientId`, or any other name without slashes. Errors: tooBusy,
-   * and those of `admit`.
+   * Takes a token from the bucket and calls `admit`. If `admit` fails, the token is put back, so that attackers who are
+   * already rate-limited cannot empty the bucket. `client` is a `ClientId`, or any other name without slashes. Can
+   * throw `tooBusy`, and passes on errors from `admit`.
    */
   async take(client: string, admit: () => Promise<void>): Promise<void> {
     if (!this.#isTransferring()) return admit();

@@ -35,9 +35,10 @@ export interface MessageTransport {
 /** Sends messages to people. */
 export interface Messages {
   /**
-   * Queues a message and returns immediately. Temporary failures are retried. It never throws: a message that cannot be
-   * sent is logged, counted and, unless the queue refused it, kept in the outbox. `client` is the account or IP
-   * address that caused the message. Clients take turns, so that one client cannot delay the others.
+   * Queues a message and returns immediately. Temporary failures are retried, and the method never throws. If a message
+   * cannot be sent, the failure is logged and counted. The message is then kept in the outbox, unless the queue refused
+   * it. `client` is the account or IP address that caused the message. Clients take turns, so that one client cannot
+   * delay the others.
    */
   send(message: Message, client: ClientId): void;
   /**

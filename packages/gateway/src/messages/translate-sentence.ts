@@ -5,8 +5,8 @@ import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 type Sentence = Pick<ActivityLine, "who" | "text" | "whoPhraseJson" | "textPhraseJson">;
 
 /**
- * Returns an activity line or a notification with its sentence in a language, and without the phrases, which clients do
- * not need. Masters of version 0.1.0 send no phrases, so their sentences stay in English.
+ * Translates the sentence of an activity line or a notification into the given language, and removes the phrases, which
+ * clients do not need. Masters running version 0.1.0 send no phrases, so their sentences stay in English.
  */
 export function translateSentence<T extends Sentence>(line: T, language: Language): T {
   const translate = (phraseJson: string, english: string) =>

@@ -23,9 +23,10 @@ export interface Enrolment {
 }
 
 /**
- * Requests a new cluster certificate at every start, because a gateway does not store it. Until a master answers, calls
- * fail with `unavailable`. Returns undefined if the network is trusted and no authority is configured, in which case
- * traffic is not encrypted. Errors: precondition (no authority on an untrusted network, or an unreadable file).
+ * Requests a new cluster certificate at every startup, because gateways do not store their certificates. Until a master
+ * answers, calls fail with `unavailable`. Returns undefined if the network is trusted and no authority is configured,
+ * in which case traffic is not encrypted. Throws `precondition` if the network is untrusted and has no authority, or if
+ * a file is unreadable.
  */
 export async function openEnrolment(
   { authority: authorityFile, joinSecretFile, clusterId, name, trustedNetwork }: EnrolmentSettings,

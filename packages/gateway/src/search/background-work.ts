@@ -24,8 +24,8 @@ const quietRestMs = 20;
 const afterFailure = { minMs: 500, maxMs: 60_000 };
 
 /**
- * Creates a background job of the indexer. `work` returns the time until it is due again; see `OnDemandWork`. While the
- * gateway is busy, the job pauses for up to `restMsMax` after each run. After a `HoldfastError` it backs off and
+ * Creates a background job for the indexer. `work` returns the time until its next run (see `OnDemandWork`). While the
+ * gateway is busy, the job pauses for up to `restMsMax` after each run. After a `HoldfastError`, the job backs off and
  * retries.
  */
 export function backgroundWork(

@@ -3,8 +3,8 @@ import type { Backlog, Step } from "./search-index.ts";
 /** An owner with a new file ("a fresh owner") has priority for this long, starting when they are first served. */
 const freshMs = 5000;
 /**
- * The length of a turn among the owners without priority. Turns are long, because switching owners restarts the worker
- * process. An owner who still has a backlog cannot regain priority for the same length of time, so that constant
+ * The length of one turn for owners without priority. Turns are long, because switching owners restarts the worker
+ * process. This is also how long an owner with a remaining backlog must wait to regain priority, so that constant
  * uploads do not starve the other owners.
  */
 const turnMs = 20_000;

@@ -8,8 +8,8 @@ import { firstStepOf } from "./core/first-step.ts";
 /** The most files that the masters look up in one query. */
 const pageFiles = 1000;
 /**
- * After cleaning an index, the cleaner pauses for the duration of the cleaning multiplied by this factor, so that one
- * pass covers many deletions.
+ * After cleaning an index, the cleaner pauses for this many times as long as the cleaning took, so that the next pass
+ * covers many deletions at once.
  */
 const restFactor = 9;
 /** The delay before the words of a replaced version are erased. It grows with the index, which has to be rewritten. */

@@ -11,9 +11,9 @@ type AskIndex = (ownerId: number, after: Rank, limit: number) => Promise<readonl
 const batch = { firstHits: 250, growth: 2 };
 
 /**
- * Merges several owners' hits after a rank into batches, best first. No hit is fetched twice, and an index is queried
- * again only if a batch reaches beyond the hits that it has already returned. Stops early if the signal is aborted.
- * Errors: the errors of `ask`.
+ * Merges the hits of several owners into batches, best first, starting after the given rank. No hit is fetched twice.
+ * An index is queried again only if a batch needs more hits than that index has returned so far. Stops early if the
+ * signal is aborted, and passes on errors from `ask`.
  */
 export async function* hitBatches(
   ask: AskIndex,

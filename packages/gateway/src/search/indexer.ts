@@ -22,7 +22,10 @@ import { readBatch } from "./text-reader.ts";
 
 type ChangedFile = IndexedFile & { readonly ownerId: number };
 
-/** If more changed files than this are waiting, they are dropped, and a walk through all files finds them again. */
+/**
+ * The maximum number of changed files that may wait for indexing. Above this limit, the list is dropped, and a walk
+ * through all files finds the changes again.
+ */
 const changedMax = 20_000;
 /** The longest pause of each job while the gateway is busy. */
 const restMsMax = { noting: 1000, reading: 1500, readingSlowly: 30_000, scanning: 120_000 };
@@ -30,9 +33,9 @@ const restMsMax = { noting: 1000, reading: 1500, readingSlowly: 30_000, scanning
 const roomIntervalMs = 5000;
 
 /**
- * Keeps a gateway's search index up to date (ADR 69). It follows the change feed. It also walks through all files at
- * startup and whenever it may have missed a change. The feed and the walk only record a file in its owner's index, and
- * separate jobs then extract the file's text.
+ * Keeps a gateway's search index up to date (ADR 69). The indexer follows the change feed, and also walks through all
+ * files at startup and whenever it may have missed a change. At that stage, a file is only recorded in its owner's
+ * index. Separate jobs extract the file's text later.
  */
 export class Indexer {
   readonly index: SearchIndex;
@@ -91,9 +94,9 @@ export class Indexer {
   }
 
   /**
-   * Returns the state of the index for these owners. "following" means that the index keeps up with all changes. While
-   * it is "walking", it may lack files that the walk has not reached. When it is "full", it skips files for lack of
-   * space. The call also triggers a check of the free disk space if that check is due.
+   * Returns the state of the index for the given owners. "following" means that the index keeps up with all changes.
+   * "walking" means that files the walk has not reached yet may be missing. "full" means that files are being skipped
+   * for lack of space. The call also triggers a check of the free disk space if one is due.
    */
   stateFor(ownerIds: ReadonlySet<number>): "following" | "walking" | "full" {
     this.#watchRoom();

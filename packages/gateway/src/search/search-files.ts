@@ -1,7 +1,7 @@
 /**
- * Searches by name and by text. The index only proposes hits. Everything in a response, including its count, cursor and
- * state, is derived from hits that the masters have authorised for this caller. No limit on the work depends on other
- * hits, so a response reveals nothing about files that the caller cannot see.
+ * Searches by name and by text. The index only proposes hits. Everything in a response, including the count, cursor and
+ * state, is derived from hits that the masters have authorised for the caller. Unauthorised hits do not count towards
+ * any work limit either, so a response reveals nothing about files that the caller cannot see.
  */
 import { create } from "@bufbuild/protobuf";
 import { compareBytes, isHoldfastError, must } from "@holdfast/base";

@@ -3,7 +3,7 @@ import type { ExcerptPart } from "./core/excerpt.ts";
 import type { Phrase } from "./core/query.ts";
 import type { Hit, HitsRequest } from "./core/ranking.ts";
 
-/** A full index accepts files again once its size is below this fraction of its limit. */
+/** A full index accepts files again once it has shrunk below this fraction of the size limit. */
 export const resumeShare = 0.9;
 
 /** A version of a file. */
@@ -71,7 +71,9 @@ export interface IndexQueries {
     readonly phrases: readonly Phrase[];
     readonly files: readonly (Version & { readonly isHit?: boolean })[];
   }): ExcerptPart[][];
-  /** Lists files in ascending order of id: all of them, or those that wait for `step`. */
+  /**
+   * Lists files in ascending id order. If `step` is given, only the files that are waiting for that step are listed.
+   */
   files(request: { readonly afterEntryId: number; readonly limit: number; readonly step?: Step }): Version[];
   /** The files for which a step is due, the newest first. */
   due(request: { readonly step: Step; readonly nowMs: number; readonly limit: number }): DueFile[];

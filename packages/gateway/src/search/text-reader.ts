@@ -17,8 +17,9 @@ import type { WorkDeps } from "./background-work.ts";
 import type { DueFile, Reading, Step } from "./search-index.ts";
 
 /**
- * The limits for a batch: how long it continues to start new files, how many files it opens at a time, and how many
- * files it reads in total. The workers read one file while the other files are being opened.
+ * The limits for a batch. `durationMs` is how long new files may be started, `concurrency` is how many files are open
+ * at a time, and `limit` is the total number of files. The workers read one file while the other files are being
+ * opened.
  */
 const batches = {
   quiet: { durationMs: 500, concurrency: 3, limit: 256 },
@@ -43,16 +44,19 @@ const retryMs = 25 * hourMs;
 export interface Batch {
   readonly ownerId: number;
   readonly step: Step;
-  /** Receives the ids of the files that are being read. The caller removes those that change meanwhile. */
+  /**
+   * The ids of the files being read are added to this set. The caller removes an id if the file changes during the
+   * read.
+   */
   readonly unchangedIds: Set<number>;
   /** Whether files outside this batch are waiting for the step "text". */
   readonly areOthersWaiting: () => boolean;
 }
 
 /**
- * Runs a step for an owner's newest due files, and stores the results. A file that delays other files ends the batch,
- * and is postponed to the step "slow". Errors: the errors of the index, and the first file's error if no file could be
- * read.
+ * Runs a step for an owner's newest due files, and stores the results. If a file holds up other files, the batch ends
+ * and that file is postponed to the "slow" step. Errors from the index are passed on. If no file could be read, the
+ * first file's error is thrown.
  */
 export async function readBatch(deps: WorkDeps, batch: Batch): Promise<void> {
   const { ownerId, step, unchangedIds } = batch;

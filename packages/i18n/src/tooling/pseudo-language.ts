@@ -6,8 +6,9 @@ const accentedLetters = "áƀçðéƒĝĥíĵķĺɱñóþʠŕšţúṽŵẋýž�
 const growth = 0.4;
 
 /**
- * Converts an English message to a pseudo-language for testing: "Save" becomes "[Šáṽéáá]". The accents distinguish it
- * from unmarked text, the words are 40% longer, and a missing bracket shows that the text is clipped.
+ * Converts an English message to a pseudo-language for testing, in which "Save" becomes "[Šáṽéáá]". The accents
+ * distinguish the message from text that was not marked for translation. The words are 40% longer, and a missing
+ * bracket reveals clipped text.
  */
 export function toPseudoLanguage(message: CompiledMessage): CompiledMessage {
   if (typeof message === "string") return `[${stretch(message)}]`;

@@ -70,8 +70,8 @@ export function isSnapshotDue(situation: SnapshotSituation): boolean {
 }
 
 /**
- * Returns the time between two scrubs: 5 ms per row, up to a maximum of one day. This is a thousand times as long as it
- * takes to read a row.
+ * Returns the time between two scrubs, which is 5 ms per row up to a maximum of one day. Reading a row takes about a
+ * thousandth of those 5 ms.
  */
 export function scrubIntervalMs(rowCount: number, intervalMsMin = minuteMs): number {
   return Math.min(Math.max(5 * rowCount, intervalMsMin), dayMs);

@@ -34,9 +34,9 @@ export interface StateAuditorOptions {
 }
 
 /**
- * Compares this master's tables with the other masters' tables after they change. Raft keeps the logs identical, but
- * the tables could still differ because of a bug, a memory error, or damage that occurred before they had a digest. If
- * a majority disagrees with this master, it hands over its leadership and exits. After restarting, it receives a
+ * Compares this master's tables with the other masters' tables after each change. Raft keeps the logs identical, but
+ * the tables could still differ because of a bug, a memory error, or damage from before the tables had a digest. If a
+ * majority disagrees with this master, the master hands over leadership and exits. After restarting, it receives a
  * snapshot from the others. If there is no majority, the difference is only reported.
  */
 export class StateAuditor {
@@ -107,7 +107,7 @@ export class StateAuditor {
       const client = this.#options.network.client(QueryService, address);
       return await client.getStateHashes(create(GetStateHashesRequestSchema), { timeoutMs: answerTimeoutMs });
     } catch (error) {
-      // The master is down, or its version does not know this request. It is asked again later.
+      // The other master is down, or runs a version that does not support this request. The request is repeated later.
       return ignoreHoldfastError(error);
     }
   }

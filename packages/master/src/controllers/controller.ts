@@ -17,9 +17,10 @@ export interface Controller {
   /** Whether a step also depends on state outside the tables, such as node reports or the progress of repair. */
   readonly usesObservations?: boolean;
   /**
-   * Runs one step. The submitted changes are checked again when they are decided, so a step may use outdated state.
-   * `isLeading` becomes false when leadership ends; long steps check it between batches. Returns in how many ms the next
-   * step is due if nothing changes: 0 while work is left, or `untilWoken`.
+   * Runs one step. A step may use outdated state, because the changes it submits are checked again when they are
+   * decided. `isLeading` becomes false when leadership ends, and long steps check it between batches. Returns the
+   * number of milliseconds until the next step is due if nothing changes. Return 0 while work remains, or `untilWoken`
+   * to wait for a change.
    */
   readonly step: (isLeading: () => boolean) => Promise<number>;
 }
@@ -66,7 +67,7 @@ export class ControllerRunner {
   }
 
   /**
-   * Starts the controllers, each of which runs its first step immediately. Call this when this master becomes the
+   * Starts the controllers, each of which runs its first step immediately. Call `start` when this master becomes the
    * leader.
    */
   start(): void {
@@ -100,7 +101,7 @@ export class ControllerRunner {
     for (const { controller, work } of this.#running) if (controller.usesObservations === true) work.wake();
   }
 
-  /** Stops the controllers. Call this when this master stops being the leader. It is safe to call more than once. */
+  /** Stops the controllers. Call `stop` when this master loses leadership. Repeated calls are safe. */
   stop(): void {
     const ends = this.#running.map(({ work }) => work.stop());
     this.#running = [];
@@ -113,9 +114,9 @@ export class ControllerRunner {
   }
 
   /**
-   * Runs a step. A step that is refused, for example because the master is too busy, is retried. Any other error is a
-   * bug and ends the process, except for `StatelessStepError`. That error depends only on the tables, so it would crash
-   * every leader in turn.
+   * Runs a step, and retries it if it is refused, for example because the master is too busy. Any other error is a bug
+   * and ends the process. The exception is `StatelessStepError`, which depends only on the tables and would therefore
+   * crash every leader in turn.
    */
   async #step(controller: Controller, isLeading: () => boolean): Promise<number> {
     try {

@@ -2,7 +2,10 @@ import type { BalanceStatus } from "@holdfast/proto/fleet/v1/fleet";
 
 /** Progress of one node's drain. */
 export interface DrainNumbers {
-  /** The estimated remaining time. As in the status message, 0 means that it is unknown or that the drain is done. */
+  /**
+   * The estimated remaining time. As in the status message, 0 means either that there is no estimate or that the drain
+   * has finished.
+   */
   readonly remainingMs: number;
   /** Explanations for administrators of why replicas cannot leave the node. */
   readonly blockedReasons: readonly string[];

@@ -27,9 +27,9 @@ export interface PresetInForce extends Preset {
 }
 
 /**
- * Returns the preset that an administrator chose. If none was chosen, the short delays of `demo` apply only while the
- * cluster has a single machine, because with several machines they would make every reboot start a repair. Tuning that
- * is stored in the log overrides the preset. A stored 0 means that the value is not set.
+ * Returns the preset that an administrator chose. If none was chosen, `demo` applies only while the cluster has a
+ * single machine, because with several machines its short delays would trigger a repair at every reboot. Tuning values
+ * stored in the log override the preset. A stored value of 0 means "not set".
  */
 export function presetInForce(config: PresetConfig, tables: TableReader): PresetInForce {
   const { preset: choice, presetValues, presetChanges } = config;
@@ -61,9 +61,9 @@ export function presetInForce(config: PresetConfig, tables: TableReader): Preset
 }
 
 /**
- * Returns how long a copy can be queued at its target because administrators have lowered a rate, or 0 if they have
- * not. It assumes the worst case: the node's single queue for repair and balancing is full, and copying is throttled in
- * favour of readers.
+ * Returns how long a copy may have to wait at its target node because an administrator has lowered a rate limit. The
+ * result is 0 if no limit was lowered. The estimate assumes the worst case, in which the node's shared queue for repair
+ * and balancing is full and copying is throttled in favour of readers.
  */
 function slowQueueMs({ repair, balance, yield: { shareMin } }: Preset, tuning: Tuning, tables: TableReader): number {
   const queueMs = (chunkCount: number, tunedRate: number, presetRate: number): number => {

@@ -14,8 +14,9 @@ const stepRowsMax = 500;
 const restMs = hourMs;
 
 /**
- * Deletes old versions according to their age. It also adds versions from earlier releases to the eviction index, which
- * is used when a quota is full. It scans all entries slowly, so it needs no index of its own.
+ * Deletes old file versions according to their age. The controller also adds versions that earlier Holdfast releases
+ * stored to the eviction index, which is used when a quota is full. It slowly scans all entries, so it needs no index
+ * of its own.
  */
 export function createThinningController(
   options: Omit<StepControllerOptions, "name" | "decide" | "dueAtMs">,

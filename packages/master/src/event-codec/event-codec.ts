@@ -20,9 +20,9 @@ export function encodeBatch(batch: EventBatch): Uint8Array {
 }
 
 /**
- * Decodes the batch of a log entry. Errors: `invalidArgument` for an event or a field that only a newer version knows,
- * `internal` for bytes that are not a batch. The caller must halt, because skipping the entry would make this master
- * differ from the others.
+ * Decodes the batch in a log entry. Throws `invalidArgument` if the batch has an event or field from a newer Holdfast
+ * version, and `internal` if the bytes are not a batch. In both cases the caller must halt, because skipping the entry
+ * would make this master differ from the others.
  */
 export function decodeBatch(bytes: Uint8Array): EventBatch {
   const message = parse(bytes);

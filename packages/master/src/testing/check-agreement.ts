@@ -197,7 +197,10 @@ function isBelowPurged(entries: ReadonlyMap<number, EntryRecord>, entry: EntryRe
   return parent !== undefined && (parent.isPurged || isBelowPurged(entries, parent));
 }
 
-/** Checks that every chunk is held by exactly the versions and the upload that list it, and is garbage if there is none. */
+/**
+ * Checks that each chunk's recorded holders are exactly the versions and the upload that refer to the chunk. A chunk
+ * without any holder must be marked as garbage.
+ */
 export function checkChunks(world: DomainWorld): void {
   const { tables } = world;
   const named = new Map<number, { holder: number | string; packedBytes: number }[]>();

@@ -16,8 +16,8 @@ const names = ["a", "A", "á", "b", "b (2)", "ü", "file 1.txt", "file 10.txt", 
 export const uploads = ["a".repeat(32), "b".repeat(32)];
 
 /**
- * A random command in abstract form. It is made concrete when it is run, so that most commands refer to existing
- * entries.
+ * A random command in abstract form. Its targets are chosen only when the command runs, so that most commands refer to
+ * existing entries.
  */
 export type Operation = {
   readonly what: string;

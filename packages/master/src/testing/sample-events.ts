@@ -34,8 +34,8 @@ const uploadId = "00112233445566778899aabbccddeeff";
 const noBytes = new Uint8Array(0);
 
 /**
- * A history with every kind of event, which can be applied in this order. The encoded events are stored in
- * testdata/events/v1, so existing ones must never change; add new kinds at the end.
+ * A history that contains every kind of event, in an order in which they can be applied. The encoded events are stored
+ * in testdata/events/v1, so existing events must never change. Add new kinds at the end.
  */
 export const sampleEvents: readonly DomainEvent[] = [
   {

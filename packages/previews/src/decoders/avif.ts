@@ -2,7 +2,10 @@ import { toWebpInSrgb } from "./named-colours.ts";
 import { readWhole, type SourceFile } from "./source-file.ts";
 import { openPicture } from "./webp.ts";
 
-/** Decodes AVIF. For an animation, it uses the still image that is included for programs that cannot play it. */
+/**
+ * Decodes an AVIF image. An animated AVIF includes a still image for programs that cannot play animations, and that
+ * still image is used.
+ */
 export async function decodeAvif(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   return toWebpInSrgb(openPicture(asStillAvif(await readWhole(file))), { head: file.head, sidePx });
 }

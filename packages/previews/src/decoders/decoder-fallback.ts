@@ -1,6 +1,6 @@
 /**
- * A `catch` handler for a decoder that has a fallback, which the caller tries next. It accepts every error, because the
- * libraries throw errors of many classes for a file that they cannot read.
+ * A `catch` handler that ignores a decoder's failure, so that the caller can try a fallback. All errors are ignored,
+ * because the libraries throw many different error classes for unreadable files.
  */
 export function fallBack(): undefined {
   return undefined;

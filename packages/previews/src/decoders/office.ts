@@ -64,9 +64,9 @@ async function drawSlide(bytes: Uint8Array, sidePx: number): Promise<Canvas | un
 }
 
 /**
- * Returns a copy that contains only the start of the text and sheets, and no video or audio, so that a long file
- * renders almost as cheaply as a short file. The copy is also a clean zip, which matters because the renderer refuses
- * trailing bytes.
+ * Returns a copy of the document that contains only the first part of its text and sheets, and no video or audio. A
+ * long document then renders almost as quickly as a short one. The copy is also a clean zip, which matters because the
+ * renderer refuses trailing bytes.
  */
 async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
   const isMedium = ({ path }: ZipEntry): boolean => /\/(media|embeddings|fonts)\//i.test(path);

@@ -1,6 +1,7 @@
 /**
- * Uses ImageMagick to decode images that Sharp cannot read. It runs in WebAssembly without access to files or the
- * network, and is always told the format, so that it never mistakes a file for one of its scripts.
+ * Uses ImageMagick to decode images that Sharp cannot read. ImageMagick runs in WebAssembly without access to files or
+ * the network. The image format is always passed explicitly, so that a file can never be mistaken for an ImageMagick
+ * script.
  */
 import {
   Channels,

@@ -3,7 +3,7 @@ import { openPicture, toWebp } from "./webp.ts";
 
 /** The largest SVG file that gets a thumbnail. Larger drawings take too long to render. */
 const drawingBytesMax = 16 * 1024 * 1024;
-/** At this density (pixels per inch) a drawing has the size that it specifies. */
+/** The density, in pixels per inch, at which an SVG drawing is rendered at its declared size. */
 const densityOfNamedSize = 72;
 
 /**

@@ -105,8 +105,8 @@ const codePage850 =
   "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0";
 
 /**
- * Guesses the encoding of a zip's file names. Older applications use their computer's encoding without declaring it,
- * but they use the same encoding for all names.
+ * Guesses the encoding of a zip's file names. Older applications use the local system's encoding without declaring it,
+ * but all names in one zip share the same encoding.
  */
 async function decoderOfNames(names: readonly Uint8Array[]): Promise<(name: Uint8Array) => string> {
   const dos = (name: Uint8Array): string =>

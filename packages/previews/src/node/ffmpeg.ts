@@ -44,7 +44,7 @@ interface FrameOptions {
 
 /**
  * Decodes the frames at 0, 0.25, 0.5, 1, 2, 4 ... seconds. The frames are upright and deinterlaced, and have square
- * pixels. Returns ffmpeg's log, which states their colour space, or undefined if ffmpeg is not installed.
+ * pixels. Returns ffmpeg's log, which states the frames' colour space. Returns undefined if ffmpeg is not installed.
  */
 export function decodeFrames(
   film: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
@@ -108,7 +108,10 @@ export async function probe(film: AsyncIterable<Uint8Array>, entries: string): P
   return parseObject(Buffer.concat(parts).toString());
 }
 
-/** Runs a program, and kills it when `readOutput` returns. Returns its log, or undefined if it cannot be started. */
+/**
+ * Runs a program until `readOutput` returns, and then kills it. Returns the program's log, or undefined if the program
+ * cannot be started.
+ */
 async function run(
   program: string,
   options: readonly string[],
@@ -125,8 +128,8 @@ async function run(
     if (log.length < logLengthMax) log += text.toString();
   });
   const closed = new Promise((resolve) => child.once("close", resolve));
-  // The program closes its input once it has read enough, so a write error is expected. If it receives too little
-  // input, its output and its log show that.
+  // The program closes its input once it has read enough, so a write error is expected. If the program received too
+  // little input, the problem shows up in its output and log.
   const fed = pipeline(input, child.stdin).catch(handledElsewhere);
   try {
     await readOutput(child.stdout);

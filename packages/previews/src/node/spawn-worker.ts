@@ -24,8 +24,8 @@ const shell = "/bin/sh";
 const limitThenRun = 'ulimit -c 0; ulimit -t "$1" 2>/dev/null; ulimit -v "$2" 2>/dev/null; shift 2; exec "$@"';
 
 /**
- * Starts a worker in its own session, without the gateway's environment, and with Node's permission model: it can only
- * read its own program and has no network.
+ * Starts a worker in its own session and without the gateway's environment variables. Node's permission model lets the
+ * worker read only its own program files and denies it network access.
  */
 export function spawnWorker(limits: KernelLimits): ChildProcess {
   const script = fileURLToPath(new URL("../main.ts", import.meta.url));

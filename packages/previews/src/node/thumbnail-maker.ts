@@ -53,8 +53,8 @@ const capabilitiesMs = 300_000;
  */
 const lastPagesMs = 60_000;
 /**
- * The most recent conversion is kept per owner, for up to this many owners, so that one owner's files do not displace
- * another owner's files.
+ * The maximum number of owners whose most recent conversion is kept. Conversions are kept per owner, so that one
+ * owner's files do not displace another's.
  */
 const lastPagesOwnersMax = 3;
 
@@ -145,8 +145,8 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   /**
-   * Drops a request that nobody is waiting for. A running request continues so that its result is cached, unless it is
-   * a brief job or OCR, which would block its lane.
+   * Drops a request that nobody is waiting for. A request that is already running normally continues, so that its
+   * result is cached. Brief jobs and OCR jobs are cancelled instead, because they would block their lane.
    */
   #forget(request: ThumbnailRequest): void {
     const lane = this.#queue.runningIn(request);
@@ -224,8 +224,8 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   /**
-   * Keeps a worker for reuse. If too many workers are idle, one of them is stopped, preferably a worker whose owner has
-   * other idle workers, because starting a worker is slow.
+   * Keeps a worker for reuse, because starting a new worker is slow. If too many workers are idle, one of them is
+   * stopped, preferably a worker whose owner has other idle workers.
    */
   #keepIdle(worker: Worker): void {
     const { clock, limits } = this.#deps;

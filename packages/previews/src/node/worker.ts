@@ -139,7 +139,7 @@ export class Worker {
         if (!sendFrame(this.#channel, { kind: "piece" }, bytes)) await this.#drained();
       }
     } catch (thrown) {
-      // Kill the worker, because it has received only part of a file and replacing it is simpler than resetting it.
+      // The worker has received only part of the file. Killing and replacing the worker is simpler than resetting it.
       this.kill();
       throw thrown;
     }

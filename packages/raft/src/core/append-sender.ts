@@ -4,7 +4,7 @@ import type { Progress } from "./progress.ts";
 import { header, send, type RaftState } from "./state.ts";
 import type { LogIndex, PeerId } from "./types.ts";
 
-/** Sends every member the entries it lacks, or only the commit index if it has them all. */
+/** Sends each member its missing entries. A member that is up to date receives only the commit index. */
 export function broadcastAppend(state: RaftState): void {
   for (const id of state.peerIds) if (id !== state.config.id) sendAppend(state, id);
 }
@@ -64,8 +64,8 @@ function trySend(state: RaftState, to: PeerId, evenIfEmpty: boolean): boolean {
 }
 
 /**
- * Returns the next entries for a follower, or requests them from the log store if they are not in memory. While the
- * follower's window is full, it returns no entries. The resulting empty append is still useful, because its response
+ * Returns the next entries for a follower, or requests them from the log store if they are not in memory. No entries
+ * are returned while the follower's window is full. The resulting empty append is still useful, because the response
  * shows whether earlier appends were lost.
  */
 function readOrFetch(state: RaftState, to: PeerId, progress: Progress): readonly Entry[] | "fetching" {

@@ -16,7 +16,9 @@ export interface Switches {
   readonly forwardProposals: boolean;
   /** Followers forward reads instead of answering `notLeader`. Default false. */
   readonly forwardReads: boolean;
-  /** A leader steps down when a configuration change that removes it or makes it a learner is applied. Default true. */
+  /**
+   * Whether the leader steps down once a configuration change has removed it or made it a learner. Defaults to true.
+   */
   readonly stepDownOnRemoval: boolean;
   /**
    * Refuse a configuration change if it is invalid, or if the previous change has not been applied yet. Default true.

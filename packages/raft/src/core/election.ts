@@ -91,8 +91,8 @@ export function onVoteResponse(state: RaftState, response: VoteResponse): void {
 }
 
 /**
- * Whether this candidate's term and vote are durable. Until then it must not lead: after a crash it could forget the
- * term, be elected in it again, and write different entries at the same indexes.
+ * Whether this candidate's term and vote are durable. The candidate must not lead until they are. Otherwise, after a
+ * crash, it could forget the term, win the same term again, and write different entries at the same indexes.
  */
 function isTermDurable(state: RaftState): boolean {
   return state.config.switches.leadBeforeOwnVote || state.votes.has(state.config.id);

@@ -13,9 +13,9 @@ export interface MemberStep {
 }
 
 /**
- * Determines when a change uses a joint configuration (dissertation §4.3). With `auto`, only a change of several steps
- * does. With `implicit` and `explicit`, every change does. The leader leaves the joint configuration automatically,
- * except with `explicit`, which requires another change without steps.
+ * Determines when a change uses a joint configuration (dissertation §4.3). With `auto`, only changes with several steps
+ * use one. With `implicit` and `explicit`, all changes use one. The leader normally leaves the joint configuration
+ * automatically. With `explicit`, leaving it requires a further change that has no steps.
  */
 export type Transition = "auto" | "implicit" | "explicit";
 

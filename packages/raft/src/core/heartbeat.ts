@@ -59,7 +59,10 @@ export function onHeartbeatResponse(state: RaftState, response: HeartbeatRespons
   return confirmRounds(state);
 }
 
-/** Updates the latest round that a quorum has answered, counting this node too. Returns true if it has advanced. */
+/**
+ * Updates the number of the latest round that a quorum has answered. This node counts towards the quorum. Returns true
+ * if the number has increased.
+ */
 export function confirmRounds(state: RaftState): boolean {
   const { reads } = state;
   const confirmed = quorumReached(state.membership, (id) =>

@@ -154,8 +154,8 @@ describe("appends", () => {
       cluster.step(2, { kind: "receive", message: { kind: "appendRequest", ...head, previous, entries } });
     };
     append(1, 0, 0, 3);
-    // The next leader has other entries from index 2 on, two of them committed. This append only proves that index 1 is
-    // equal.
+    // The next leader has different entries from index 2 onwards, and two of those entries are committed. This append
+    // proves only that the logs match at index 1.
     append(2, 1, 3, 0);
     expect(cluster.node(2).view()).toMatchObject({ lastIndex: 3, commitIndex: 1 });
   });

@@ -14,7 +14,7 @@ export interface Proposal {
 /** Time has passed. All timeouts in `Config` are in ticks. */
 export interface Tick {
   readonly kind: "tick";
-  /** True while this node must not campaign, because of its promise to a leader that holds a lease. */
+  /** True while this node has promised a lease-holding leader that it will not start an election. */
   readonly isBound?: boolean;
   /** The number of ticks by which the timeouts for silent members and a slow disk are extended. Default 0. */
   readonly extensionTicks?: number;
@@ -38,7 +38,10 @@ export type Input =
   | { readonly kind: "transfer"; readonly ref: number; readonly to: PeerId }
   /** Starts an election now. */
   | { readonly kind: "campaign" }
-  /** Becomes a follower in this term if it is later than the current one, so that the next leader has a higher term. */
+  /**
+   * Makes the node a follower in the given term, provided that the term is later than the current term. The next leader
+   * then has a higher term.
+   */
   | { readonly kind: "skipToTerm"; readonly term: Term }
   /** Makes a follower forget its leader, so that it can grant pre-votes immediately. */
   | { readonly kind: "forgetLeader" }

@@ -56,9 +56,9 @@ function regainedOf(state: RaftState): readonly Entry[] {
 }
 
 /**
- * Compares an entry from the leader with the information that survives in this log. The entry lies in the first gap or
- * directly after it. Matching entries are collected, and they fill the gap once the leader has sent everything up to
- * the first intact entry after the gap.
+ * Compares an entry from the leader with what remains of the local log. The entry lies in the first gap or directly
+ * after that gap. Matching entries are collected until the leader has sent everything up to the first intact entry
+ * after the gap. The collected entries then fill the gap.
  */
 function repairGap(state: RaftState, gap: IndexRange, entry: Entry): "agrees" | "conflicts" {
   const { log } = state;

@@ -112,9 +112,9 @@ export class LogView {
   }
 
   /**
-   * Returns the last entry at or before `index` whose term is at most `term`. This is the latest point at which this
-   * log could match another log that has `term` at `index`. The search also stops at an entry whose term is unknown,
-   * because that entry could match too.
+   * Returns the last entry at or before `index` whose term is at most `term`. If another log has `term` at `index`, the
+   * returned entry is the latest point at which the two logs could match. The search also stops at an entry whose term
+   * is unknown, because that entry could match too.
    */
   findAgreement(index: LogIndex, term: Term): EntryId {
     let at = index;

@@ -15,8 +15,8 @@ export interface Header {
 }
 
 /**
- * The RequestVote message (§3.4). If `isTransfer` is set, the leader itself has requested this election (§3.10), so a
- * voter must not ignore the request even though it has an active leader.
+ * The RequestVote message (§3.4). If `isTransfer` is set, the leader itself has requested the election (§3.10), so
+ * voters must consider the request even if they are still in contact with the leader.
  */
 export interface VoteRequest extends Header {
   readonly kind: "voteRequest";
@@ -72,9 +72,9 @@ export interface AppendResponse extends Header {
 }
 
 /**
- * A heartbeat. `commit` is a committed entry, and the follower commits up to it if its log contains that entry. A term
- * of 0 means that the leader does not know the entry's term, but knows that the follower's log agrees up to
- * `commit.index`.
+ * A heartbeat. `commit` identifies a committed entry. If the follower's log contains that entry, the follower advances
+ * its commit index to it. If `commit.term` is 0, the leader does not know the entry's term, but knows that the
+ * follower's log matches up to `commit.index`.
  */
 export interface HeartbeatRequest extends Header {
   readonly kind: "heartbeatRequest";
@@ -89,8 +89,8 @@ export interface HeartbeatResponse extends Header {
 }
 
 /**
- * InstallSnapshot (§5). As an output from the core, it asks the caller to send a snapshot that is at least as new as
- * `snapshot`. As an input, it means that the whole snapshot has been received.
+ * The InstallSnapshot message (§5). When the core outputs this message, the caller must send a snapshot that is at
+ * least as new as `snapshot`. When the core receives the message as input, the whole snapshot has arrived.
  */
 export interface SnapshotRequest extends Header {
   readonly kind: "snapshotRequest";

@@ -75,8 +75,9 @@ export function onPersisted(state: RaftState, token: number): void {
 
 function acknowledge(state: RaftState, request: OpenPersist): void {
   for (const message of request.ownMessages) receive(state, message);
-  // Only writes of the current term count. In a later term the entry may have been overwritten and written again while
-  // the old write was in progress (the "ABA" race of etcd's asynchronous storage).
+  // Only writes from the current term mark entries as durable. If the term has changed, the entry may have been
+  // replaced and then restored while the old write was still in progress (the "ABA" race in etcd's asynchronous
+  // storage).
   if (request.last !== undefined && request.term === state.term) state.log.markDurable(request.last);
   if (request.isRepair) onRepairsStored(state, request.token);
   state.log.shrinkWindow(state.config.windowBytesMax);

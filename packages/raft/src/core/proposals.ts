@@ -66,8 +66,8 @@ export function onChangeConfiguration(
 }
 
 /**
- * Returns undefined if this node can append now, and otherwise the reply for the caller. With `forwardProposals`, a
- * follower sends the payloads to its leader and replies `unknown`, because it will not learn their outcome.
+ * Returns undefined if this node can append now. Otherwise, returns the reply for the caller. With `forwardProposals`,
+ * a follower sends the payloads to the leader and replies `unknown`, because the follower will not learn the outcome.
  */
 function forwardOrRefuse(state: RaftState, payloads: readonly Payload[]): Blocked | undefined {
   if (state.role === "leader") {

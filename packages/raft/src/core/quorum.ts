@@ -51,8 +51,8 @@ export function majorityVote(voters: readonly PeerId[], voteOf: (id: PeerId) => 
 }
 
 /**
- * Returns the result of a vote. In a joint configuration, the vote is won if it is won among both the old and the new
- * voters, and lost if it is lost among either.
+ * Returns the result of a vote. In a joint configuration, winning requires a majority of both the old and the new
+ * voters. Losing in either group loses the vote.
  */
 export function quorumVote(members: Voters, voteOf: (id: PeerId) => boolean | undefined): VoteOutcome {
   const incoming = majorityVote(members.voters, voteOf);

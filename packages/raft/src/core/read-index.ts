@@ -58,8 +58,8 @@ function releaseReads(state: RaftState): void {
 }
 
 /**
- * Answers reads that had to wait until this leader committed an entry in its term. Only then does its commit index
- * include everything committed before (§6.4 step 1).
+ * Answers the reads that were postponed until this leader had committed an entry in its own term. Before that point,
+ * the leader's commit index may not cover everything that earlier leaders committed (§6.4 step 1).
  */
 export function servePostponedReads(state: RaftState): void {
   const { postponed } = state.reads;

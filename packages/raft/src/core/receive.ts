@@ -53,7 +53,8 @@ function isFromLeader(message: Message): boolean {
 }
 
 /**
- * Follows the leader that has sent the message. Returns false if this node leads, because a term has only one leader.
+ * Makes this node a follower of the message's sender. Returns false if this node is itself the leader, because a term
+ * can have only one leader.
  */
 function followSender(state: RaftState, message: Message): boolean {
   if (state.role === "leader") return false;

@@ -26,7 +26,8 @@ function restore(state: RaftState, meta: SnapshotMeta): boolean {
     becomeFollower(state, (state.term + 1) as Term, nobody);
     return false;
   }
-  // Ignore an old snapshot from before this node was added, because its configuration does not include this node.
+  // Ignore a snapshot that was taken before this node was added, because the snapshot's configuration does not include
+  // the node.
   if (!membersOf(meta.membership).includes(state.config.id)) return false;
   if (!hasGaps && log.holds(meta)) {
     log.committed = meta.index;

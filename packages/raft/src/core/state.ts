@@ -166,7 +166,8 @@ export function createState(config: Config, boot: DurableState, random: Random):
   const appliedChanges = boot.configurationEntries.filter((entry) => entry.index <= boot.appliedIndex);
   const history = membershipHistoryOf(boot.logStart, appliedChanges);
   const { membership } = history.at(-1) ?? boot.logStart;
-  // After a crash the log can contain entries of a term that was not stored. This node has not voted in that term.
+  // After a crash, the log can contain entries from a term that was never saved in the hard state. This node cannot
+  // have voted in such a term.
   const isTermTorn = log.lastIndex > log.start.index && log.last.term > boot.hardState.term;
   const term = isTermTorn ? log.last.term : boot.hardState.term;
   const state: RaftState = {
@@ -244,7 +245,10 @@ export function drawElectionTimeout(state: RaftState): void {
   state.randomizedElectionTicks = electionTicks + Math.floor(state.random() * electionTicks);
 }
 
-/** Whether this node may start an election: it has a vote, its log is complete, and no snapshot is being installed. */
+/**
+ * Whether this node may start an election. The node must be a voter, have a complete log, and not be installing a
+ * snapshot.
+ */
 export function isPromotable(state: RaftState): boolean {
   const own = state.progress.get(state.config.id);
   return own !== undefined && !own.isLearner && state.log.pendingSnapshot === undefined && state.log.isWhole;

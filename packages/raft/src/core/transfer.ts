@@ -40,9 +40,9 @@ function refusalOf(state: RaftState, to: PeerId): string | undefined {
 }
 
 /**
- * Starts a leadership transfer (§3.10). The leader refuses new proposals, sends the target every entry that it lacks,
- * and then tells it to start an election. The transfer is aborted if it has not succeeded within an election timeout. A
- * new transfer replaces one that is in progress.
+ * Starts a leadership transfer (§3.10). The leader refuses new proposals, brings the target's log up to date, and then
+ * tells the target to start an election. The transfer is aborted if it has not succeeded within an election timeout. A
+ * new transfer replaces any transfer in progress.
  */
 function beginTransfer(state: RaftState, to: PeerId): void {
   const progress = state.progress.get(to);

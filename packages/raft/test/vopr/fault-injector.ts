@@ -126,9 +126,9 @@ export class FaultInjector {
   }
 
   /**
-   * If a disk silently loses acknowledged data, the members that remember the acknowledgement detect the loss. If one
-   * of them fails at the same time, more than a minority has failed. All other members are therefore kept healthy for a
-   * while.
+   * If a disk silently loses acknowledged data, the loss is detected by the members that remember the acknowledgement.
+   * If one of those members failed at the same time, the failures would exceed the minority that Raft tolerates. All
+   * other members are therefore kept healthy for a while.
    */
   #keepOthersWell(): void {
     this.#quietUntilMs = this.#world.nowMs() + 2500;

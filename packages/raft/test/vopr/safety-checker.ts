@@ -7,8 +7,8 @@ export class VoprViolation extends Error {
 }
 
 /**
- * Checks Raft's invariants after every applied entry and every event, and by comparing the members' status. It is
- * called from inside the members, so it does not throw but keeps the first violation.
+ * Checks Raft's invariants after every applied entry and every event, and also compares the members' status. The
+ * checker is called from inside the members, so it records the first violation instead of throwing.
  */
 export class SafetyChecker {
   violation: VoprViolation | undefined;

@@ -59,8 +59,9 @@ export class VoprClients {
   }
 
   /**
-   * Checks whether the recorded history is linearizable. Call it when the members agree. Operations with an unknown
-   * outcome that no member applied are removed, because the search would take too long with them.
+   * Checks whether the recorded history is linearizable. Call this method once the members agree. An operation with an
+   * unknown outcome is removed from the history if no member applied it, because such operations would make the search
+   * too slow.
    */
   check(): LinearizabilityVerdict<RegisterInput, RegisterOutput> {
     for (const [id, open] of this.#unanswered) if (!this.#deps.checker.wasApplied(id)) this.#recorder.cancel(open);

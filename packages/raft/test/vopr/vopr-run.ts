@@ -47,9 +47,10 @@ export function planOf(seed: number, kinds: readonly FaultKind[] = faultKinds): 
 }
 
 /**
- * Runs a group of real nodes with real log stores on simulated machines. First there are faults while clients work.
- * Then a majority is repaired, the rest stays broken, and there must be a leader and a commit within ten election
- * timeouts. Throws `VoprViolation` at the first violated invariant. Reproducible with the same seed and options.
+ * Runs a group of real nodes with real log stores on simulated machines. In the first phase, faults are injected while
+ * clients send requests. A majority of the nodes is then repaired while the rest stay broken, and the group must elect
+ * a leader and commit an entry within ten election timeouts. Throws `VoprViolation` as soon as an invariant is
+ * violated. The same seed and options reproduce the same run.
  */
 export async function runVopr(seed: number, options: VoprOptions = {}): Promise<VoprReport> {
   return new VoprRun(seed, options).run();
@@ -132,7 +133,7 @@ class VoprRun {
       for (const { node, process } of this.#members) {
         if (node === undefined || process === undefined) continue;
         this.#checker.looked(process.name, node.status());
-        // Check paused members too, because a read may be the first thing that they do when they resume.
+        // Check paused members too, because a member may serve a read immediately after resuming.
         if (node.canReadLocally()) this.#checker.leased(node.status());
       }
       if (this.#checker.violation !== undefined) throw this.#checker.violation;

@@ -2,7 +2,7 @@ import { promisesKeptMs } from "../../src/node/membership/promises.ts";
 import type { VoprMember } from "./vopr-member.ts";
 
 /**
- * The period that a crashed member may have forgotten. Everything that it was told during this period was only in its
+ * A period that a crashed member may have forgotten, because everything it learnt during that period was held only in
  * memory.
  */
 interface ForgottenSpan {
@@ -15,7 +15,10 @@ interface ForgottenSpan {
 interface Seen {
   /** Undefined while it is down. */
   process: VoprMember["process"];
-  /** The member's term and last index, when it reached them, and when they first changed after the backup. */
+  /**
+   * The member's position (its term and last index), the time when it reached that position, and the time when the
+   * position first changed after the backup.
+   */
   position: string;
   changedMs: number;
   changedSinceBackupMs: number | undefined;
@@ -38,7 +41,7 @@ export class WitnessWatch {
   readonly #seen = new Map<VoprMember, Seen>();
   readonly #forgotten: ForgottenSpan[] = [];
 
-  /** Call it when a member is paused or its disk is slow or stalled until this time. */
+  /** Records that a member is paused, or that its disk is slow or stalled, until `untilMs`. */
   unwell(member: VoprMember, untilMs: number): void {
     const seen = this.#seen.get(member);
     if (seen !== undefined) seen.wellSinceMs = Math.max(seen.wellSinceMs, untilMs);
@@ -72,8 +75,8 @@ export class WitnessWatch {
   }
 
   /**
-   * Whether it is possible that no other member remembers this member's latest writes. `what` selects either all writes
-   * since the backup, or only the last ones.
+   * Returns true if it is possible that no other member remembers this member's writes. `what` selects either all
+   * writes since the backup or only the most recent writes.
    */
   isUnwitnessed(member: VoprMember, what: "sinceBackup" | "atTheEnd"): boolean {
     const { changedMs, changedSinceBackupMs = changedMs } = this.#seen.get(member) ?? start(0);

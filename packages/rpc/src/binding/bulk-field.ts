@@ -8,8 +8,8 @@ const wireTypeLengthDelimited = 2;
 const bulkFields = new WeakMap<DescMessage, { readonly field: DescField | undefined }>();
 
 /**
- * Encodes a bulk message, which has one large `bytes` field and nothing else, without copying the data. Returns the
- * field's header and the data as two pieces, or undefined for any other message.
+ * Encodes a bulk message without copying its data. A bulk message has one large `bytes` field and nothing else. Returns
+ * the field's header and the data as two pieces, or undefined if the message is not a bulk message.
  */
 export function encodeBulk(schema: DescMessage, message: Message): readonly [Uint8Array, Uint8Array] | undefined {
   const field = bulkFieldOf(schema);

@@ -1,7 +1,8 @@
 import type { HoldfastError } from "@holdfast/base";
 
 /**
- * A queue of the unread messages in one direction of a call, followed by its outcome. It supports one reader at a time.
+ * Queues the unread messages in one direction of a call, followed by the call's outcome. Only one reader may use the
+ * queue at a time.
  */
 export class MessageQueue<T> {
   readonly #onTaken: (message: T) => void;

@@ -133,8 +133,9 @@ export class ServedMethod {
 }
 
 /**
- * Whether a handler failed only because its signal aborted: it threw the signal's reason, or the `AbortError` of a Node
- * API. Any other unexpected error is a bug, and must be logged even though the caller has left.
+ * Whether a handler failed only because its signal was aborted. In that case, the thrown value is either the signal's
+ * reason or an `AbortError` from a Node API. Any other unexpected error is a bug, and must be logged even though the
+ * caller has left.
  */
 function isCausedByAbort(thrown: unknown, signal: AbortSignal): boolean {
   if (thrown instanceof HoldfastError || !signal.aborted) return false;

@@ -40,7 +40,10 @@ export function toWireError(error: HoldfastError, requestId: string): WireError 
   return { status: codeByKind[error.kind].status, message, detail: toBinary(ErrorDetailSchema, detail) };
 }
 
-/** Returns an error as a caller in another process would receive it, without encoding it. Direct calls use this. */
+/**
+ * Converts an error to the form in which a caller in another process would receive it, but skips the encoding. Direct
+ * calls use this function.
+ */
 export function asReceived(
   { kind, message, phrase: translatable, reason, leaderAddress = "" }: HoldfastError,
   requestId: string,

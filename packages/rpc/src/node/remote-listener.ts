@@ -61,8 +61,8 @@ export async function listenRemotely(
 }
 
 /**
- * Creates a TLS server that accepts connections with any certificate or none. Permissions are checked for each call
- * instead, because a refused call can carry an explanation and a failed handshake cannot.
+ * Creates a TLS server that accepts every connection, with or without a client certificate. Permissions are checked for
+ * each call instead, because a refused call can carry an explanation and a failed handshake cannot.
  */
 function createSecureServer(security: NetworkSecurity, accept: (socket: TLSSocket) => void): Server {
   const current = () => {

@@ -26,7 +26,7 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.raft.v1.RaftService/Exchange": steady,
   "holdfast.master.v1.FleetService": steady,
   "holdfast.master.v1.WatchService": steady,
-  // Supervisors call this frequently, but they lack the certificate that the shared stream requires.
+  // Supervisors call this method frequently, but lack the certificate that the shared stream requires.
   "holdfast.machines.v1.MachineService/Report": steady,
 };
 

@@ -22,8 +22,9 @@ export function readPeer(session: ServerHttp2Session, { clusterId }: NetworkSecu
 const withoutCertificate: TlsPeer = { rejection: "The client did not present a certificate for this cluster." };
 
 /**
- * Returns the peer that a TLS handshake would see in these credentials, for calls within a process. Returns undefined
- * unless the certificate is signed by `authority`, is currently valid and matches its private key.
+ * Returns the peer identity that a TLS handshake would derive from these credentials. The function is used for calls
+ * within a process. Returns undefined unless the certificate is signed by `authority`, is currently valid and matches
+ * the private key.
  */
 export function peerOfCredentials(
   { own }: TlsCredentials,

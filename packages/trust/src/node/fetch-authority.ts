@@ -18,9 +18,9 @@ const timeoutMs = 5_000;
 const chainMax = 4;
 
 /**
- * Fetches the certificate of a cluster's authority from a master. It is accepted only if its fingerprint begins with
- * the given hex digits, of which there must be at least 32. Errors: `unavailable`, `denied` (the masters belong to
- * another cluster, or somebody is intercepting the connection).
+ * Fetches the cluster authority's certificate from a master. The certificate is accepted only if its fingerprint begins
+ * with `fingerprint`, which must have at least 32 hex digits. Throws `denied` if the masters belong to another cluster
+ * or somebody is intercepting the connection. Can also throw `unavailable`.
  */
 export async function fetchAuthority(masterAddresses: readonly string[], fingerprint: string): Promise<string> {
   assert(fingerprint.length >= 32, "a fingerprint has at least 128 bits");

@@ -1,6 +1,6 @@
 /**
- * The entry point of a public link's page. It uses the same folder routes as the web app, so that it can reuse the file
- * list.
+ * The entry point for the public link page. The page uses the same folder routes as the web app, so that the file list
+ * can be reused.
  */
 import "../ui/base.css";
 import "../ui/tokens.css";

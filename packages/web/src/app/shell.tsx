@@ -95,8 +95,8 @@ export function Shell(): ReactNode {
 }
 
 /**
- * Starts following live changes. That code is loaded here, because the first view does not need it. Returns a function
- * that stops following.
+ * Starts following live changes, and returns a function that stops following them. The module is imported lazily,
+ * because the first view does not need it.
  */
 function loadAndFollowChanges(account: string): () => void {
   let isStopped = false;

@@ -29,8 +29,8 @@ async function chooseFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes:
       .map(async (file) => ({ file, bytes: await readFile(path.join(fixture.dataPath, file)) })),
   );
   const wanted = candidates.filter(({ bytes }) => isWanted(bytes));
-  // A table that compaction has replaced may still be on disk, so choose the newest table that contains a file's
-  // content, which is the one in use.
+  // Tables that compaction has replaced may still be on disk. To damage a table that is in use, choose the newest table
+  // that contains a test file's content.
   const table = wanted.findLast(
     ({ file, bytes }) => file.endsWith(".ldb") && fixture.files.some((stored) => bytes.includes(stored.bytes)),
   );

@@ -21,7 +21,10 @@ export interface FileKind {
   readonly damages?: readonly Damage[];
   /** Whether nothing depends on the files of this kind. If so, a single case damages all of them. */
   readonly isDisposable?: boolean;
-  /** The file counts as healed only when it has its old bytes again, so that replacing a lost key does not pass. */
+  /**
+   * If set, the file counts as healed only when its original bytes are back. For example, generating a new key in place
+   * of a lost key does not count.
+   */
   readonly isIrreplaceable?: boolean;
   /** The file counts as healed only when a file that matches this pattern has been written since the damage. */
   readonly replacement?: RegExp;
@@ -66,8 +69,8 @@ export const fileKinds: readonly FileKind[] = [
   { name: "snapshot", pattern: snapshotFile, afterSnapshot: "only" },
   { name: "snapshot-and-table", pattern: snapshotFile, companion: tableFile, afterSnapshot: "only" },
 
-  // The test data contains packs and one chunk of a large file. That chunk is the largest file. `chooseFiles` tells
-  // them apart.
+  // The test data contains several packs and one chunk of a large file. Both match the same pattern, so `chooseFiles`
+  // tells them apart by size. The chunk is the largest of these files.
   { name: "chunk", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },
   { name: "pack", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },
   { name: "node-identity", pattern: /^node-\d+\/node\.json$/, aim: /"(?:nodeUuid|clusterId)": "(\w+)"/ },

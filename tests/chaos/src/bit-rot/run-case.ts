@@ -51,8 +51,8 @@ export async function runCase(
   const done: string[] = [];
   for (const file of damagedPaths)
     done.push(`${file}: ${await damageFile(path.join(dataPath, file), sweepCase, fixture.files, chance)}`);
-  // Only the scrub finds damage in a replica that nobody reads. It starts immediately if it has no record of its last
-  // round.
+  // Only the scrubber finds damage in a replica that nobody reads. Deleting the record of its last round makes the
+  // scrubber start immediately.
   if (sweepCase.kind.isReplica === true) await rm(path.join(dataPath, "node-1/scrub.json"));
   const { outcome, text } = await judge({ sweepCase, fixture, dataPath, damagedPaths, damagedAtMs: Date.now() });
   const damage = done.length <= 2 ? done.join(", ") : `${done.length} files`;

@@ -28,8 +28,8 @@ const columns: Readonly<Record<Outcome, string>> = {
   reportedLoss: "only replica lost, and reported",
 };
 /**
- * The maximum number of cases that use one fixture. Copies of a fixture share ports and certificates and so cannot run
- * in parallel, which is why a longer list of cases is split across several fixtures.
+ * The maximum number of cases that use one fixture. Copies of a fixture share ports and certificates, so they cannot
+ * run in parallel. A longer list of cases is therefore split across several fixtures.
  */
 const casesPerFixtureMax = 60;
 /**

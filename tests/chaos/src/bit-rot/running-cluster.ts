@@ -85,7 +85,7 @@ export class RunningCluster {
     });
   }
 
-  /** Returns the names of the masters and nodes that do not report that they are ready. */
+  /** Returns the names of the masters and nodes whose health check does not report them as ready. */
   async unreadyNames(): Promise<readonly string[]> {
     const unready: string[] = [];
     for (const name of [...this.#namesOf("master"), ...this.#namesOf("node")]) {
@@ -103,7 +103,7 @@ export class RunningCluster {
     return readMetric(`${await readHealthOrigin(this.dataPath, master)}/metrics`, `holdfast_raft_${gauge}`);
   }
 
-  /** Returns the first master, other than `ignored`, that reports that it is the leader. */
+  /** Returns the first master that claims to be the leader, skipping the master named `ignored`. */
   async leader(ignored = ""): Promise<string | undefined> {
     for (const name of this.#namesOf("master"))
       if (name !== ignored && (await this.raftGauge(name, "is_leader")) === 1) return name;

@@ -32,9 +32,9 @@ const days: readonly Day[] = [
 ];
 
 /**
- * Simulates an administrator's first month with the commands in docs/administration, and checks every acknowledged file
- * after each day. The short form has fewer days, and starts machines with `--small --processes`. Requires root, and
- * throws at the first failure.
+ * Simulates an administrator's first month using the commands in docs/administration, and checks every acknowledged
+ * file after each day. The short form has fewer days, and starts machines with `--small --processes`. The simulation
+ * must run as root, and throws at the first failure.
  */
 export async function runMonth(form: "short" | "whole", report: (line: string) => void): Promise<void> {
   await using cleanup = new AsyncDisposableStack();

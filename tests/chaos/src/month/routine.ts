@@ -129,7 +129,10 @@ export function endCertificate(site: Site): Promise<Experience> {
   });
 }
 
-/** The edits that turn a copy of this checkout into version 99, with its own feature level and data format. */
+/**
+ * The edits that turn a copy of this checkout into Holdfast version 99, which has a new feature level and a new data
+ * format.
+ */
 const changesOfNextVersion = [
   ["package.json", /(?<="version": ")\d+/, "99"],
   ["packages/base/src/feature-levels.ts", /(?<=featureLevels = \{)/, " next: 99,"],

@@ -18,8 +18,8 @@ export interface Ledger {
 export const unchangingName = "unchanging";
 
 /**
- * The maximum number of times that a file is overwritten. This keeps a file below 32 versions even if there are
- * conflicts, because Holdfast deletes the oldest version above that number.
+ * The maximum number of times that a file is overwritten. The limit keeps each file below 32 versions even if there are
+ * conflicts. Above 32 versions, Holdfast would start to delete the oldest ones.
  */
 const generationsMax = 10;
 /** A small number of files makes it likely that both people change the same file. */

@@ -152,8 +152,8 @@ class Scenario {
   }
 
   /**
-   * Checks that Ann's computers eventually match the server, which shows that they have uploaded the files that the
-   * server lost.
+   * Checks that Ann's computers eventually match the server. A match shows that the computers have uploaded the lost
+   * files again.
    */
   async settle(): Promise<void> {
     const untilMs = performance.now() + settleMsMax;

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 
 /**
- * A parser for chunk files that was written only from docs/reference/formats/chunk-file.md. It shares no code with the
- * product, so that a bug cannot be in both.
+ * An independent parser for chunk files, based only on docs/reference/formats/chunk-file.md. It shares no code with the
+ * product, so the two implementations cannot inherit the same bug.
  */
 export interface ParsedChunk {
   /** 16 hex digits. */

@@ -22,8 +22,8 @@ export async function internalErrorsInDataFolder(dataPath: string): Promise<read
 }
 
 /**
- * Returns the errors of an upgrade run that the current build caused. It omits errors that the earlier build logged,
- * and errors that only forward one of them, which quote its incident id or request id.
+ * Returns the errors that the current build caused during an upgrade run. Errors that the earlier build logged are
+ * omitted. So are errors that merely forward such an error, which are recognised by its incident id or request id.
  */
 export function withoutErrorsOfEarlierBuild(all: readonly string[], earlier: readonly string[]): readonly string[] {
   const ids = earlier.flatMap(

@@ -3,7 +3,7 @@ export interface MasterView {
   readonly name: string;
   readonly isLeader: boolean;
   readonly term: number;
-  /** The master that this master believes to be the leader of its term, or undefined if it knows of no leader. */
+  /** The id of the current term's leader as seen by this master, or undefined if the master knows of no leader. */
   readonly leaderId: number | undefined;
   readonly appliedIndex: number;
   /** A hash, in hex, of all (index, key changes) pairs up to the applied index. */

@@ -64,7 +64,7 @@ export interface LeftOut {
 export interface OpenArchive extends Omit<Archive, "archiveId"> {
   /** The ETag, which changes whenever a name, time, size or checksum in the zip changes. */
   readonly tag: string;
-  /** An estimate of the memory that its list of files and one reader need. */
+  /** The estimated memory needed for the zip's file list and one reader. */
   readonly memoryBytes: number;
   /**
    * Reads a range of the zip. The iterator can throw `notFound` (a file was purged), `dataLoss`, `unavailable` or
@@ -88,8 +88,8 @@ export interface Archives {
     scope: RequestScope,
   ): Promise<Archive & { readonly leftOut: readonly LeftOut[] }>;
   /**
-   * Opens a stored zip. Throws `notFound` if the zip has expired, if an item in it is no longer shared, or if a file
-   * that the caller may only view has changed.
+   * Opens a stored zip. Throws `notFound` if the zip has expired, if one of its items is no longer shared, or if a file
+   * has changed and the caller has only view access to that file.
    */
   open(caller: Caller, archiveId: string, scope: RequestScope): Promise<OpenArchive>;
   /**
@@ -128,7 +128,7 @@ export function createArchives(deps: FileSystemDeps): Archives {
       const known = opened.get(archiveId);
       const isOwn = known !== undefined && mayUseOwn(Number(caller.userId), "read", Number(known.ownerId));
       const archive = remember(archiveId, isOwn ? known : await load(caller, archiveId, scope));
-      // An app password for one folder may open only zips that were created for that folder.
+      // An app password that is limited to a folder may open only the zips that were created for that folder.
       if (isLimitedToFolder(caller.access) && caller.access.folderId !== archive.manifest.folderId)
         throw new HoldfastError("notFound", phrase("This download is no longer available. Start the download again."));
       const requester = new Requester(deps.masters, caller, scope);

@@ -52,8 +52,8 @@ describe("ZipLayout", () => {
     const large = { path: "large", sizeBytes: 5 * 2 ** 30, crc32: 7, modifiedAtS: 0 };
     const behind = { path: "behind", sizeBytes: 1, crc32: 8, modifiedAtS: 0 };
     const zip = new ZipLayout([large, behind]);
-    // Zip64 adds 20 bytes to the local header for the size. It adds 20 bytes to a central header for the size, or 12
-    // for an offset above 4 GiB. It also adds the Zip64 end records.
+    // Zip64 adds 20 bytes to the large file's local header and 20 bytes to its central header. The file that starts
+    // beyond 4 GiB needs 12 more bytes for its offset. The Zip64 end records take the remaining 76 bytes.
     const plain = 2 * (30 + 46) + 2 * ("large".length + "behind".length) + 4 * 9 + 22;
     expect(zip.sizeBytes).toBe(5 * 2 ** 30 + 1 + plain + 20 + 20 + 12 + 76);
     const [first] = zip.pieces({ offsetBytes: 0, lengthBytes: 30 });

@@ -10,8 +10,9 @@ export const checksumAlgorithms: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Normalises a text such as "SHA1:2fd4 ADLER32:11e6" to the checksums that `verifying` supports: each algorithm once in
- * upper case, with its value in lower case. Returns undefined if none is supported.
+ * Normalises a checksum list such as "SHA1:2fd4 ADLER32:11e6", keeping only the algorithms that `verifying` supports.
+ * Each algorithm appears once, with its name in upper case and its value in lower case. Returns undefined if the list
+ * has no supported algorithm.
  */
 export function verifiableChecksums(stated: string | undefined): string | undefined {
   return [...parse(stated)].map(([name, value]) => `${name}:${value}`).join(" ") || undefined;

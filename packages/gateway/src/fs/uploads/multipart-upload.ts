@@ -107,9 +107,9 @@ export class MultipartUpload {
   }
 
   /**
-   * Stores a part, with one command for each segment. It replaces an earlier part with the same number only when all of
-   * it is durable and verified. Errors: those of the source, checksumMismatch, quotaExceeded, tooLarge, noSpace,
-   * tooBusy.
+   * Stores a part, using one command for each segment. The new part replaces an earlier part with the same number only
+   * after all of its data is durable and verified. Errors from the source are passed on. Other errors:
+   * checksumMismatch, quotaExceeded, tooLarge, noSpace, tooBusy.
    */
   async storePart(number: number, body: PartBody): Promise<void> {
     const deps = this.#deps;
@@ -131,9 +131,9 @@ export class MultipartUpload {
   }
 
   /**
-   * Stores a range of a file as a part by sharing its chunks, which the part keeps even if the file is deleted. Returns
-   * undefined if the range does not consist of whole chunks, or if the masters refuse to share them; the caller must
-   * then copy the bytes. `describe` receives a substitute for the MD5 of the bytes.
+   * Creates a part from a range of an existing file by sharing the file's chunks. The part keeps those chunks even if
+   * the file is deleted. Returns undefined if the range does not consist of whole chunks or the masters refuse to share
+   * them. In that case, the caller must copy the bytes. `describe` receives a substitute for the MD5 of the bytes.
    */
   async sharePart(
     number: number,

@@ -31,9 +31,9 @@ export interface JoinedFile extends Omit<FileBody, "source" | "lengthBytes" | "s
 }
 
 /**
- * An upload that the client names itself and fills with pieces of any size, in any order and through any gateway (ADR
- * 60). It is listed, limited and expired in the same way as `Uploads`. Calls fail with notFound if they need the upload
- * and it does not exist.
+ * An upload whose name is chosen by the client (ADR 60). The client can send pieces of any size, in any order and
+ * through any gateway. Such uploads are listed, limited and expired in the same way as `Uploads`. Methods that need an
+ * existing upload throw `notFound` if there is none.
  */
 export class NamedUpload {
   readonly #deps: FileSystemDeps;
@@ -76,7 +76,7 @@ export class NamedUpload {
   }
 
   /**
-   * Stores a piece, which may be empty. Only when the whole piece is durable does it appear in listings and replace any
+   * Stores a piece, which may be empty. Once the whole piece is durable, it appears in listings and replaces any
    * earlier piece with the same number. Errors: quotaExceeded, tooLarge, noSpace, tooBusy.
    */
   async storePiece({ number, name, ...body }: IncomingPiece): Promise<void> {
@@ -92,8 +92,8 @@ export class NamedUpload {
 
   /**
    * Joins all complete pieces into a file without copying them, and ends the upload. A file of up to 1 GiB is read once
-   * to verify its `clientChecksums`. Errors: those of `FileSystem.write`, invalidArgument (the size differs from the
-   * size given to `start`), precondition (a piece has changed in the meantime).
+   * to verify its `clientChecksums`. Throws `invalidArgument` if the size differs from the size given to `start`,
+   * `precondition` if a piece has changed in the meantime, and the same errors as `FileSystem.write`.
    */
   async commit(to: Target, { requireComplete, ...attributes }: JoinedFile, rules: WriteRules): Promise<Entry> {
     const deps = this.#deps;

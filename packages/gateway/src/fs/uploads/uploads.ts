@@ -142,8 +142,8 @@ export class Uploads {
 }
 
 /**
- * Describes the version that a commit created, even if the file has since been replaced or deleted. If the client
- * received a newer ETag, it could overwrite content that it has never seen.
+ * Describes the version that a commit created, even if the file has since been replaced or deleted. The client must not
+ * receive the ETag of a newer version, because it could then overwrite content that it has never seen.
  */
 export function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigint): Entry {
   const { versionId } = must(done.outcome, "a committed upload has an outcome");

@@ -70,8 +70,8 @@ export async function commitPart(
 }
 
 /**
- * Awaits a command with newly written chunks. If the masters refuse the chunks, for example because their grant has
- * expired, sending the data again will succeed, so that refusal is converted to `unavailable`.
+ * Waits for a command that refers to newly written chunks. The masters may refuse the chunks, for example because their
+ * grant has expired. Such a refusal is converted to `unavailable`, because sending the data again will succeed.
  */
 export async function registerChunks(execution: Promise<ExecuteResponse>): Promise<ExecuteResponse> {
   try {

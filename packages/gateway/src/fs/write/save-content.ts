@@ -21,8 +21,8 @@ const comparisonMsMax = 12_000;
 const questionsMax = 3;
 
 /**
- * An empty comparison result. Sending it with a command tells the masters that this gateway can compare content if they
- * ask it to.
+ * An empty comparison result. A gateway sends this value with a command to tell the masters that it can compare content
+ * on request.
  */
 const noAnswerYet = create(ContentComparisonSchema);
 
@@ -41,9 +41,9 @@ export function saveContent<K extends CommandKind>(
 }
 
 /**
- * Like `saveContent`, with a custom way to send the command. If the masters cannot tell from their checksums whether
- * the content is equal, they return a question. The gateway then compares the bytes, and sends the command again with
- * the answer.
+ * Like `saveContent`, but the caller supplies the function that sends the command. If the checksums do not show whether
+ * the old and new content are equal, the masters ask the gateway to compare the bytes. The gateway then sends the
+ * command again with the result.
  */
 export async function answerComparisons(
   deps: FileSystemDeps,

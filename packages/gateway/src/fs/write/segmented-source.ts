@@ -7,7 +7,10 @@ export interface Segment {
   readonly ended: Promise<void>;
 }
 
-/** Splits a stream into segments of equal length; the last one can be shorter. Read them one after another. */
+/**
+ * Splits a stream into segments of equal length, except that the last segment can be shorter. The segments must be read
+ * in order.
+ */
 export class SegmentedSource {
   readonly #pieces: AsyncIterator<Uint8Array>;
   readonly #segmentBytes: number;

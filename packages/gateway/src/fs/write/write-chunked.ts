@@ -17,8 +17,8 @@ import { writeSegments, type OnSegment } from "./write-segments.ts";
 export const earlyCheckBytesMin = 1024 * 1024;
 
 /**
- * Writes a file as chunks and commits it. A file that is longer than one segment is stored as an upload in parts, and
- * any other file with a single command. This function fills in the content fields of `commit`.
+ * Writes a file as chunks and commits it. A file that is longer than one segment is stored as an upload in parts.
+ * Shorter files are committed with a single command. This function fills in the content fields of `commit`.
  */
 export async function writeChunked(
   deps: FileSystemDeps,
@@ -61,8 +61,8 @@ export async function writeChunked(
 }
 
 /**
- * Refuses a file early if the masters would refuse it after the upload. Errors: notFound (its folder), quotaExceeded,
- * locked, and those of `ObjectWrite`.
+ * Refuses a file before it is uploaded if the masters would refuse it afterwards. Throws `notFound` if the parent
+ * folder is missing. Can also throw `quotaExceeded`, `locked` and the errors of `ObjectWrite`.
  */
 export async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
   const { parentId, parentPath, createParents } = plannedFile;
@@ -145,8 +145,9 @@ class LongUpload {
     } catch (refusal) {
       if (!isHoldfastError(refusal, "nameTaken", "versionConflict", "quotaExceeded", "notFound", "locked"))
         throw refusal;
-      // The conflict may be with this same file, which an earlier attempt has stored. To find out, send the commit
-      // without an upload. It succeeds only if the masters have an outcome for its request id.
+      // An earlier attempt may already have stored this file, which would explain the conflict. To find out, send the
+      // commit without an upload. Such a commit succeeds only if the masters have recorded an outcome for the same
+      // request id.
       await this.commit().catch((thrown: unknown) => {
         throw isHoldfastError(thrown, "notFound") ? refusal : thrown;
       });

@@ -21,8 +21,7 @@ export async function writeFile(
   const { lengthBytes = 0, modifiedAtMs = 0n, birthAtMs, clientChecksums } = body;
   const command = requester.command("commitFile", { ...target, modifiedAtMs, birthAtMs, clientChecksums });
   const commit = command.value;
-  // S3 clients wait for "100 Continue" before they send the body, so refusing the file now saves them from uploading
-  // it.
+  // S3 clients wait for "100 Continue" before sending the body, so an early refusal avoids a wasted upload.
   if (commit.object !== undefined && lengthBytes >= earlyCheckBytesMin)
     await requireAcceptable(requester, { ...commit, sizeBytes: BigInt(lengthBytes) });
   const { groups } = deps.bytes;

@@ -24,7 +24,7 @@ type StoreSegment = (
   isLast: boolean,
 ) => ReturnType<Requester["execute"]>;
 
-/** Returns a random id for one attempt to store a piece. Its leading 1 ensures that it is never 0. */
+/** Returns a random id for one attempt to store a piece. The first hex digit is always 1, so the id is never 0. */
 export function newWriteId({ random }: FileSystemDeps): bigint {
   return BigInt(`0x1${toHex(random.bytes(6))}`);
 }

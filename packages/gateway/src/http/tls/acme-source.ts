@@ -17,8 +17,8 @@ export interface AcmeOptions {
   /** Folder for the account's key and the certificate. */
   readonly directory: string;
   /**
-   * This source adds the responses to pending http-01 challenges to this map, by path. The caller serves them on port
-   * 80.
+   * The responses to pending http-01 challenges, by URL path. The ACME source fills the map, and the caller serves the
+   * responses on port 80.
    */
   readonly challenges: Map<string, string>;
 }
@@ -30,9 +30,9 @@ Object.assign(retries, { retryMaxAttempts: 1, retryDefaultDelay: 1 });
 acme.axios.defaults.timeout = timeoutMs;
 
 /**
- * Orders certificates with ACME. At startup, a stored certificate is used however old it is, so that the gateway can
- * start while the certificate authority is offline. Errors: invalidArgument. The supervisor does not restart the
- * gateway after that kind of error, which matters because authorities limit the number of failed orders.
+ * Orders certificates with ACME. At startup, a stored certificate is used regardless of its age, so that the gateway
+ * can start while the certificate authority is offline. Failures are thrown as `invalidArgument`, so that the
+ * supervisor does not restart the gateway. This matters because authorities limit the number of failed orders.
  */
 export function createAcmeSource(options: AcmeOptions, { clock, logger }: CertificatePorts): CertificateSource {
   // Each certificate authority has its own folder, so that a certificate from a staging authority is not reused after
@@ -75,8 +75,9 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
   try {
     const [, csr] = await acme.crypto.createCsr({ altNames: [...hosts] }, key);
     const client = new acme.Client({ directoryUrl: url, accountKey, backoffMin: 500, backoffMax: 8000 });
-    // For an existing account, `auto` would send an empty update, which an authority may refuse, so look the account up
-    // first. If it does not exist, this fails and `auto` creates it. Only a network error (a `TypeError`) is fatal.
+    // Look up the account first. Otherwise, `auto` would send an empty update for an existing account, and an authority
+    // may refuse that update. If the account does not exist, the lookup fails and `auto` creates the account. Only a
+    // network error (a `TypeError`) is fatal.
     await client.createAccount({ onlyReturnExisting: true }).catch((thrown: unknown) => {
       if (thrown instanceof TypeError) throw thrown;
     });

@@ -36,7 +36,9 @@ async function writePair({ certificate, key } = issue()) {
   return files;
 }
 
-/** Starts a server that checks its certificate every 50 ms. `time.aheadMs` sets its clock ahead. */
+/**
+ * Starts a server that checks its certificate every 50 ms. The server's clock runs `time.aheadMs` ahead of real time.
+ */
 async function serve(wanted: Partial<TlsSettings>, time = { aheadMs: 0 }) {
   const publicUrl = "https://localhost";
   const unset = { https: "off", tlsCertificate: "", tlsKey: "", port: 0, httpPort: 0, passkeyDomain: "" } as const;

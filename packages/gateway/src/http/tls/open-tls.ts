@@ -64,7 +64,7 @@ async function openSource(
   if (source === "files") return createFileSource(settings.tlsCertificate, settings.tlsKey);
   const directory = join(settings.tlsDirectory, hosts.join("+"));
   if (source === "private") return openPrivateSource({ directory, hosts }, ports.clock);
-  // This is loaded lazily, so that gateways without ACME do not pay for the memory of its libraries.
+  // The module is imported lazily, so that the ACME libraries use no memory on gateways that do not need them.
   const { createAcmeSource } = await import("./acme-source.ts");
   return createAcmeSource({ url: settings.acmeUrl, directory, hosts, challenges }, ports);
 }

@@ -43,8 +43,9 @@ const style = `
   a { display: inline-block; padding: 0.55rem 1.1rem; border-radius: 8px; background: #1f5fd0; color: #fff; text-decoration: none; }`;
 
 /**
- * Returns a map from URL paths to the site authority's certificate and a page that explains how to trust it. The page
- * is self-contained, because it is also served over plain HTTP. Without an authority, the map is empty.
+ * Returns two documents by URL path: the site authority's certificate, and a page that explains how to trust the
+ * certificate. The page is self-contained, because it is also served over plain HTTP. If there is no site authority,
+ * the map is empty.
  */
 export function trustDocuments(
   authority: string | undefined,

@@ -114,7 +114,10 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     return typeof twinId === "number" ? this.#textOf(twinId) : undefined;
   }
 
-  /** Verifies that each stored text passes zlib's checksum, and is found by all of its tokens in their order. */
+  /**
+   * Verifies that each stored text passes zlib's checksum, and that a search for all of its tokens in order finds the
+   * text.
+   */
   scrubSome(position: Request<"scrubSome">): ScrubPosition | undefined {
     if (position === undefined) {
       this.#checkTables();
@@ -180,9 +183,9 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   /**
-   * Erases the words of deleted rows. FTS5 only marks a row as deleted, and removes its words when the row's segment is
-   * merged. Each call merges a part of the segments, until `backlog` reports that no erasing is left. Do not make other
-   * changes between the calls.
+   * Erases the words of deleted rows. FTS5 only marks a row as deleted, and removes the words when the row's segment is
+   * merged. Each call merges some of the segments, so repeat the call until `backlog` reports that nothing is left to
+   * erase. Do not make other changes between the calls.
    */
   eraseSome(): void {
     const changeCount = () => this.#value<number>("SELECT total_changes()") ?? 0;

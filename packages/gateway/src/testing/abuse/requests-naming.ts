@@ -6,9 +6,9 @@ export type FieldValues = readonly (readonly [names: RegExp, values: readonly st
 const depthMax = 4;
 
 /**
- * Generates requests that refer to another user's data. They are derived from the message's schema, so new methods and
- * fields are covered automatically. Each value of `theirs` is tried alone, with values of `own` in the other fields,
- * and then all of them are tried together.
+ * Generates requests that refer to another user's data. The requests are derived from the message's schema, so new
+ * methods and fields are covered automatically. Each value in `theirs` is first tried alone, with values from `own` in
+ * the other fields. Finally, all values in `theirs` are tried together.
  */
 export function requestsNaming(input: DescMessage, theirs: FieldValues, own: FieldValues): readonly JsonObject[] {
   const fields = fieldsWithin(input);

@@ -131,8 +131,8 @@ export class Balancer {
   }
 
   /**
-   * Returns the moves in progress. A move lasts until its source has given up its replica. A new leader does not know
-   * the sources of earlier moves, so it assumes that the source is the fullest node that holds the chunk.
+   * Returns the moves in progress. A move lasts until the source node has given up its replica. A new leader does not
+   * know the sources of earlier moves, so it assumes that each source is the fullest node holding the chunk.
    */
   #activeMoves({ nodes, moves, memory }: ClusterView, nowMs: number): readonly ActiveMove[] {
     const leaves = new Map(memory.active(nowMs).map((replica) => [replica.chunkId, replica.leavingId]));

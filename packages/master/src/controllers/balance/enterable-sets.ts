@@ -19,9 +19,9 @@ export interface EnterableSet {
 
 /**
  * Finds the copy sets in which one node may replace another. As in chunk placement, the new node must be a partner
- * (`PartnerOrder`) of the first node that remains in the set. This keeps the number of distinct copy sets small, so
- * only a few dozen sets need to be examined for each node. A set is considered only if it has all its replicas, and
- * they are on nodes that stay (`ReplicaNode.stays`).
+ * (`PartnerOrder`) of the first node that remains in the set. This rule keeps the number of distinct copy sets small,
+ * so only a few dozen sets need to be examined for each node. A set is considered only if no replica is missing and
+ * every node in the set is staying (`ReplicaNode.stays`).
  */
 export class EnterableSets {
   /** The partners of each node that can be the first to remain in a set. */

@@ -9,8 +9,8 @@ import { EnterableSets } from "./enterable-sets.ts";
 /** When replicas are moved for balance, and how fast. */
 export interface BalanceLimits {
   /**
-   * A node is out of balance if it differs from its fair share by more than this fraction of its capacity, by more than
-   * `toleranceOfFairShare`, and by more than two chunks.
+   * The tolerance as a fraction of the node's capacity. A node is out of balance only if the difference between its
+   * usage and its fair share exceeds this tolerance, `toleranceOfFairShare` and the size of two chunks.
    */
   readonly toleranceOfCapacity: number;
   /** The tolerance as a fraction of the node's fair share. */
@@ -23,7 +23,7 @@ export interface BalanceLimits {
   readonly bytesPerSecondMax: number;
 }
 
-/** A move in progress: its target has no confirmed replica yet, or its source still has one. */
+/** A move in progress. Either the target node has no confirmed replica yet, or the source node still has a replica. */
 export interface ActiveMove {
   readonly chunkId: number;
   readonly lengthBytes: number;
@@ -66,7 +66,7 @@ export interface BalancePlan {
   readonly isStuck: boolean;
 }
 
-/** How full a node is compared with its fair share. Planning updates it with every move that it adds. */
+/** How full a node is compared with its fair share. The planner updates the level for every planned move. */
 interface Level {
   readonly node: ReplicaNode;
   /** The bytes on the node after the moves in progress have finished. */
@@ -78,11 +78,10 @@ interface Level {
 }
 
 /**
- * Plans moves from nodes that hold more than their fair share to nodes that hold less, until all are within the
- * tolerance. The plan depends only on the view, so a new leader arrives at the same one.
- *
- * Every move brings the cluster closer to the fair shares, so balancing terminates. No move spreads a chunk worse, as
- * `compareSpread` judges it. Only chunks that have all their replicas on nodes that stay are moved.
+ * Plans moves from nodes that hold more than their fair share to nodes that hold less, until all nodes are within the
+ * tolerance. The plan depends only on the view, so a new leader computes the same plan. Every move brings the cluster
+ * closer to the fair shares, so balancing terminates. No move worsens a chunk's spread, as judged by `compareSpread`. A
+ * chunk is moved only if all its replicas are on nodes that are staying in the cluster.
  */
 export function planBalance(view: BalanceView): BalancePlan {
   const levels = levelsOf(view);
@@ -150,7 +149,7 @@ class Planning {
   readonly #enterable: EnterableSets;
   /** Whether some node is above its tolerance. Every node below its fair share is then a target. */
   readonly #hasOverfullNode: boolean;
-  /** The number of chunks that this plan already moves, by the key of their set. */
+  /** The number of chunks that the plan already moves from each copy set, indexed by the set's key. */
   readonly #taken = new Map<string, number>();
 
   constructor(view: BalanceView, levels: readonly Level[]) {
@@ -237,9 +236,9 @@ class Planning {
 }
 
 /**
- * Scores a move by the number of bytes by which it brings both nodes closer to their fair shares. A bonus of at most
- * one byte breaks ties in favour of the source that is most overfull for its capacity. The score is 0 if the move does
- * not help, or if both nodes are within their tolerance.
+ * Scores a move by how many bytes closer it brings both nodes to their fair shares. A bonus of at most one byte breaks
+ * ties in favour of the source that is most overfull relative to its capacity. The score is 0 if the move does not
+ * help, or if both nodes are within their tolerance.
  */
 function scoreOf(source: Level, target: Level, chunkBytes: number): number {
   const over = source.bytes - source.fairBytes;

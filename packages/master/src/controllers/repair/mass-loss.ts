@@ -3,10 +3,10 @@ import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { RepairLimits } from "./copy-loads.ts";
 
 /**
- * Detects a mass loss and returns the message for it, or undefined if there is none. A mass loss is when at least two
- * nodes, and at least `vanishedShareMax` of all nodes, went down within one window and are still offline. The likely
- * cause is a switch, a power failure or a partition, which copying everything would only make worse. Nodes that are
- * offline by an administrator's command do not count.
+ * Returns a message that describes a mass loss, or undefined if there is no mass loss. In a mass loss, at least two
+ * nodes, making up at least `vanishedShareMax` of all nodes, went down within one time window and are still offline.
+ * The likely cause is a failed switch, a power cut or a network partition, and copying all their data would only make
+ * matters worse. Nodes that an administrator took offline do not count.
  */
 export function explainMassLoss(nodes: readonly ReplicaNode[], limits: RepairLimits): string | undefined {
   const downAtMs = nodes.map((node) => node.downAtMs).filter((atMs) => atMs !== undefined);

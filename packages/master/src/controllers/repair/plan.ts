@@ -112,8 +112,9 @@ class Planning {
   }
 
   /**
-   * Returns the reason why a chunk needs a new replica. If it already has enough replicas that count, one of them must
-   * be on a draining node. If too few replicas are placed, the replication setting must have been raised.
+   * Returns the reason why a chunk needs a new replica. If `counted` already reaches the replication setting, one of
+   * the replicas must be on a draining node. If fewer replicas are placed than the setting requires, the setting must
+   * have been raised.
    */
   #purposeOf(chunk: ShortChunk, counted: number): CopyPurpose {
     if (counted >= this.#view.replication) return "drain";
@@ -143,9 +144,9 @@ class Planning {
   }
 
   /**
-   * Chooses the node that receives the new replica. If a node that held the chunk was replaced, its successor is
-   * preferred, so that the other nodes do not take on more data. If the successor is busy or briefly silent, repair
-   * waits for it, unless only one replica is left.
+   * Chooses the node that receives the new replica. If a node that held the chunk was replaced, the replacement node is
+   * preferred, so that the other nodes do not take on more data. Repair waits for a replacement node that is busy or
+   * briefly silent, unless only one replica is left.
    */
   #chooseTarget(chunk: ShortChunk, request: ReplicaRequest): number | undefined {
     const successors = this.#successorsOf(chunk, request.takenIds);

@@ -18,7 +18,7 @@ export interface WeakSpots {
   readonly node: WeakSpot | undefined;
   readonly pair: WeakSpot | undefined;
   readonly zone: WeakSpot | undefined;
-  /** The disk that holds all masters, if there is one. Otherwise it is the weakest disk that several nodes share. */
+  /** The disk that holds all masters or, if there is no such disk, the weakest disk that several nodes share. */
   readonly disk: WeakSpot | undefined;
 }
 
@@ -30,9 +30,10 @@ interface LiveSet {
 }
 
 /**
- * Finds the node, pair of nodes, zone and disk whose loss would be worst: by the chunks lost, then by the chunks left
- * with one replica. It yields between its passes over the copy sets, because a large cluster has tens of thousands.
- * `mastersGroup` is the disk group that holds all masters, if there is one. Losing it would lose all metadata.
+ * Finds the node, the pair of nodes, the zone and the disk whose loss would be worst. Candidates are ranked by the
+ * number of chunks lost, and then by the number of chunks left with one replica. The generator yields between passes,
+ * because a large cluster has tens of thousands of copy sets. `mastersGroup` is the disk group that holds all masters,
+ * if there is one. Losing that group would lose all metadata.
  */
 export function* findWeakest(
   nodes: readonly ReplicaNode[],
@@ -63,8 +64,8 @@ function weakestZone(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): W
 }
 
 /**
- * Returns the disk whose loss would be worst. A disk with only one node is skipped, because losing it is the same as
- * losing that node, unless the disk also holds all masters.
+ * Returns the disk whose loss would be worst. A disk with only one node is skipped unless it also holds all masters,
+ * because losing such a disk is the same as losing the node.
  */
 function weakestDisk(
   nodes: readonly ReplicaNode[],
@@ -112,8 +113,8 @@ function spotsOf<D extends string | number>(
 }
 
 /**
- * Finds the weakest pair without trying all pairs. Only pairs that share a copy set need to be examined, plus the two
- * nodes that are weakest on their own, which form the worst pair among the rest.
+ * Finds the weakest pair of nodes without trying all pairs. It is enough to examine the pairs that share a copy set,
+ * plus the pair formed by the two individually weakest nodes, which is the worst of the remaining pairs.
  */
 function weakestPair(nodes: readonly ReplicaNode[], counts: PairCounts): WeakSpot | undefined {
   if (nodes.length < 2) return undefined;

@@ -15,8 +15,8 @@ import type { FleetRead } from "./fleet-read.ts";
 const chartMarginMs = 15_000;
 
 /**
- * Returns the samples of the last `rangeMs`. They include only the requested nodes and the nodes that had problems. If
- * `rangeMs` is 0, the samples include all nodes. Errors: `invalidArgument`.
+ * Returns the samples from the last `rangeMs` milliseconds. The samples include only the requested nodes and any nodes
+ * that had problems. If `rangeMs` is 0, they include all nodes. Errors: `invalidArgument`.
  */
 export function getHistory(request: GetHistoryRequest, { history }: FleetRead): GetHistoryResponse {
   const rangeMs = requestInteger(request.rangeMs, "range_ms");

@@ -15,7 +15,10 @@ export interface DrillSenderOptions {
   readonly send: (command: HeartbeatResponse) => void;
 }
 
-/** Sends a node the drills that it should run, whenever its report differs from the log. */
+/**
+ * Sends a node the list of drills that it should be running, whenever the drills in the node's report differ from those
+ * in the log.
+ */
 export class DrillSender {
   readonly #options: DrillSenderOptions;
 

@@ -73,9 +73,9 @@ interface Joined {
 }
 
 /**
- * The leader's side of a node's heartbeat stream. The session accepts the node, processes its reports in order, and
- * sends it commands. It ends when the node disconnects, is refused or opens a new stream, or when this master stops
- * leading.
+ * The leader's side of a node's heartbeat stream. The session accepts the node, processes the node's reports in order,
+ * and sends commands back. The session ends when the node disconnects, is refused or opens a new stream, or when this
+ * master loses leadership.
  */
 export class HeartbeatSession {
   readonly commands = new AsyncQueue<HeartbeatResponse>();
@@ -161,7 +161,10 @@ export class HeartbeatSession {
     this.#push({ case: "trashRetention", value: { retentionMs: BigInt(retentionMs) } });
   }
 
-  /** Tells the node which nodes were removed, so that it refuses their certificates. Not needed without TLS. */
+  /**
+   * Sends the node the list of removed nodes, so that it can refuse their certificates. Without TLS, the list is not
+   * needed.
+   */
   onNodesRefused(tables: TableReader): void {
     if (this.#caller === undefined) return;
     this.#push({ case: "refusedNodes", value: { nodeUuids: [...readRefusedNodes(tables).keys()] } });
@@ -186,7 +189,7 @@ export class HeartbeatSession {
     return false;
   }
 
-  /** Admits the node that sent the first report and welcomes it. Returns undefined if it was refused or redirected. */
+  /** Admits and welcomes a node after its first report. Returns undefined if the node was refused or redirected. */
   async #admit(report: NodeReport): Promise<Joined | undefined> {
     const { store, observer, logger } = this.#options;
     const { introduction, incarnation } = report;
@@ -287,8 +290,8 @@ export class HeartbeatSession {
 
   #noteHeld(joined: Joined, kind: "added" | "listed", replica: HeldReplica): void {
     const row = readerOf(this.#options.store).get(chunkTable, [replica.chunkId]);
-    // If the leader already knows that this replica was damaged, a report that it was added means that the node has
-    // rewritten or verified it since then.
+    // If the leader already knows that this replica was damaged, an "added" report means that the node has since
+    // rewritten or verified the replica.
     const isKnownDamaged = row?.corruptNodeIds.includes(joined.nodeId) === true;
     joined.replicas.note(kind === "added" && !isKnownDamaged ? "held" : kind, replica);
     if (row !== undefined) return;

@@ -9,8 +9,8 @@ export type PlaceRanker = (tables: TableReader, nodeIds: readonly number[]) => r
 
 /**
  * Creates a ranker that sorts nodes by liveness, then puts slow nodes last, then sorts by load. Nodes of equal rank
- * take turns, because they report their load only once a second. Nodes whose replicas do not count are omitted unless
- * there are no others, because a node may wrongly be considered offline.
+ * take turns, because they report their load only once a second. Nodes whose replicas do not count are normally
+ * omitted. They are included if there are no other nodes, because a node may wrongly be considered offline.
  */
 export function createPlaceRanker(observedNodes: () => ReadonlyMap<number, ObservedNode>): PlaceRanker {
   let turn = 0;

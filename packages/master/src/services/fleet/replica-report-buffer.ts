@@ -28,8 +28,8 @@ export interface ReplicaReportBufferOptions {
 }
 
 /**
- * What a node reported about a replica. `held` means that the replica was added while no damage was known. Unlike
- * `added`, it never clears damage that is reported before the commit.
+ * The kinds of report about a replica. `held` means that the replica was added while no damage was known. Unlike
+ * `added`, `held` never clears damage that is reported before the batch is committed.
  */
 type Kind = "added" | "held" | "corrupt" | "trimmed" | "listed" | "missing";
 

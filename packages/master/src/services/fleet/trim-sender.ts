@@ -25,7 +25,7 @@ export interface TrimSenderOptions {
   readonly send: (command: HeartbeatResponse) => boolean;
 }
 
-/** Sends a node its committed trim commands, and repeats them until they are carried out. */
+/** Sends committed trim commands to a node, and resends them until the node has carried them out. */
 export class TrimSender {
   readonly #options: TrimSenderOptions;
   readonly #rounds: OnDemandWork;

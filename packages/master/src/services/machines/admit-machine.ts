@@ -8,8 +8,8 @@ import type { TableReader } from "../../domain/store/tables.ts";
 const streamsPerMachineMax = 6;
 
 /**
- * Authenticates a machine and counts its long-running call until the result is disposed. The number of these calls is
- * limited, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`.
+ * Authenticates a machine and registers a long-running call, which counts as open until the result is disposed. The
+ * number of open calls is limited, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`.
  */
 export function openStream(
   tables: TableReader,

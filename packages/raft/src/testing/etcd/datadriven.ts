@@ -15,8 +15,9 @@ export interface ScriptCommand {
 }
 
 /**
- * Parses a script in the format of cockroachdb/datadriven: comments, a directive, input lines, `----`, and the expected
- * output up to a blank line (or up to a double `----` if it begins with one). Throws on malformed scripts.
+ * Parses a script in the cockroachdb/datadriven format. Each command consists of comments, a directive, input lines, a
+ * `----` separator and the expected output. The output ends at a blank line, unless it begins with a double `----`, in
+ * which case it ends at the next double `----`. Throws if the script is malformed.
  */
 export function parseScript(text: string): readonly ScriptCommand[] {
   const lines = text.split("\n");

@@ -42,7 +42,10 @@ export interface NodeOptions {
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
   readonly validateChanges: boolean;
-  /** etcd's lease-based reads. Its scripts read nothing with them, but a follower does not forget its leader. */
+  /**
+   * Whether etcd's lease-based reads are enabled. The etcd scripts never perform such reads, so the only effect is that
+   * a follower does not forget its leader.
+   */
   readonly isLeaseBased: boolean;
   readonly stepDownOnRemoval: boolean;
 }

@@ -14,7 +14,7 @@ const accepted = Promise.resolve();
 
 /**
  * Flow control for one multiplexed call, in both directions. The receiver grants credit as it reads, and the sender
- * waits when it has none. This keeps a slow call from blocking the others on the shared stream.
+ * waits when its credit runs out. A slow call therefore cannot block other calls on the shared stream.
  */
 export class CallFlow {
   readonly inbox = new MessageQueue<Uint8Array>((message) => this.#noteTaken(message));

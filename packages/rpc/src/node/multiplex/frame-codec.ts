@@ -1,6 +1,6 @@
-// A hand-written protobuf codec for `MultiplexRequest` and `MultiplexResponse`, which have the same fields. Every call
-// passes through it four times, and the library's `toBinary` would copy file data (ADR 51). A test compares it with the
-// library. Source: https://protobuf.dev/programming-guides/encoding/
+// A hand-written protobuf codec for `MultiplexRequest` and `MultiplexResponse`, which have the same fields. The codec
+// runs four times for every call, and the protobuf library's `toBinary` would copy file data (ADR 51). A test checks
+// the codec against the library. Source: https://protobuf.dev/programming-guides/encoding/
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import { HoldfastError, plainBytes } from "@holdfast/base";
 import { messageOf } from "@holdfast/proto/plain";

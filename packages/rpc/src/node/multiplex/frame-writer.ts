@@ -4,7 +4,10 @@ import type { Timers } from "@holdfast/runtime";
 import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
 import { encodeFrames, type OutgoingFrame } from "./frame-codec.ts";
 
-/** Frames with this call id are about the stream itself: the server reports that it is ready, or that it is closing. */
+/**
+ * The call id of control frames, which concern the stream itself. The server uses them to report that it is ready or
+ * closing.
+ */
 export const controlCallId = 0;
 
 /** The sending side of the shared stream. */

@@ -28,8 +28,9 @@ export class MultiplexClient {
   }
 
   /**
-   * Returns the shared stream if it accepts calls, and starts opening one if there is none. Until it is ready, this
-   * returns undefined and calls use separate streams, so no call has to wait or be retried.
+   * Returns the shared stream if it accepts calls. If there is no shared stream yet, the method starts opening one and
+   * returns undefined until the stream is ready. Calls use separate streams in the meantime, so no call has to wait or
+   * be retried.
    */
   usable(): WireTransport | undefined {
     if (this.#stream !== undefined) return this.#stream.acceptsCalls ? this.#stream : undefined;
@@ -66,8 +67,8 @@ class SharedStream implements WireTransport {
   }
 
   /**
-   * Whether the stream accepts new calls. It accepts none while it is congested, because the frames of cancelled calls
-   * would pile up in its buffer.
+   * Whether the stream accepts new calls. A congested stream refuses them, because the frames of cancelled calls would
+   * pile up in its buffer.
    */
   get acceptsCalls(): boolean {
     return this.#isReady && !this.#writer.isCongested;

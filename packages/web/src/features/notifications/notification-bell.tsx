@@ -22,8 +22,8 @@ export function NotificationBell(): ReactNode {
   const answer = useNotifications();
   const panelId = useId();
   const panel = useRef<HTMLDivElement>(null);
-  // While the list is open, this holds the number of the newest notification that was already read when it opened.
-  // Newer notifications keep their "new" mark, even though opening the list has marked them as read.
+  // While the list is open, `newAfter` is the number of the newest notification that had been read before the list was
+  // opened. Newer notifications keep their "new" badge, even though opening the list has marked them as read.
   const [newAfter, setNewAfter] = useState<bigint>();
   const loaded = answer === "failed" ? undefined : answer;
   const all = loaded?.notifications;

@@ -19,7 +19,7 @@ export interface SignInProviderSettings {
 
 /**
  * Returns the configured provider, or undefined if there is none. The provider is not contacted until the first
- * sign-in. Throws `invalidArgument` if the settings are invalid, so that the gateway does not start with them.
+ * sign-in. Throws `invalidArgument` if the settings are invalid, which prevents the gateway from starting.
  */
 export async function openSignInProvider(
   settings: SignInProviderSettings,

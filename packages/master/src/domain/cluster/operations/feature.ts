@@ -102,8 +102,8 @@ export function isRepairAnnounced(tables: TableReader): boolean {
 }
 
 /**
- * Records that a repair has begun, unless this is already recorded or the previous repair was too recent. It is never
- * refused.
+ * Records that a repair has begun, unless the repair is already recorded or the previous repair ended too recently. The
+ * decision is never a refusal.
  */
 export function decideRepairBegan(tables: TableReader, chunkCount: number, atMs: number): DecideResult {
   if (isRepairAnnounced(tables)) return unchanged;
@@ -172,8 +172,8 @@ function machineOfMaster(tables: TableReader, masterId: number): MachineRow | un
 }
 
 /**
- * Returns the id of the node that a process runs, or 0 if it runs none. On a machine that joined, the process "node-1"
- * runs the node that is named after the machine.
+ * Returns the id of the node that a process runs, or 0 if the process is not a node. On a machine that joined the
+ * cluster, the process "node-1" runs the node that is named after the machine.
  */
 function nodeOfProcess(tables: TableReader, machineId: number, processName: string): number {
   if (!processName.startsWith("node-")) return 0;

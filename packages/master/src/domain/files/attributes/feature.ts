@@ -21,8 +21,8 @@ function isVisible({ modifiedAtMs, birthAtMs, clientChecksums }: AttributesSet):
 }
 
 /**
- * Sets times and checksums. A file keeps its ETag, because a new ETag would make sync clients download it again. They
- * notice the change through the ETags of the folders above it.
+ * Sets times and checksums. A file keeps its ETag, because a new ETag would make sync clients download the file again.
+ * Clients notice the change through the ETags of the parent folders instead.
  */
 function evolveVisible(tables: Tables, event: AttributesSet, context: EvolveContext): void {
   const { entryId } = event;

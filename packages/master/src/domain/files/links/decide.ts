@@ -94,8 +94,9 @@ export function decideUpdateLink(
 }
 
 /**
- * Replaces a link with an upload-only link that has the same URL but a new id, which ends all visits. The reverse is
- * not offered, because the people who were given an upload-only link were never meant to see the folder.
+ * Replaces a link with an upload-only link that has the same URL. The new link has a different id, which ends all
+ * current visits. The reverse change is not offered, because the people who were given an upload-only link were never
+ * meant to see the folder.
  */
 function replaceByUploadOnly(
   tables: TableReader,

@@ -97,8 +97,8 @@ export function evolveLinkVisited(tables: Tables, event: EventOf<"linkVisited">,
 }
 
 /**
- * Adds a visitor's upload to the link's totals. A new folder records its visitor, because only that visitor may add to
- * it.
+ * Adds a visitor's upload to the link's totals. A new folder records which visitor created it, because only that
+ * visitor may upload into the folder.
  */
 export function evolveLinkUploaded(tables: Tables, event: EventOf<"linkUploaded">): void {
   const { linkId, visitorId, senderName, entryId, sizeBytes, sentName } = event;

@@ -23,8 +23,8 @@ export function numberOfLink({ entryId, tokenSha256 }: LinkRecord): number {
 }
 
 /**
- * Finds the share or link with a number. Numbers are not stored, so this reads every shared entry that the account
- * might manage. Errors: `notFound`, and `precondition` if the number is ambiguous.
+ * Finds a share or link by its number. Numbers are not stored, so the search reads every shared entry that the account
+ * might manage. Throws `notFound` if there is no match, and `precondition` if the number is ambiguous.
  */
 export function* findShare(
   tables: TableReader,

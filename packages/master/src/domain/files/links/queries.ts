@@ -90,8 +90,8 @@ export function getLink(tables: TableReader, link: FoundLink, nowMs: number): Ge
 }
 
 /**
- * Lists an entry's links, and the viewing links of the folders above it that the principal may share. An editor sees
- * only the links that they created.
+ * Lists an entry's links, together with the viewing links of any ancestor folders that the principal may share. Editors
+ * see only their own links.
  */
 export function listLinks(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListLinksResponse {
   const linksOf = (entryId: number) =>

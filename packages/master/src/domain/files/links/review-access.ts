@@ -40,8 +40,9 @@ interface RelatedEntry {
 }
 
 /**
- * Lists the links and shares to review on, above and below an entry. If the request names a person or group that is no
- * longer a manager, it also lists the shares that still give them access. Errors: `notFound` (the person or group).
+ * Lists the links and shares to review for an entry, its ancestors and its descendants. If the request names a person
+ * or group that is no longer a manager, the result also includes the shares that still give that person or group
+ * access. Throws `notFound` if the person or group does not exist.
  */
 export function* reviewAccess(
   tables: TableReader,
@@ -88,8 +89,9 @@ function granteesOfFormerManager(tables: TableReader, request: ReviewAccessReque
 }
 
 /**
- * Returns the entry and the shared folders above it. No index lists the shared entries below a folder, so for a folder with
- * children it adds every shared entry of the same owner, and `relatedEntry` filters them.
+ * Returns the ids of the entry and its shared ancestors. No index lists the shared entries below a folder, so if the
+ * entry has children, every shared entry of the same owner is included. `relatedEntry` then filters out the unrelated
+ * entries.
  */
 function candidateIds(tables: TableReader, { entryId, entry, ownerId, sharedIds }: LocatedEntry): ReadonlySet<number> {
   const ownerIds = entry.childCount === 0 ? [] : [...ownersOf(tables, ownerId)];

@@ -1,7 +1,7 @@
 /**
- * A link stops working as soon as its creator may no longer share the entry, because `stateOf` checks this on every
- * request. The review then records that the link has stopped, so that the owner is notified and the link stays stopped
- * even if the creator regains access.
+ * A link stops working as soon as its creator loses the right to share the entry, because `stateOf` checks that right
+ * on every request. The review then records that the link has stopped, so that the owner is notified and the link stays
+ * stopped even if the creator regains access.
  */
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -45,8 +45,8 @@ export function decideReviewLinks(tables: TableReader, atMs: number): Decision {
 }
 
 /**
- * Adds the pending link stops to a decision that changes access. Otherwise that decision could restore a creator's
- * access before the controller has recorded that their link stopped.
+ * Adds any pending `linkStopped` events to a decision that changes access. Otherwise, the decision could restore a link
+ * creator's access before the controller has recorded that the link stopped.
  */
 export function withDueStops(
   tables: TableReader,

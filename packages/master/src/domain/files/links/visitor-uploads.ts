@@ -20,7 +20,7 @@ import {
 import { uploadLifetimeMs } from "../uploads/decide.ts";
 import { partMetadataBytes, uploadMetadataBytes } from "../uploads/totals.ts";
 
-/** The most unfinished uploads of one link. Revoking the link cancels them all in one batch. */
+/** The maximum number of unfinished uploads per link. Revoking a link cancels all of its uploads in one batch. */
 const uploadsOfLinkMax = 100;
 /** The combined limit for all links of an owner, as a multiple of the limit for one link. */
 const fullLinksMax = 4;
@@ -104,9 +104,9 @@ function makeRoom(others: readonly HeldUpload[], growing: HeldUpload, pool: Pool
 }
 
 /**
- * Finds the visitor or link that uses the largest part of the pool, and returns its least recently active upload. It
- * does so only if that part is more than twice the requester's. This margin prevents two visitors with similar usage
- * from cancelling each other's uploads.
+ * Finds the visitor or link that uses the largest part of the pool, and returns that holder's least recently active
+ * upload. Returns nothing unless the holder uses more than twice as much as the requester. This margin prevents two
+ * visitors with similar usage from cancelling each other's uploads.
  */
 function ofLargestHolder(
   uploads: readonly HeldUpload[],

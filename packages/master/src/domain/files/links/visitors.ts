@@ -92,8 +92,8 @@ function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId
 }
 
 /**
- * Returns the name for a visitor's folder. If the visitor has already sent a folder under this name, that folder's
- * stored name is reused. Otherwise a free name is chosen.
+ * Returns the name under which a visitor's folder is stored. If the visitor has already sent a folder with the
+ * requested name, the stored name of that folder is reused. Otherwise, an unused name is chosen.
  */
 function folderNameFor(tables: TableReader, { parentId, name }: CommandOf<"createFolder">, visitorId: number): string {
   const isTaken = (one: string): boolean => {

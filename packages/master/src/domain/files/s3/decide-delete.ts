@@ -62,7 +62,10 @@ interface Deletion extends DeleteContext, Removal {
 }
 
 type ObjectToDelete = CommandOf<"deleteObjects">["objects"][number];
-/** The result for one key. Its value is the id of the delete marker that was added or removed, if any. */
+/**
+ * The result of deleting one key. On success, the value is the id of the delete marker that was added or removed, if
+ * any.
+ */
 type Deleted = Result<string | undefined, Refusal>;
 
 /** Deletes keys in order. Each key sees the changes of the previous keys, and gets its own result. */
@@ -118,8 +121,8 @@ function deleteObject(deletion: Deletion, { key, conditions, versionId }: Object
   const newest = conditions && findFirst(historyOf(draft.tables, place), (item) => item.entry !== undefined);
   const unmet = newest && checkConditions(draft.tables, entryAt(newest), conditions);
   if (unmet !== undefined) return unmet;
-  // A nested bucket has its own versioning. Its file goes to the trash, so that it is neither deleted permanently nor hidden
-  // by a marker that the nested bucket cannot see.
+  // A nested bucket has its own versioning. A file in such a bucket is moved to the trash, so that the file is neither
+  // deleted permanently nor hidden by a delete marker that the nested bucket cannot see.
   const isInNestedBucket =
     found?.entry.kind === entryKind.file &&
     versioningIn(draft.tables, found.entry.parentId)?.entryId !== versioning?.entryId;
@@ -191,8 +194,8 @@ function mayDelete({ writer, bucket }: Pick<Deletion, "writer" | "bucket">, item
 }
 
 /**
- * Removes a version or a delete marker. A file is removed with the last version that S3 lists. If it has other versions
- * that only the web app shows, `removalEvents` decides whether it goes to the trash.
+ * Removes a version or a delete marker. When the last version that S3 lists is removed, the file is removed too. If the
+ * file has other versions that only the web app shows, `removalEvents` decides whether the file goes to the trash.
  */
 function removeItem(deletion: Deletion, key: string, item: Item): void {
   const { draft, bucket } = deletion;
@@ -212,8 +215,8 @@ function removeItem(deletion: Deletion, key: string, item: Item): void {
 }
 
 /**
- * Makes a hidden file visible again once no delete marker is above it. It stays hidden if another item occupies its
- * path.
+ * Makes a hidden file visible again once there is no newer delete marker. The file stays hidden if another item
+ * occupies its path.
  */
 function revealNewest(deletion: Deletion, key: string): Refused | undefined {
   const { draft, writer, bucket } = deletion;

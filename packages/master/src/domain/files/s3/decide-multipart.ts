@@ -79,8 +79,8 @@ export function decideCreateMultipartUpload(
 }
 
 /**
- * Stores one segment of a part. For a copied part, `source` is the file whose chunks it shares, if the writer may read
- * it.
+ * Stores one segment of a part. For a copied part, `source` is the file whose chunks the part shares. It is undefined
+ * if the writer may not read that file.
  */
 export function decideStoreMultipartSegment(
   tables: TableReader,
@@ -136,7 +136,8 @@ function sharedBytes(
   const extents = chunkIds.map((chunkId) => wholeChunk(tables, chunkId));
   if (command.chunks.length > 0 || totalBytes(extents) !== command.lengthBytes)
     return invalid("The length of a segment must equal the length of the chunks that it shares");
-  // A part that consists of one segment replaces everything that was stored under its number, which frees those chunks.
+  // A part that consists of a single segment replaces all segments stored under the same part number, which frees their
+  // chunks.
   const isOnly = command.segment === 0 && command.etag !== undefined;
   const dropped = isOnly ? segmentsOf(tables, upload.uploadId, command.number) : [];
   const freedIds = new Set(dropped.flatMap((segment) => segment.chunkIds));

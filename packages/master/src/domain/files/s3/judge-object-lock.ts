@@ -63,7 +63,8 @@ function violationOf(tables: TableReader, event: DomainEvent, atMs: number): Ref
     const entry = tables.get(entryTable, [event.entryId]);
     return entry && checkArriving(tables, { ...event, sourceParentId: originalLocation(tables, entry).folderId });
   }
-  // A move by copying trashes its source only at the end. It is checked now, so that it does not fail after the copy.
+  // A move that works by copying trashes its source only at the end. The source is checked now, so that the move does
+  // not fail after everything has been copied.
   if (event.kind === "copyAdvanced" && event.trashesSource === true)
     return checkLeaving(tables, sourceIdOf(event), atMs);
   if (event.kind === "versionLockSet") return checkRetention(tables, event, atMs);
@@ -111,8 +112,8 @@ function explainProtected({ kind, name }: EntryRecord, endMs: number): Phrase {
 }
 
 /**
- * Refuses to move a folder into a bucket with a default retention. One command cannot apply the retention to all its
- * files, and a folder that is a bucket itself would bring conflicting settings.
+ * Refuses to move a folder into a bucket that has a default retention period. A single command cannot apply the
+ * retention to every file in the folder, and a folder that is itself a bucket would bring conflicting settings.
  */
 function checkArriving(
   tables: TableReader,

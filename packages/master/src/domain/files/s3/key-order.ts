@@ -1,7 +1,7 @@
 /**
- * Walks a folder tree in the order of its S3 keys. Folders that S3 created keep an index of their children in that
- * order. Other folders are sorted on each read, and get an index only when a listing finds them too large for that.
- * Accounts that do not use S3 therefore pay nothing for the index.
+ * Walks a folder tree in S3 key order. Folders that were created through S3 keep an index of their children in that
+ * order. Other folders are sorted on each read, and get an index only when a listing finds them too large to sort. The
+ * index therefore costs nothing for accounts that do not use S3.
  */
 import { compareBytes, encodeUtf8, equalBytes, must } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
@@ -63,7 +63,7 @@ export interface KeyedEntry extends Child {
   readonly key: string;
 }
 
-/** A folder that the walk has entered, with the children that it has not visited yet. */
+/** A folder that the walk has entered, together with the children that remain to be visited. */
 interface Level {
   readonly key: string;
   readonly children: Iterator<Child, void>;

@@ -56,7 +56,8 @@ export function* listObjectVersions(
     ),
     commonPrefixes: lines.filter(({ item }) => item === undefined).map(({ key }) => key),
     nextAfter: last?.key,
-    // This is the numeric id even for a "null" version, so that the position is still known if that version is deleted.
+    // The numeric id is used even for a "null" version, so that the listing can still resume if that version is
+    // deleted.
     nextAfterVersionId: last?.item && String(last.item.id),
     ownerId: bucket.ownerId,
     unindexedFolderId: walk.unindexedFolderId,

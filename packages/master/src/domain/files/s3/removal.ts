@@ -24,8 +24,9 @@ export interface Removal {
 }
 
 /**
- * Removes an object, and the implied folders that it leaves empty. An implied folder that is shared or otherwise in use
- * stays and becomes an ordinary folder. If `events` is given, these events remove the object.
+ * Removes an object, along with any implied folders that become empty as a result. An implied folder that is shared or
+ * otherwise in use is kept and becomes an ordinary folder. If `events` is given, those events are used to remove the
+ * object.
  */
 export function removeWithImplied(removal: Removal, object: LocatedEntry, events?: readonly DomainEvent[]): void {
   const { draft, writer, isInUse } = removal;
@@ -33,7 +34,8 @@ export function removeWithImplied(removal: Removal, object: LocatedEntry, events
   const emptiedIds = emptiedWith(removal, object);
   const isUsed = object.entry.kind === entryKind.folder && isInUse(object.entryId);
   draft.add(events ?? removalEvents(tables, object, { writer, isUsed }));
-  // Each removal updates all folders above it, so a long path is removed in one step, by removing its outermost folder.
+  // Each removal updates every ancestor folder. To limit that cost, a long chain of empty folders is removed in one
+  // step by removing the outermost folder.
   const isWhole = emptiedIds.length > singleRemovalsMax;
   const isPathNeeded = isWhole && !emptiedIds.every((id) => isDispensableFolder(rowOf(tables, id)));
   for (const folderId of isWhole ? emptiedIds.slice(-1) : emptiedIds)

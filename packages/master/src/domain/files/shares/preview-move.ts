@@ -66,7 +66,7 @@ export function previewMove(
 }
 
 /**
- * Reduces the entries that have no shares or links to one per parent folder, because moving any of the entries in the
+ * Among the entries that have no shares or links, keeps only one per parent folder. Moving any such entry out of the
  * same folder has the same effect on access.
  */
 function withoutEquivalents(sources: readonly LocatedEntry[]): readonly LocatedEntry[] {

@@ -73,8 +73,8 @@ export function listedEntry(ref: EntryRef): Resource<LocatedEntry | AccountPrinc
 }
 
 /**
- * Resolves an entry that the principal wants to move to the trash. `isReceived` is set for an item in the account's
- * "Shared with me", which is hidden instead of trashed. It fails with the same errors as `anyEntry`.
+ * Resolves an entry that the principal wants to move to the trash. `isReceived` is set if the item is in the account's
+ * "Shared with me" folder, because such items are hidden instead of trashed. The errors are the same as for `anyEntry`.
  */
 export function trashableEntry(ref: EntryRef): Resource<LocatedEntry & { readonly isReceived?: true }> {
   return (tables, principal) => {
@@ -111,7 +111,10 @@ export interface Destination {
   readonly folder: LocatedEntry;
   /** The folders that must first be created below `folder`, outermost first. */
   readonly missingNames: readonly string[];
-  /** Set if the principal may write only the file with this name. In that case they may be unable to see the folder. */
+  /**
+   * Set if the principal may write only the file with this name. In that case, the principal may be unable to see the
+   * folder.
+   */
   readonly fileName?: string;
 }
 
@@ -145,8 +148,8 @@ export interface FilePlace {
 }
 
 /**
- * Resolves the folder for a file, like `destination`. A request that replaces a file also succeeds if only that file,
- * and not its folder, is shared with the principal for editing.
+ * Resolves the destination folder for a file, like `destination`. To replace a file, the principal needs edit access
+ * only to the file itself, so the folder does not have to be shared.
  */
 export function fileDestination(file: FilePlace): Resource<Destination> {
   return (tables, principal) => {
@@ -167,8 +170,8 @@ export function fileDestination(file: FilePlace): Resource<Destination> {
 export interface View {
   readonly principal: Principal;
   /**
-   * Returns an entry if the principal may read it and it is not in the trash. Use this in queries that find entries
-   * which the request does not name.
+   * Returns an entry if the principal may read it and the entry is not in the trash. Use this function when a query
+   * comes across entries other than those named in the request.
    */
   readonly find: (entryId: number) => LocatedEntry | undefined;
 }
@@ -182,8 +185,8 @@ export function viewOf(tables: TableReader, principal: Principal): View {
 export const ownView: Resource<View> = (tables, principal) => ok(viewOf(tables, principal));
 
 /**
- * Returns an entry if an account may perform an action on it. Use this for entries that the request does not name, and
- * for background work that continues on behalf of the account after the request has ended.
+ * Returns an entry if the account may perform the given action on it. Use this function for entries other than those
+ * named in the request, and for background work that continues on the account's behalf after the request has ended.
  */
 export function findFor(
   tables: TableReader,
@@ -295,7 +298,8 @@ function childIdOf(tables: TableReader, principal: Principal, folderId: number, 
 }
 
 /**
- * Returns the principal if it has a "Shared with me" folder. Only accounts that are not limited to a folder have one.
+ * Returns the principal if it has a "Shared with me" folder. That folder exists only for accounts whose access is not
+ * limited to a single folder.
  */
 function receiverOf(principal: Principal): AccountPrincipal | undefined {
   return principal.kind === "account" && principal.folderId === 0 ? principal : undefined;

@@ -8,8 +8,8 @@ import { uploadExpirySet, uploadMetadataTable, uploadsOfUserSet } from "./upload
 import { folderSumsTable, trashSumsTable } from "./usage.ts";
 
 /**
- * By default, an account may have one file or folder for each kB of its quota, within these bounds. The limit exists
- * because an empty file uses no quota but still takes up space on every master.
+ * By default, an account may have one file or folder per kB of quota, subject to the minimum and maximum given here.
+ * The limit exists because an empty file uses no quota but still takes up space on every master.
  */
 const defaultEntries = { quotaBytesEach: 1000, min: 1000, max: 5_000_000 } as const;
 /** An account may have 1 kB of metadata for each file or folder that it may have, and at least 1 MB. */
@@ -70,8 +70,8 @@ export function refuseOverLimit(accountId: number, message: Phrase | string): Re
   return refused({ ...refuseVerbatim("quotaExceeded", message).error, accountId });
 }
 /**
- * Returns a refusal if a bucket cannot take another delete marker. `hiddenCount` is the number of the bucket's markers
- * and hidden files, which do not count towards the account's limit of files and folders.
+ * Returns a refusal if a bucket cannot take another delete marker. `hiddenCount` is the number of delete markers and
+ * hidden files in the bucket. These do not count towards the account's limit on files and folders.
  */
 export function checkMarkerLimit(tables: TableReader, userId: number, hiddenCount: number): Refused | undefined {
   const user = tables.get(usersTable, [userId]);

@@ -45,8 +45,8 @@ export type PlacedVersioning = Versioning & { readonly entryId: number };
 
 /**
  * Returns the versioning settings that apply in a folder. The nearest folder with Object Lock takes precedence, so that
- * no outer folder can turn Object Lock off. Otherwise the outermost folder with versioning applies. The default
- * retention is combined from all these folders by `strictestDefault`.
+ * no outer folder can turn Object Lock off. If no folder has Object Lock, the settings of the outermost versioned
+ * folder apply. `strictestDefault` combines the default retention settings of all these folders.
  */
 export function versioningIn(tables: TableReader, folderId: number): PlacedVersioning | undefined {
   if (!isVersioningUsed(tables)) return undefined;
@@ -96,7 +96,10 @@ export function haveSameDefault(one: Versioning, other: Versioning): boolean {
   return one.defaultMode === other.defaultMode && defaultDaysOf(one) === defaultDaysOf(other);
 }
 
-/** Removes the default retention of a bucket that is transferred, because its new owner has not agreed to it. */
+/**
+ * Removes a bucket's default retention when the bucket is transferred, because the new owner has not agreed to that
+ * retention.
+ */
 export function forgetDefaultRetention(tables: Tables, entryId: number): void {
   if (tables.get(versioningTable, [entryId])?.defaultMode !== undefined && hasLevel(tables, featureLevels.isolation))
     tables.set(versioningTable, [entryId], { hasObjectLock: true });

@@ -21,8 +21,8 @@ export function childNamed(tables: TableReader, parentId: number, name: string):
 }
 
 /**
- * Adds a stored entry to the children of its parent. With `isCountedLater`, a folder is not included in the heights
- * above it until its first subfolder is attached.
+ * Adds a stored entry to its parent's children. If `isCountedLater` is set, a folder does not count towards the heights
+ * of its ancestors until its first subfolder is attached.
  */
 export function attach(tables: Tables, entryId: number, entry: EntryRecord, { isCountedLater = false } = {}): void {
   const { parentId, name } = entry;
@@ -93,8 +93,8 @@ function childrenAlike(tables: TableReader, parentId: number, name: string): rea
 }
 
 /**
- * Finds the child with exactly this name. Thousands of names can share a sort key, so this uses `childTable` instead of
- * scanning them.
+ * Finds the child with exactly the given name. Thousands of names can share a sort key, so the name is looked up in
+ * `childTable` instead of being compared with each of them.
  */
 function exactlyNamed(tables: TableReader, alike: readonly Child[], name: string): Child | undefined {
   const [first] = alike;

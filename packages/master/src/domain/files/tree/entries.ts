@@ -79,7 +79,7 @@ export function trashedByGuestSet(userId: number): OrderedSet {
   return { family: orderedFamily.trashedByGuest, group: userId };
 }
 
-/** Returns whether an entry has shares or links of its own. Those of the folders above it do not count. */
+/** Returns whether an entry has shares or links of its own. Shares and links on ancestor folders do not count. */
 export function hasSharesOrLinks({ shareCount, linkCount }: EntryRecord): boolean {
   return shareCount !== undefined || linkCount !== undefined;
 }

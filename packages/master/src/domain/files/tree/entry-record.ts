@@ -126,7 +126,10 @@ export interface EntryRecord extends ObjectFields {
   readonly hasLocks?: boolean | undefined;
   /** The guest who moved the entry to the trash. Undefined if the owner did. */
   readonly guestId?: number | undefined;
-  /** For a folder that was sent through an upload-only link: the visitor who sent it, and the name that they chose. */
+  /**
+   * Set on a folder that was sent through an upload-only link. `visitorId` identifies the sender, and `sentName` is the
+   * folder name that the sender chose.
+   */
   readonly visitorId?: number | undefined;
   readonly sentName?: string | undefined;
   /** The creation time that a client supplied. */

@@ -35,8 +35,8 @@ export function folderEtagSuffix(tables: TableReader): string {
 }
 
 /**
- * Returns the part of an ETag that comes from restore marks. A restore mark does not affect versions that were stored
- * after it, so the ETag of a new upload never depends on the file's path.
+ * Returns the part of an ETag that comes from restore marks. A restore mark affects only versions that are older than
+ * the mark, so the ETag of a new upload never depends on the file's path.
  */
 function markSuffix(entry: EntryRecord, markAbove: number): string {
   const mark = Math.max(entry.restoreMark ?? 0, markAbove);
@@ -44,8 +44,8 @@ function markSuffix(entry: EntryRecord, markAbove: number): string {
 }
 
 /**
- * Returns whether a request's ETag names this state of the entry. Parts that depend on the path or the caller are ignored,
- * and a file's version alone, such as "v12", matches too.
+ * Returns whether the ETag in a request matches the given state of the entry. The comparison ignores the parts of the
+ * ETag that depend on the path or the caller. For a file, a bare version such as "v12" also matches.
  */
 export function isEtagOf(tables: TableReader, entryId: number, entry: EntryRecord, etag: string): boolean {
   if (entry.kind === entryKind.file && etag === `v${entry.versionId}`) return true;
@@ -54,11 +54,11 @@ export function isEtagOf(tables: TableReader, entryId: number, entry: EntryRecor
 }
 
 /**
- * Returns the restore mark for an entry that returns to a folder. If that folder or one above it has ever moved, the mark
- * is a new version id, which changes the ETags of the entry and of everything below it.
- *
- * When nextcloudcmd sees a renamed folder and a deletion inside it in one run, it keeps its record of the deleted file. If
- * the file returns with the same ETag, the client concludes that its user deleted it, and deletes it on the server.
+ * Returns the restore mark for an entry that is restored to a folder. If that folder or any of its ancestors has ever
+ * moved, the mark is a new version id, which changes the ETags of the entry and all its descendants. The new ETags
+ * protect against a problem in nextcloudcmd. When that client sees a folder rename and a deletion inside the folder in
+ * the same run, it keeps its record of the deleted file. If the file then reappears with the same ETag, the client
+ * concludes that the user deleted the file locally, and deletes it on the server.
  */
 export function restoreMarkFor(tables: Tables, entry: EntryRecord, folderId: number): number | undefined {
   if (!hasLevel(tables, featureLevels.isolation) || !hasMoved(tables, folderId)) return entry.restoreMark;

@@ -17,8 +17,9 @@ import { isDispensable, rankOf, versionRank, type DatedVersion, type VersionRank
 import { versionsOf, type Version } from "./versions.ts";
 
 /**
- * An older version together with its successor, which determines its rank. Versions that may be deleted automatically
- * are indexed by rank and age, so that an upload into a full account can find them without reading the account's files.
+ * An older version of a file, together with the next version, which determines the older version's rank. Versions that
+ * may be deleted automatically are indexed by rank and age, so that an upload into a full account can find them without
+ * reading the account's files.
  */
 export interface OlderVersion {
   /** `ownerId` of the file's entry. */
@@ -35,8 +36,8 @@ export function evictableSet(ownerId: number): OrderedSet {
 }
 
 /**
- * The versions that a restricted app password may evict. It may evict only versions that it wrote, and never the last
- * version of an hour.
+ * Returns the set of versions that a restricted app password may evict. The set contains only versions written with
+ * that app password, and never the last version of any hour.
  */
 export function evictableByAppSet(appPasswordId: number): OrderedSet {
   return { family: orderedFamily.evictableByApp, group: appPasswordId };
@@ -47,7 +48,10 @@ export function indexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of placesOf(older)) orderedInsert(tables, set, key);
 }
 
-/** Removes a version from the index. Pass the version as it was when it was indexed, because the key depends on it. */
+/**
+ * Removes a version from the index. The index key is derived from the version's fields, so they must have the same
+ * values as when the version was indexed.
+ */
 export function unindexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of placesOf(older)) orderedRemove(tables, set, key);
 }

@@ -143,8 +143,8 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   detach(tables, event.entryId, entry);
   touchFolders(tables, event.sourceParentId, context);
   countTrashedChild(tables, event.sourceParentId, 1);
-  // The entry's trash time must be later than the time at which the trash was last emptied, even if both happen in the
-  // same millisecond. Otherwise the entry would count as emptied.
+  // The entry's trash time must be later than the time at which the trash was last emptied, even if both events happen
+  // in the same millisecond. Otherwise, the entry would be treated as permanently deleted.
   const emptiedThroughMs = tables.get(emptiedTable, [entry.ownerId])?.throughMs ?? 0;
   const trashed = {
     ...entry,
@@ -217,8 +217,9 @@ export function followTransfer(tables: Tables, entryId: number, entry: EntryReco
 }
 
 /**
- * Returns the row of an entry that is about to leave its folder, for the caller to store. If a transfer has not reached
- * the entry yet, its owner is updated now, because the transfer would not find the entry in its new place.
+ * Returns the row of an entry that is about to leave its folder, for the caller to store. If an ownership transfer has
+ * not reached the entry yet, the entry's owner is updated now, because the transfer would not find the entry in its new
+ * location.
  */
 export function leavingEntry(tables: Tables, entryId: number): EntryRecord {
   const entry = entryOf(tables, entryId);

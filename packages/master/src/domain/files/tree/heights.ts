@@ -1,7 +1,7 @@
 /**
- * The height of a folder is the number of folder levels in it, including its own. It lets a move check the depth limit
- * without reading the moved tree. Each folder counts its subfolders by height, so the height also falls when the deepest
- * one leaves (ADR 75).
+ * A folder's height is the number of folder levels in its subtree, including the folder itself. Storing the height lets
+ * a move check the depth limit without reading the moved tree. Each folder counts its subfolders by height, so its own
+ * height can be lowered when the tallest subfolder is removed (ADR 75).
  */
 import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel, lastEntryIdBeforeIsolation } from "../../kernel/feature-level.ts";
@@ -57,7 +57,7 @@ export function unmeasuredIds(tables: TableReader): { readonly firstId: number; 
   return firstId <= lastId ? { firstId, lastId } : undefined;
 }
 
-/** Includes a stored folder in the heights of the folders above it, unless they include it already. */
+/** Counts a stored folder towards the heights of its ancestors, unless the folder has already been counted. */
 export function countFolder(tables: Tables, folderId: number): void {
   const { kind, parentId = 0 } = tables.get(entryTable, [folderId]) ?? {};
   if (kind !== entryKind.folder || parentId === 0 || !hasLevel(tables, featureLevels.isolation)) return;

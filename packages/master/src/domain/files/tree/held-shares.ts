@@ -12,8 +12,8 @@ import { originalLocation } from "./lookup.ts";
 import { hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./shares.ts";
 
 /**
- * A person together with the grantees whose shares apply to them: first the person, then each of their groups.
- * `sinceMs` is the time at which the person joined the group.
+ * A person, together with every grantee through which the person can receive shares. The person comes first in the
+ * list, followed by their groups. `sinceMs` is the time at which the person joined the group.
  */
 export interface Holder {
   readonly userId: number;
@@ -27,9 +27,9 @@ export function holderOf(tables: TableReader, userId: number): Holder {
 }
 
 /**
- * Returns whether a share is suspended and gives no access until it is confirmed (ADR 80). The manager shares of a team
- * folder are never suspended, because the managers have to confirm the folder's other shares. Their accounts are
- * confirmed instead.
+ * Returns whether a share is suspended. A suspended share gives no access until it is confirmed (ADR 80). The manager
+ * shares of a team folder are never suspended, because the managers need access in order to confirm the folder's other
+ * shares. The managers' accounts are confirmed instead.
  */
 export function isShareSuspended(tables: TableReader, entryId: number, share: ShareRecord): boolean {
   if (!isSuspended(tables, share)) return false;
@@ -73,8 +73,8 @@ export function shareOf(
 
 /**
  * Returns the shares that give a person access to another owner's entry, nearest first. Shares do not apply in the
- * trash, with two exceptions: the managers of a team folder keep access, and so does the guest who trashed the entry
- * while they may still restore it.
+ * trash, with two exceptions. The managers of a team folder keep their access, and the guest who trashed the entry
+ * keeps access for as long as that guest may restore it.
  */
 export function sharesReaching(tables: TableReader, holder: Holder, located: LocatedEntry): readonly HeldShare[] {
   if (!located.isInTrash) return sharesAmong(tables, holder, located);
@@ -141,8 +141,9 @@ export function receivedIds(tables: TableReader, holder: Holder): ReadonlySet<nu
 type IsHidden = (entryId: number) => boolean;
 
 /**
- * Returns a function that tests whether a person has hidden a shared entry. A share that is granted after the entry was
- * hidden makes it visible again. This is computed from the times, so sharing with a group writes no row per member.
+ * Returns a function that tests whether a person has hidden a shared entry. A hidden entry becomes visible again if a
+ * new share is granted later. Visibility is computed by comparing timestamps, so sharing with a group does not have to
+ * write a row for each member.
  */
 export function hiddenFor(tables: TableReader, userId: number): IsHidden {
   const entries = tables.get(hiddenSharesTable, [userId])?.entries;
@@ -159,8 +160,8 @@ export function hiddenFor(tables: TableReader, userId: number): IsHidden {
 }
 
 /**
- * Returns the shared entry at which a person's path to an entry begins. That is the topmost share that is not hidden,
- * or the topmost share if all are hidden.
+ * Returns the shared entry that forms the start of a person's path to an item. The topmost share that is not hidden is
+ * chosen. If all shares are hidden, the topmost share is chosen anyway.
  */
 export function topOf(shares: readonly HeldShare[], isHidden: IsHidden): number | undefined {
   return (shares.findLast(({ entryId }) => !isHidden(entryId)) ?? shares.at(-1))?.entryId;

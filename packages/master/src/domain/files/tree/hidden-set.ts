@@ -34,8 +34,9 @@ export interface HiddenFile {
 export type Hidden = Marker | HiddenFile;
 
 /**
- * The size of each of the two field pairs in a key: the separator and the marker id, and the kind and the creation
- * time or entry id. Each pair takes one byte plus eight bytes.
+ * The size of a field pair in a key. Each key has two pairs, each consisting of a one-byte field and an eight-byte
+ * field. The first pair holds the separator and the marker id. The second holds the kind and either the creation time
+ * or the entry id.
  */
 const fieldPairBytes = 9;
 const pageKeys = 32;

@@ -8,7 +8,7 @@ import { isGone } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 
 /**
- * The most ancestors that an entry could have for earlier Holdfast releases to locate it. Those releases let moves
+ * Earlier Holdfast releases could not locate an entry with more than this many ancestors. Those releases let moves
  * create deeper trees, but recorded no activity for entries beyond this depth. The limit still applies until all
  * masters have been upgraded, so that `evolve` gives the same result on every master.
  */

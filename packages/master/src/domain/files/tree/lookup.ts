@@ -7,13 +7,14 @@ import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./new-owners.ts";
 
 /**
- * The most trashed folders that `originalLocation` follows. Without a limit, one restore could have to read any number of them.
+ * The maximum number of trashed folders that `originalLocation` follows. Without a limit, a single restore might have
+ * to read an unbounded number of folders.
  */
 const trashedAncestorsMax = 1024;
 
 /**
- * Returns whether an entry has been deleted permanently although its row still exists. This includes entries in a trash
- * that has been emptied.
+ * Returns whether an entry has been deleted permanently even though its row still exists. Entries in an emptied trash
+ * count as permanently deleted.
  */
 export function isGone(tables: TableReader, entry: EntryRecord): boolean {
   if (entry.isPurged || !isTrashedItself(entry)) return entry.isPurged;
@@ -96,8 +97,8 @@ export function originalLocation(
       return { folderId: 0, trashed: trashed.reverse() };
     if (!isTrashedItself(top)) return { folderId, trashed: trashed.reverse() };
     for (const folder of lineage) trashed.push(folder);
-    // The activity that masters store depends on this result and must be the same on all of them, so the limit applies
-    // only after every master has been upgraded.
+    // The stored activity depends on this result and must be identical on all masters, so the limit applies only after
+    // every master has been upgraded.
     if (trashed.length > trashedAncestorsMax && hasLevel(tables, featureLevels.isolation))
       return { folderId: 0, trashed: [] };
     folderId = top.originParentId;

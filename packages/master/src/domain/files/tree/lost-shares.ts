@@ -1,7 +1,7 @@
 /**
- * Restoring a backup can lose shares, together with the names that they had in "Shared with me". Sync clients may still
- * hold files under these names, and would upload them into any later share with the same name. For a period after such
- * a restore, every new name therefore includes the id of its entry, so it cannot match the name of a lost share.
+ * Restoring a backup can lose shares, together with their names in "Shared with me". Sync clients may still hold files
+ * under those names, and would upload the files into any later share with the same name. For a period after such a
+ * restore, every new share name therefore includes the entry id, so that it cannot match the name of a lost share.
  */
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";

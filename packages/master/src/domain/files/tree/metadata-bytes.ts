@@ -1,7 +1,7 @@
 /**
  * Estimates the size of an account's metadata. Metadata is everything that the masters store for a file or folder,
- * except its own row and its current version, which the limit of files and folders already covers. Stored totals depend
- * on these estimates, so changing them requires a recount (`application/fill-sums.ts`).
+ * except the entry's own row and its current version. Those two are already covered by the limit on files and folders.
+ * Stored totals depend on these estimates, so changing an estimate requires a recount (`application/fill-sums.ts`).
  */
 import { inlineContentBytesMax, utf8Length } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";
@@ -22,7 +22,10 @@ export function versionMetadataBytes(version: VersionRecord): number {
   return (objectMetadata?.length ?? 0) + chunkListBytes(chunkIds.length) + olderBytes;
 }
 
-/** Returns the metadata that a version adds when it is replaced: its row, and any content that is stored in the row. */
+/**
+ * Returns the additional metadata size of a version once it has been replaced. The size covers the version's row and
+ * any content stored in that row.
+ */
 export function olderVersionSurcharge({ inlineContent }: VersionRecord): number {
   // Larger inline content does not count, because it is only staged and leaves the masters within seconds.
   return rowBytes + (inlineContent.length > inlineContentBytesMax ? 0 : inlineContent.length);
@@ -61,8 +64,8 @@ export function entryMetadataBytes(tables: TableReader, entryId: number, entry: 
 }
 
 /**
- * Returns the metadata of a folder and its delete markers, in bytes. It reads every marker, so use it only for
- * recounts.
+ * Returns the metadata size of a folder and its delete markers, in bytes. Use this function only for recounts, because
+ * it reads every marker.
  */
 export function folderMetadataBytes(tables: TableReader, folderId: number, folder: EntryRecord): number {
   let bytes = entryMetadataBytes(tables, folderId, folder);

@@ -45,8 +45,9 @@ export function inheritedSet(heirId: number): OrderedSet {
 export const adoptingSet: OrderedSet = { family: orderedFamily.adopting, group: 0 };
 
 /**
- * The folders whose children still need their `ownerId` updated after a transfer, starting after `afterKey`; key:
- * folder id. Every entry that a transfer has not reached yet is below one of these folders.
+ * The folders whose children still need their `ownerId` updated after a transfer, keyed by folder id. The update
+ * resumes with the first child after `afterKey`. Every entry that a transfer has not reached yet is below one of these
+ * folders.
  */
 export const pendingFolderTable = defineTable({
   name: "pendingFolder",

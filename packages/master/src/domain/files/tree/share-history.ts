@@ -43,8 +43,8 @@ const formerMembershipsMax = 100;
 /** The estimated size of a former name or a removed share with its index key, not counting the strings. */
 const periodBytes = 50;
 /**
- * The maximum number of older histories that one event may expire early to keep an owner within their limits. Expiring
- * this many always frees more bytes than one event can add, even if the histories are as small as possible.
+ * The maximum number of older histories that one event may expire early to keep an owner within the limits. Even if the
+ * histories are as small as possible, expiring this many frees more bytes than one event can add.
  */
 const displacedAtOnceMax = 8;
 
@@ -224,9 +224,9 @@ function store(tables: Tables, entryId: number, history: ShareHistory, atMs: num
 }
 
 /**
- * Returns whether an owner's share histories exceed their limits. Together, the histories may be as large as the
- * owner's metadata limit. They are counted separately from other metadata, because the owner cannot delete them to free
- * up space.
+ * Returns whether an owner's share histories exceed the limits on their number or size. Their total size may be as
+ * large as the owner's metadata limit. Histories are counted separately from other metadata, because the owner cannot
+ * delete them to free up space.
  */
 function isOverLimit(tables: TableReader, ownerId: number): boolean {
   if (orderedCount(tables, historiesSet(ownerId)) > shareHistoriesOfOwnerMax) return true;
@@ -243,7 +243,7 @@ function displaceOldest(tables: Tables, ownerId: number): void {
   orderedInsert(tables, allHistoriesSet, oldestFirstKey(0, oldestId));
 }
 
-/** Removes an entry's stored history, if it has one, from the expiry queues and from its owner's total. */
+/** Removes an entry's stored history, if any, from the expiry queues and from the owner's total. */
 function unqueue(tables: Tables, entryId: number): void {
   const history = tables.get(shareHistoryTable, [entryId]);
   if (history === undefined) return;

@@ -21,7 +21,7 @@ import {
 } from "./shares.ts";
 import { addMetadata } from "./sums.ts";
 
-/** Adds to an entry's counts of shares and links, and changes its ETag and those of the folders above it. */
+/** Adjusts an entry's share count and link count, and changes the ETags of the entry and its ancestors. */
 export function countSharing(
   tables: Tables,
   entryId: number,

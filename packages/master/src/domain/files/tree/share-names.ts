@@ -1,8 +1,9 @@
 /**
- * Assigns the names in "Shared with me". Each name is based on the entry's own name, and is unique even on a disk that
- * ignores case. The entry that had a name first keeps it reserved, even after it is unshared or renamed. This matters
- * because sync clients upload by path, so another entry with the same name would receive their pending files. Later
- * entries get a number appended, or their id after a restore (see `lost-shares.ts`).
+ * Assigns the names in "Shared with me". Each name is based on the entry's own name, and is unique even on a
+ * case-insensitive disk. A name stays reserved for the first entry that used it, even after that entry is unshared or
+ * renamed. Sync clients upload by path, so without the reservation their pending files could end up in another entry
+ * with the same name. Later entries get a number appended to the name, or their id after a restore (see
+ * `lost-shares.ts`).
  */
 import { nameCollisionKey } from "@holdfast/base";
 import type { Slices } from "../../kernel/feature.ts";
@@ -60,8 +61,8 @@ export function receivedNames(tables: TableReader, holder: Holder, name: string)
 }
 
 /**
- * Returns the alias for a new share. An alias is needed only if the entry's name is, or once was, in use for a
- * different entry in the "Shared with me" of the grantee or one of its members. Otherwise the alias is empty.
+ * Returns the alias for a new share, or an empty string if no alias is needed. An alias is needed only if the grantee,
+ * or a member of the grantee group, has or once had a different entry with the same name in "Shared with me".
  */
 export function aliasFor(tables: TableReader, granteeId: number, entryId: number, entry: EntryRecord): string {
   const relatedIds = [...familyOf(tables, entry.name).map((one) => one.entryId), ...formerIds(tables, entry.name)];
@@ -78,8 +79,8 @@ export function aliasFor(tables: TableReader, granteeId: number, entryId: number
 }
 
 /**
- * Returns the names that a person has had for shared folders that are not in `listedIds`. A folder can be missing
- * because it was unshared, hidden or moved to the trash.
+ * Returns the names under which a person has seen shared folders that are now missing from `listedIds`. A folder can be
+ * missing because it was unshared, hidden or moved to the trash.
  */
 export function* absentFolderNames(
   tables: TableReader,

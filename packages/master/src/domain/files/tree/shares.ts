@@ -10,8 +10,8 @@ export interface ShareRecord extends Credential {
   /** A value of `roles`: viewer, editor or manager. */
   readonly role: number;
   /**
-   * The account that granted the share, or that last raised its role or confirmed it. The share remains valid even if
-   * that account loses access to the entry.
+   * The account that granted the share, or that most recently raised the share's role or confirmed the share. The share
+   * remains valid even if that account loses access to the entry.
    */
   readonly grantedById: number;
   /** The leader time at which the share was created. */

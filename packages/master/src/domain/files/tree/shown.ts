@@ -77,7 +77,8 @@ function present(tables: TableReader, { found, view, top, belowIds }: Presented,
 
 /**
  * Sets a guest's role in a message. Sync clients reread permissions only when a folder's ETag changes, so the ETag
- * includes the role. It also includes the guest's groups, which can give them a different role further down.
+ * includes the role. The ETag also reflects the guest's groups, because a group can give the guest a different role in
+ * a subfolder.
  */
 function showRole(message: Entry, role: ReturnType<typeof roleOf>, holder: () => Holder): void {
   message.role = role;
@@ -151,9 +152,9 @@ export function rootOf(tables: TableReader, userId: number): Entry {
 }
 
 /**
- * Returns an entry with the path of its folder. Returns undefined if the principal cannot read the entry, or if it is
- * the top entry of their app password or link. To compute the path of siblings only once, pass the same `knownPaths` to
- * all calls with the same view and tables.
+ * Returns an entry together with the path of its parent folder. Returns undefined if the principal cannot read the
+ * entry, or if the entry is the top entry of the principal's app password or link. To compute each folder's path only
+ * once, pass the same `knownPaths` to all calls that use the same view and tables.
  */
 export function entryWithFolderPath(
   tables: TableReader,

@@ -5,8 +5,9 @@ import { defineTable, firstDerivedTag } from "../../store/tables.ts";
 import { flag, later, record, uint } from "../../store/value-codec.ts";
 
 /**
- * The totals of a set of files. They are derived from other tables, so masters do not compare them with each other.
- * After an upgrade from a release without them, `application/fill-sums.ts` computes them once.
+ * The totals for a set of files. The totals are derived from other tables, so they are left out when masters compare
+ * their state. After an upgrade from a release that did not store totals, `application/fill-sums.ts` computes them
+ * once.
  */
 export interface SumsRecord {
   readonly fileCount: number;

@@ -1,7 +1,7 @@
 /**
- * Tracks how long Object Lock protects each entry. A file keeps its locked versions in an ordered set, and a folder
- * keeps its protected children, with the latest end time first. That time is copied to the entry's `protectedUntilMs`,
- * so reading one row shows whether anything in a whole tree is protected.
+ * Tracks how long Object Lock protects each entry. Each file has an ordered set of its locked versions, and each folder
+ * has an ordered set of its protected children. Both kinds of set put the latest end time first. That time is copied to
+ * the entry's `protectedUntilMs`, so reading one row shows whether anything in a whole tree is protected.
  */
 import { concatBytes, dayMs, must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";

@@ -13,8 +13,8 @@ export function isDispensable({ isKept, listedAs }: DatedVersion): boolean {
 }
 
 /**
- * For this long after a version is replaced, it is not deleted because of its age. During that time, the last version
- * of each day is not deleted to free up space either.
+ * How long a replaced version is protected from age-based deletion. During this period, the last version of each day is
+ * also protected from being deleted to free up space.
  */
 export const protectedMs = 30 * dayMs;
 
@@ -27,8 +27,8 @@ export type VersionRank = (typeof versionRank)[keyof typeof versionRank];
 
 /**
  * Returns the rank of a version, given its successor. If a restricted app password overwrote another writer's version,
- * that version ranks as the last of its day. Otherwise the app could fill the quota, so that the owner's next upload
- * would delete the version.
+ * the overwritten version gets the same rank as the last version of a day. Otherwise, the app could fill the quota and
+ * cause the owner's next upload to delete that version.
  */
 export function rankOf(version: DatedVersion, next: DatedVersion): VersionRank {
   const isOverwrittenByApp = next.appPasswordId !== undefined && next.appPasswordId !== version.appPasswordId;
@@ -37,9 +37,10 @@ export function rankOf(version: DatedVersion, next: DatedVersion): VersionRank {
 }
 
 /**
- * Returns the versions that a save deletes because they exceed `recentVersionsMax`. Pass all versions of the file,
- * oldest first, including the new version. Each restricted app password has its own limit, so its saves delete only
- * versions that it wrote. Pinned versions and the last version of each hour are kept.
+ * Returns the versions that a save deletes because the file has more than `recentVersionsMax`. Pass all versions of the
+ * file, oldest first, including the new version. Each restricted app password has its own limit, so a save with such a
+ * password deletes only versions written with the same password. Pinned versions and the last version of each hour are
+ * kept.
  */
 export function pushedOut<V extends DatedVersion>(versions: readonly V[]): V[] {
   const writerId = versions.at(-1)?.appPasswordId;

@@ -21,8 +21,8 @@ const noBytes = new Uint8Array(0);
 const metadataInEntryBytesMax = 512;
 
 /**
- * Returns the ids for a new file and its first version. They are equal, so that an embedded version can be found by its
- * id.
+ * Returns the ids for a new file and its first version. The two ids are equal, so that a version embedded in the file's
+ * row can be found from the version id.
  */
 export function nextFileIds(tables: TableReader): { readonly entryId: number; readonly versionId: number } {
   const entryId = nextId(tables, "entry");
@@ -46,7 +46,9 @@ export function writeVersion(tables: Tables, versionId: number, version: Version
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
 }
 
-/** Stores a changed version like `writeVersion`, and embeds it in its file's row if no information is lost that way. */
+/**
+ * Stores a changed version like `writeVersion`, but embeds the version in the file's row if that loses no information.
+ */
 export function writeVersionCompactly(tables: Tables, versionId: number, version: VersionRecord): void {
   const entry = version.entryId === versionId ? tables.get(entryTable, [versionId]) : undefined;
   const onlyVersion = onlyVersionOf(version);

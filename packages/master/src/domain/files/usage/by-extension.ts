@@ -20,8 +20,9 @@ interface UsageByExtension {
 }
 
 /**
- * Estimates the size of an account's large files outside the trash by file extension. It reads a bounded sample of the
- * size index, so no totals have to be updated when a file is stored (ADR 43).
+ * Estimates how much space an account's large files use, grouped by file extension. Files in the trash are excluded.
+ * The estimate is based on a bounded sample of the size index, so no totals have to be updated when a file is stored
+ * (ADR 43).
  */
 export function* usageByExtension(
   tables: TableReader,
@@ -47,8 +48,8 @@ export function* usageByExtension(
 }
 
 /**
- * Yields the first `size` files of a set, then divides the rest into `size` runs and yields the middle file of each.
- * The set is sorted by size, so that file represents its run well.
+ * Yields the first `size` files of a set, then divides the rest into `size` runs and yields the middle file of each
+ * run. The set is sorted by file size, so the middle file is representative of its run.
  */
 function* sampleOf(
   tables: TableReader,

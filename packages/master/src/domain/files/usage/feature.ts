@@ -58,7 +58,10 @@ function getUsage(tables: TableReader, request: GetUsageRequest, context: UsageC
   });
 }
 
-/** Throws the error that storing the request's planned file would get, so that a client can fail before it uploads. */
+/**
+ * Throws the error that the client would get if it stored the request's `plannedFile`, so that the client can give up
+ * before uploading.
+ */
 function requireQuota(tables: TableReader, request: GetUsageRequest, { account, target, nowMs }: UsageContext): void {
   const { plannedFile, plannedRequestId } = request;
   if (plannedFile === undefined || target === undefined || findOutcome(tables, plannedRequestId) !== undefined) return;

@@ -155,8 +155,8 @@ const CurrentValue = memo(function CurrentValue({
 }: { readonly series: Series } & Pick<StripsProps, "history" | "isCurrent">): ReactNode {
   const { chunks, nodes, repair } = useAdmin().cluster;
   const live = nodes.filter(({ liveness }) => liveness === "live");
-  // The last sample is a few seconds old. Figures that also appear elsewhere on the page are taken from the live
-  // status, so that they agree.
+  // The last sample is a few seconds old. If a figure also appears elsewhere on the page, it is taken from the live
+  // status instead, so that both places show the same value.
   const current = history.current && {
     ...history.current,
     chunksUnder: chunks.under,

@@ -1,7 +1,7 @@
 import type { ClusterEvent } from "../events/use-events.ts";
 import { percentOf, type Span } from "./history.ts";
 
-/** Events that are closer together than this percentage of the time axis share one mark. */
+/** Events share one mark if the distance between them is less than this percentage of the time axis. */
 const distancePercentMin = 3;
 const worstFirst = ["critical", "warning", "ok", "info"];
 

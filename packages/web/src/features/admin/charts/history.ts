@@ -130,8 +130,8 @@ export function ticksOf({ range, fromMs, toMs }: History): readonly number[] {
   const { tickMs } = ranges[range];
   const offsetMs = new Date(toMs).getTimezoneOffset() * minuteMs;
   const firstMs = Math.floor((fromMs - offsetMs) / tickMs) * tickMs + offsetMs;
-  // Across a daylight saving change, ticks that are up to an hour apart stay evenly spaced. Ticks that are further
-  // apart keep their time of day.
+  // If the tick interval is an hour or less, ticks stay evenly spaced across a daylight saving change. With longer
+  // intervals, ticks keep their local time of day.
   const onLocalClock = (atMs: number): number =>
     new Date(new Date(atMs - offsetMs).toISOString().slice(0, -1)).getTime();
   return Array.from({ length: Math.ceil((toMs - firstMs) / tickMs) }, (_, position) => firstMs + position * tickMs)

@@ -68,7 +68,7 @@ export function Strip({ series, history, moment, children }: StripProps): ReactN
   );
 }
 
-/** The chart itself. It is memoised, so that moving the crosshair does not redraw it. */
+/** Draws the plot. The component is memoised, so that moving the crosshair does not cause a redraw. */
 const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" | "history">): ReactNode {
   const lines = series.lines
     .map(({ name, valueOf }, position) => {

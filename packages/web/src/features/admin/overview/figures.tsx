@@ -40,8 +40,8 @@ const capacityParts = [
 ] as const;
 
 /**
- * Allowing replicas to share a zone can increase the usable space. The page mentions this option only if it would
- * increase the space by at least this factor.
+ * Allowing replicas to share a zone can increase the usable space. The page mentions that option only if the space
+ * would grow by at least this factor.
  */
 const notableRoomFactor = 1.1;
 /** The rows for replica counts below this value are shown even when they are empty. */

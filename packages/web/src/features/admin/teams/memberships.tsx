@@ -81,8 +81,8 @@ interface ChecksDialogProps {
   readonly title: string;
   readonly text: string;
   /**
-   * The available choices, and the ids of those that are initially checked. Both are undefined while they are loading.
-   * A choice with `isRemoveOnly` is listed only if it is checked.
+   * `choices` lists the available choices, and `presentIds` identifies the choices that are initially checked. Both are
+   * undefined during loading. A choice with `isRemoveOnly` is listed only if it is checked.
    */
   readonly choices: readonly { id: bigint; label: string; note: string; isRemoveOnly: boolean }[] | undefined;
   readonly presentIds: readonly bigint[] | undefined;

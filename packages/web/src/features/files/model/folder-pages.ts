@@ -152,8 +152,8 @@ function findInsertionRow(folder: FolderPages, isBefore: (knownId: number) => bo
 }
 
 /**
- * Removes or inserts ids at a row. The consecutive loaded pages from that row on are refilled. Pages after a gap keep
- * their ids and become stale, because their rows have shifted.
+ * Removes or inserts ids at a row. Loaded pages are refilled from that row up to the first page that is not loaded. Any
+ * later pages keep their ids but are marked as stale, because their rows have shifted.
  */
 function splice(
   folder: FolderPages,

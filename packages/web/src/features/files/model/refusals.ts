@@ -4,8 +4,9 @@ import { formatShortList } from "./item-text.ts";
 const namesMax = 3;
 
 /**
- * Summarises failed items in one line: the reason for a single item, or the first few names, followed by the reason if
- * all items share it. `isShortened` says whether the line omits names or reasons.
+ * Summarises failed items in one line. For a single item, the line gives the reason. For several items, it lists the
+ * first few names, followed by the reason if all items failed for the same reason. `isShortened` is true if the line
+ * omits any names or reasons.
  */
 export function summarizeRefusals(refusals: readonly Refusal[]): {
   readonly detail: string;

@@ -49,8 +49,8 @@ function filesBeside(rows: Rows, row: number, step: 1 | -1): readonly number[] {
 }
 
 /**
- * Calls `onGone` when the open file leaves the list, for example because it was moved to the trash. The argument is the
- * file that was next to it, if any.
+ * Calls `onGone` when the open file disappears from the list, for example because it was moved to the trash. `onGone`
+ * receives the id of the neighbouring file, if there was one.
  */
 export function useSuccessor(
   open: { readonly id: number; readonly isListed: boolean; readonly neighbours: Neighbours },

@@ -10,8 +10,8 @@ interface NotDecodedProps {
 }
 
 /**
- * Explains why the browser cannot decode a file. Browsers do not distinguish damage from an unknown format, so the
- * gateway is asked. If it reports no damage or cannot be reached, `otherwise` is shown.
+ * Explains why the browser cannot decode a file. Browsers do not distinguish a damaged file from an unknown format, so
+ * the component asks the gateway. If the gateway reports no damage or cannot be reached, `otherwise` is shown.
  */
 export function NotDecoded({ entry, otherwise }: NotDecodedProps): ReactNode {
   const url = thumbnailUrl(entry);

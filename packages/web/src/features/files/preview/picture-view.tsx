@@ -17,8 +17,8 @@ interface PictureViewProps {
 }
 
 /**
- * Shows a zoomable image, with its thumbnail as a placeholder while it loads. For formats that the browser does not
- * support, it shows the server's large thumbnail.
+ * Shows a zoomable image. A thumbnail serves as a placeholder while the image loads. If the browser does not support
+ * the format, the server's large thumbnail is shown instead.
  */
 export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode {
   const [usesThumbnail, setUsesThumbnail] = useState(isConverted);

@@ -49,8 +49,9 @@ interface PlayerInternals {
 }
 
 /**
- * Drops the audio track if the browser cannot decode it. Camcorders record AC-3, which most browsers lack. The library
- * would then give up on the video too, and its `hasAudio: false` option only works for FLV.
+ * Drops the audio track if the browser cannot decode it. Camcorders record AC-3 audio, which most browsers do not
+ * support. If the track were kept, the library would give up on the video too. The library's `hasAudio: false` option
+ * does not help, because it works only for FLV.
  */
 function dropUnsupportedAudio({ _player_engine: { _mse_controller: buffers } }: PlayerInternals): void {
   const [appendInit, appendMedia] = [buffers.appendInitSegment.bind(buffers), buffers.appendMediaSegment.bind(buffers)];

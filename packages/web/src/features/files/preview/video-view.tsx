@@ -30,8 +30,8 @@ const codecs: Readonly<Record<string, { readonly name: string; readonly type?: s
 };
 
 /**
- * Plays a video with the browser's controls and the subtitle files next to it, and warns about tracks that it cannot
- * play.
+ * Plays a video with the browser's own controls, and offers any subtitle files stored next to the video. Shows a
+ * warning if the browser cannot play one of the tracks.
  */
 export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const video = useRef<HTMLVideoElement>(null);

@@ -67,7 +67,10 @@ export function TrashPage(): ReactNode {
   return <Trash key={`${folderId} ${teamFolderId}`} folderId={folderId} teamFolderId={teamFolderId} />;
 }
 
-/** No entry has this id. It replaces a malformed id in the URL, so that the server answers "not found". */
+/**
+ * An id that no entry has. A malformed id in the URL is replaced with this value, so that the server answers "not
+ * found".
+ */
 const unusedId = Number.MAX_SAFE_INTEGER;
 
 function idOf(text: string | undefined): number | undefined {

@@ -7,8 +7,8 @@ const startSignature = 0x504b;
 const searchedBytesMax = 2 * 65_536;
 
 /**
- * Removes bytes after the end of a zip, such as the line feed that some web servers add, because Office opens such
- * files too. Anything that is not a zip is returned unchanged. See APPNOTE.TXT 4.3.16.
+ * Removes any bytes after the end of a zip, such as the line feed that some web servers add. Office opens files with
+ * trailing bytes, so the preview should too. A file that is not a zip is returned unchanged. See APPNOTE.TXT 4.3.16.
  */
 export function withoutTrailingBytes(file: ArrayBuffer): ArrayBuffer {
   const view = new DataView(file);
