@@ -69,8 +69,8 @@ export const fileKinds: readonly FileKind[] = [
   { name: "snapshot", pattern: snapshotFile, afterSnapshot: "only" },
   { name: "snapshot-and-table", pattern: snapshotFile, companion: tableFile, afterSnapshot: "only" },
 
-  // The test data contains several packs and one chunk of a large file. Both match the same pattern, so `chooseFiles`
-  // tells them apart by size. The chunk is the largest of these files.
+  // The test data contains packs and one chunk of a large file, and both match the same pattern. `chooseFiles`
+  // recognises a pack by its content, and takes the largest matching file as the chunk.
   { name: "chunk", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },
   { name: "pack", pattern: /^node-\d+\/chunks\//, isIrreplaceable: true, isReplica: true },
   { name: "node-identity", pattern: /^node-\d+\/node\.json$/, aim: /"(?:nodeUuid|clusterId)": "(\w+)"/ },
