@@ -38,7 +38,7 @@ test("activity is translated, and then names the reader in the third person", as
     { ...edge.bearer, ...german },
   );
   expect(await response.json()).toMatchObject({
-    lines: [{ who: edge.caller.email, text: expect.stringMatching(/^hat den Ordner “Trips”/) }],
+    lines: [{ who: edge.caller.email, text: expect.stringMatching(/^hat den Ordner „Trips“/) }],
   });
 });
 

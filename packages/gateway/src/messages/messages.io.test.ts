@@ -105,9 +105,21 @@ describe("e-mail", () => {
   test("a password is never sent without TLS", async () => {
     const server = await mailServer({ authOptional: false, allowInsecureAuth: true });
     const { messages } = messagesTo(server.port, { login: { user: "files", password: "secret" } });
-    await expect(messages.sendNow(code)).rejects.toMatchObject({ kind: expect.stringMatching(/unavailable|precond/) });
+    await expect(messages.sendNow(code)).rejects.toMatchObject({
+      kind: expect.stringMatching(/unavailable|precond/),
+      message: expect.stringContaining("did not accept STARTTLS"),
+    });
     expect(server.mails).toEqual([]);
   });
+
+  test.for(["Acme: Files <files@example.org>", '"Acme: Files" <files@example.org>'])(
+    "the sender %s is sent as one name and one address",
+    async (from) => {
+      const server = await mailServer();
+      await messagesTo(server.port, { from }).messages.sendNow(code);
+      expect(server.mails[0]?.text).toContain('From: "Acme: Files" <files@example.org>\r\n');
+    },
+  );
 
   test("an untrusted certificate is refused, and the error says what to set", async () => {
     const server = await mailServer({ disabledCommands: [] });

@@ -43,7 +43,7 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
     async send({ to, subject, text }) {
       try {
         await transport.sendMail({
-          from,
+          from: senderOf(from),
           // Pass the recipient as an object, because nodemailer would treat a comma in a string as the start of another
           // recipient.
           to: { name: "", address: to },
@@ -59,19 +59,33 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
   };
 }
 
+/** Splits "Name <address>". In a string, nodemailer would read a name with a colon as a group of addresses. */
+function senderOf(from: string): string | { name: string; address: string } {
+  const [, name, address] = /^([^"<>]*)<([^<>]+)>$/.exec(from) ?? [];
+  return name === undefined || address === undefined ? from : { name: name.trim(), address };
+}
+
 /** An error with the fields that nodemailer adds. */
-type SmtpError = Error & { readonly responseCode?: number; readonly response?: string };
+type SmtpError = Error & { readonly code?: string; readonly responseCode?: number; readonly response?: string };
 
 function refusalOf(error: SmtpError, server: string): HoldfastError {
-  const { responseCode, response = error.message } = error;
+  const { code, responseCode, response = error.message } = error;
   if (responseCode !== undefined) {
     const kind = responseCode < firstPermanentFailureCode ? "unavailable" : "precondition";
-    const message = `The mail server ${server} rejected the message. Its response was: ${response}`;
+    const problem =
+      code === "ETLS"
+        ? "did not accept STARTTLS, so nothing was sent. Check the port, or turn on TLS on that server"
+        : "rejected the message";
+    const message = `The mail server ${server} ${problem}. Its response was: ${response}`;
     return new HoldfastError(kind, message, { cause: error });
   }
   if (/certificate|altnames/i.test(response)) {
     const message = `The mail server ${server} has a certificate that is not trusted (${response}). Nothing was sent. If it uses a private certificate authority, configure e-mail with the startup flags and add --smtp-authority-file.`;
     return new HoldfastError("precondition", message, { cause: error });
+  }
+  if (/wrong version number|greeting never received/i.test(response)) {
+    const message = `The mail server ${server} did not start the connection as expected. Nothing was sent. Check the port: Holdfast uses TLS on port ${implicitTlsPort} and STARTTLS on all other ports.`;
+    return new HoldfastError("unavailable", message, { cause: error });
   }
   return new HoldfastError("unavailable", `The mail server ${server} cannot be used: ${response}`, { cause: error });
 }
