@@ -4,6 +4,7 @@ import { EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { useEffect, useRef, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import styles from "./editor.module.css";
+import { searchPhrases } from "./search-phrases.ts";
 
 const theme = EditorView.theme({
   "&": { height: "100%" },
@@ -37,6 +38,7 @@ export function LongField({ text, onChange }: LongFieldProps): ReactNode {
         lineNumbers(),
         history(),
         search({ top: true }),
+        searchPhrases(),
         // An Esc that closes the search must not close the editor.
         keymap.of([
           ...searchKeymap.map((key) => ({ ...key, stopPropagation: true })),
