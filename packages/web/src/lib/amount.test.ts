@@ -7,3 +7,7 @@ test("a typed amount is a positive number or nothing, and is never guessed", () 
     expect(parseAmount(text, 1000)).toBeUndefined();
   expect([0, 1500].map((amount) => formatAmount(amount, 1000))).toEqual(["", "1.5"]);
 });
+
+test("with a decimal comma, a thousands separator is not taken for a decimal point", () => {
+  expect(["1.000", "1.5", "1,125"].map((text) => parseAmount(text, 1000, ","))).toEqual([undefined, 1500, 1125]);
+});

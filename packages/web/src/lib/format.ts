@@ -2,7 +2,9 @@ import { dayMs, formatBytes, hourMs, minuteMs } from "@holdfast/base";
 import { locale, t } from "./i18n.ts";
 
 const numberFormat = new Intl.NumberFormat(locale);
-const decimalSeparator = numberFormat.formatToParts(0.5).find(({ type }) => type === "decimal")?.value ?? ".";
+
+/** The decimal point or comma of the user's language. */
+export const decimalSeparator = numberFormat.formatToParts(0.5).find(({ type }) => type === "decimal")?.value ?? ".";
 
 /** Formats a file size: "1.5 MB" in English, "1,5 MB" in German. */
 export function formatSize(sizeBytes: number | bigint): string {

@@ -24,5 +24,6 @@ test("quotas are read and written in GB", () => {
     undefined,
     undefined,
   ]);
-  for (const bytes of [0, 5e8, 50e9, 123_456_789]) expect(quotaFromText(quotaToText(bytes))).toBe(bytes);
+  for (const text of ["1,000", "0x10", "1e3"]) expect(quotaFromText(text)).toBeUndefined();
+  for (const bytes of [0, 1, 5e8, 50e9, 123_456_789]) expect(quotaFromText(quotaToText(bytes))).toBe(bytes);
 });

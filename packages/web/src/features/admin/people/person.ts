@@ -1,6 +1,7 @@
 import { safeInteger } from "@holdfast/base";
 import type { ListUsersResponse } from "@holdfast/proto/drive/v1/drive";
 import type { AccountLimits } from "@holdfast/proto/master/v1/usage";
+import { formatAmount, parseAmount } from "../../../lib/amount.ts";
 
 /** An account as administrators see it. */
 export interface Person {
@@ -85,12 +86,11 @@ const gigabyte = 1e9;
 
 /** Converts a quota in GB to bytes. Returns 0 (no limit) for an empty text, and undefined for an invalid text. */
 export function quotaFromText(text: string): number | undefined {
-  if (text.trim() === "") return 0;
-  const quotaBytes = Math.round(Number(text.trim().replace(",", ".")) * gigabyte);
-  return Number.isSafeInteger(quotaBytes) && quotaBytes > 0 ? quotaBytes : undefined;
+  const quotaBytes = parseAmount(text, gigabyte);
+  return Number.isSafeInteger(quotaBytes) ? quotaBytes : undefined;
 }
 
 /** Formats a quota so that `quotaFromText` can parse it. */
 export function quotaToText(quotaBytes: number): string {
-  return quotaBytes === 0 ? "" : String(quotaBytes / gigabyte);
+  return formatAmount(quotaBytes, gigabyte, Math.log10(gigabyte));
 }
