@@ -320,6 +320,20 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await leave();
   });
 
+  test("Try again recovers when an upgrade has removed the script of a dialog", async () => {
+    const { context, page } = await shown.enter();
+    await rowOf(page, "Design").click({ button: "right" });
+    await page.getByRole("menu").waitFor();
+    await page.route("**/assets/*.js", (route) => route.fulfill({ status: 404 }));
+    await page.getByRole("menuitem", { name: /^Share/ }).click();
+    const retry = page.getByRole("button", { name: "Try again" });
+    await retry.waitFor();
+    await page.unrouteAll();
+    await retry.click();
+    await page.getByRole("grid").waitFor();
+    await context.close();
+  });
+
   const htmlFiles = ["index", "link"].flatMap((name) =>
     languages.map((language) => (language === defaultLanguage ? `${name}.html` : `${name}.${language}.html`)),
   );

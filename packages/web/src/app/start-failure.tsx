@@ -1,3 +1,4 @@
+import { isHoldfastError } from "@holdfast/base";
 import { useRouter } from "@tanstack/react-router";
 import { useEffect, type ReactNode } from "react";
 import { explainFailure, isRetryable } from "../lib/failure.ts";
@@ -14,12 +15,14 @@ export function StartFailure({ error }: { readonly error: unknown }): ReactNode 
   const router = useRouter();
   const failure = explainFailure(error);
   useEffect(() => (isRetryable(error) ? after(retryMs, () => void router.invalidate()) : undefined), [error, router]);
+  // React never retries a script that failed to load, for example because an upgrade removed it. Only a reload helps.
+  const retry = () => (isHoldfastError(error) ? void router.invalidate() : location.reload());
   return (
     <main className={styles["page"]} role="alert">
       <Logo size={36} />
       <h1>{failure.title}</h1>
       <p>{failure.advice}</p>
-      <Button look="primary" onClick={() => void router.invalidate()}>
+      <Button look="primary" onClick={retry}>
         {t("Try again")}
       </Button>
     </main>
