@@ -1,8 +1,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import type { Page } from "playwright-core";
+import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
+import type { Page, Route } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { toPseudoLanguage } from "../../packages/i18n/src/tooling/index.ts";
 import { mustSkipBrowser, rowOf } from "./src/browser.ts";
@@ -14,7 +16,7 @@ const phone = { width: 390, height: 844 };
 
 /** Product names, key names, and sample data that is not listed in a folder. */
 const names = [
-  "Holdfast WebDAV PDF URL Chrome Linux Windows macOS Android iPhone iPad Finder",
+  "Holdfast WebDAV PDF URL UTF Chrome Linux Windows macOS Android iPhone iPad Finder",
   "Ctrl Shift Alt Enter Del Esc",
   "Ada test Old drafts",
 ];
@@ -27,6 +29,23 @@ const calendarWords = Array.from({ length: 366 }, (_, day) => new Date(2028, 0, 
 function label(english: string): RegExp {
   const pseudo = toPseudoLanguage(english) as string;
   return new RegExp(`^\\${pseudo.slice(0, -1)}`);
+}
+
+/**
+ * The gateway translates activity itself and has no pseudo-language. This handler converts each text that differs in
+ * the German response, so a text that the gateway fails to translate stays English and is reported.
+ */
+async function serveActivityInPseudoLanguage(route: Route): Promise<void> {
+  const { output } = ActivityService.method.listActivity;
+  const fetchIn = async (language: string) => {
+    const response = await route.fetch({ headers: { ...route.request().headers(), "accept-language": language } });
+    return fromBinary(output, await response.body());
+  };
+  const [english, german] = await Promise.all([fetchIn("en"), fetchIn("de")]);
+  for (const [index, line] of english.lines.entries())
+    for (const part of ["who", "text"] as const)
+      if (line[part] !== german.lines[index]?.[part]) line[part] = toPseudoLanguage(line[part]) as string;
+  await route.fulfill({ contentType: "application/proto", body: Buffer.from(toBinary(output, english)) });
 }
 
 describe.skipIf(mustSkipBrowser("pseudo-language"))(
@@ -57,6 +76,7 @@ describe.skipIf(mustSkipBrowser("pseudo-language"))(
         ),
       ];
       ({ page } = await shown.enter(phone));
+      await page.route("**/ListActivity", serveActivityInPseudoLanguage);
     }, 300_000);
     afterAll(async () => {
       await shown.stop();
@@ -116,6 +136,15 @@ describe.skipIf(mustSkipBrowser("pseudo-language"))(
       await page.goto("/");
       await page.getByRole("grid").press("?");
       await page.getByRole("dialog").waitFor();
+      await expectNoFaults();
+    });
+
+    test("the search panel of the editor for long texts", async () => {
+      const entryId = await shown.cluster.store("1.txt", Buffer.from("1234567\n".repeat(20_000)));
+      await page.goto(`/?preview=${entryId}`);
+      await page.getByRole("button", { name: label("Edit") }).click();
+      await page.locator(".cm-content").press("Control+f");
+      await page.locator(".cm-search").waitFor();
       await expectNoFaults();
     });
 
