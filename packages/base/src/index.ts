@@ -117,7 +117,17 @@ export { checkName, checkPath, invalidNameMessage, nameBytesMax, normaliseGrante
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { describeCheck, describeReplicas, type ReplicaState } from "./replica-words.ts";
 export { ok, refused } from "./result.ts";
-export { granteesAtOnceMax, hitsAtOnceMax, listedPartBytes, membersAtOnceMax } from "./request-limits.ts";
+export {
+  generationMax,
+  granteesAtOnceMax,
+  hitsAtOnceMax,
+  listedPartBytes,
+  membersAtOnceMax,
+  pageKeysMax,
+} from "./request-limits.ts";
+export { codeLifetimeMs } from "./code-lifetime.ts";
+export { repeatedSignalMs } from "./repeated-signal.ts";
+export { s3Region } from "./s3-region.ts";
 export { retentionDaysMax } from "./retention-days.ts";
 export { isRetentionMode, retentionModes } from "./retention-mode.ts";
 export type { Result } from "./result.ts";

@@ -11,3 +11,9 @@ export const hitsAtOnceMax = 20_000;
 
 /** An upper bound on the bytes that each part of an upload adds to the commit request, including all overhead. */
 export const listedPartBytes = 64;
+
+/** The maximum number of keys in one page of an S3 listing. */
+export const pageKeysMax = 1000;
+
+/** The highest generation of a chunk that nodes accept. A higher one would not fit into their in-memory index. */
+export const generationMax = 2 ** 26 - 1;

@@ -11,7 +11,7 @@ import { createClusterStatus } from "./services/cluster-status.ts";
 import { createHistoryService } from "./services/history-service.ts";
 import type { MasterList } from "./services/master-list.ts";
 import { readOverviewInput } from "./services/overview-service.ts";
-import { findMustStay } from "./services/overview/tolerance.ts";
+import { findMustStay } from "./services/overview/outages.ts";
 
 /** Creates the history of this master, and the service for it. Call `history.start` to begin. */
 export function recordHistory(

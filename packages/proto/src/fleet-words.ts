@@ -1,4 +1,4 @@
-/** The identifiers that the CLI and the web app use for the states of nodes and the kinds of drills. */
+/** The identifiers that the CLI and the web app use for the states of nodes, the kinds of drills and next steps. */
 import { DrillKind } from "./gen/holdfast/fleet/v1/fleet_pb.ts";
 import { Intent, Liveness } from "./gen/holdfast/model/v1/model_pb.ts";
 
@@ -50,3 +50,8 @@ export const drillKinds: Readonly<Record<DrillWord, DrillKind>> = {
 export function drillWord(kind: number): DrillWord | "unknown" {
   return drillWords.find((word) => drillKinds[word] === kind) ?? "unknown";
 }
+
+/** The values of `Tolerance.action`, which selects the button for the recommended next step. */
+export const nextStepActions = ["addMachine", "addMaster", "addGateway", "showMachine", "showNode"] as const;
+
+export type NextStepAction = (typeof nextStepActions)[number];

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import path from "node:path";
-import { HoldfastError, isHoldfastError, isSystemError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, isSystemError, repeatedSignalMs } from "@holdfast/base";
 import { openLogOutput } from "@holdfast/observability/node";
 import {
   type EnvironmentSettings,
@@ -20,8 +20,6 @@ import { clusterSettings, startHelp, missingTransports, type ClusterSettings } f
 import { removedMessage } from "./wait-until-ready.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
-/** A second signal within this time is ignored, because npm and the launcher may each forward the same Ctrl+C. */
-const repeatedSignalMs = 2_000;
 
 // Output errors are ignored, because a full disk must not stop the cluster.
 const describeLoss = (lineCount: number): string => `(${lineCount} lines could not be written)\n`;

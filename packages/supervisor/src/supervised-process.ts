@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { ignoreSystemError, secondMs } from "@holdfast/base";
-import { bulkOptions, type EnvironmentSettings, spawnWithSettings } from "@holdfast/runtime/node";
+import { bulkOptions, type EnvironmentSettings, exitLasting, spawnWithSettings } from "@holdfast/runtime/node";
 import type { Crash } from "./crashes.ts";
 import { Deaths } from "./deaths.ts";
 import { logSizeMaxBytes } from "./log-files.ts";
@@ -31,9 +31,6 @@ export interface SupervisionOptions {
 }
 
 const pidRetryMs = 1_000;
-
-/** The exit code for errors that a restart would not fix, such as wrong settings or another cluster's data. */
-const exitLasting = 2;
 
 /** A master, node or gateway, whether or not it has a process of its own. */
 export type Supervised = Pick<SupervisedProcess, keyof SupervisedProcess>;

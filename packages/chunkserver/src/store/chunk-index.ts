@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
-import { assert, bucketCount } from "@holdfast/base";
-import { generationMax, type ChunkKey, type HeldChunk } from "./chunk-store.ts";
+import { assert, bucketCount, generationMax } from "@holdfast/base";
+import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
 const digestModulus = 2 ** 48;
 /** A slot's value is `generation * generationUnit + length`; lengths stay below 64 MiB. */

@@ -1,4 +1,5 @@
-import { generationMax, type ChunkKey } from "./chunk-store.ts";
+import { generationMax } from "@holdfast/base";
+import type { ChunkKey } from "./chunk-store.ts";
 
 /** Folders and file names below a data directory (docs/reference/formats/chunk-file.md). */
 export class ChunkPaths {

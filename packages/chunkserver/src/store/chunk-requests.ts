@@ -1,5 +1,5 @@
-import { HoldfastError } from "@holdfast/base";
-import { chunkLengthBytesMax, generationMax, type ChunkRange, type HeldChunk } from "./chunk-store.ts";
+import { generationMax, HoldfastError } from "@holdfast/base";
+import { chunkLengthBytesMax, type ChunkRange, type HeldChunk } from "./chunk-store.ts";
 
 /** Checks id, generation and length of a new chunk. Errors: invalidArgument. */
 export function checkNewChunk(chunk: HeldChunk): void {

@@ -170,8 +170,5 @@ export interface ChunkStore {
 /** Maximum length of a chunk. */
 export const chunkLengthBytesMax = 64 * 1024 * 1024;
 
-/** The highest generation that fits into the in-memory index. */
-export const generationMax = 2 ** 26 - 1;
-
 /** The length of a SHA-256 digest. */
 export const sha256Bytes = 32;

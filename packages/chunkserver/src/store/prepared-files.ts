@@ -115,8 +115,13 @@ export class PreparedFiles {
   }
 
   async #recoverFile(path: string): Promise<void> {
-    const { disk, paths, folders, syncFolder } = this.#options;
-    const bytes = (await disk.readFile(path).catch(ignoringKinds("diskFailed"))) ?? noBytes;
+    const { disk, paths, folders, syncFolder, logger } = this.#options;
+    const bytes = await disk.readFile(path).catch((error: unknown) => {
+      if (!isHoldfastError(error, "diskFailed")) throw error;
+      // One unreadable file must not prevent the start. If it held a replica, the leader repairs that replica.
+      logger.warn("chunkserver.preparing_failed", { path, reason: error.message });
+      return noBytes;
+    });
     const key = completeReplicaIn(bytes);
     if (key === undefined) return;
     if ((await disk.stat(paths.file(key))) === undefined) {

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, s3Region } from "@holdfast/base";
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -8,9 +8,6 @@ import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, duration } from "../values.ts";
 import { readSuspendedIds, suspendedLabel } from "./suspended.ts";
-
-/** S3 clients require a region, and Holdfast accepts any. */
-const s3Region = "us-east-1";
 
 /** The options that restrict an app password or an S3 key. */
 const limitOptions = {

@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
 import { createInterface } from "node:readline";
-import { errorKinds, HoldfastError, parseObject } from "@holdfast/base";
+import { errorKinds, HoldfastError, parseObject, repeatedSignalMs } from "@holdfast/base";
 import { optionName } from "../arguments.ts";
 import { defineCommand, type Given } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -11,8 +11,6 @@ import { anyText, localFolder } from "../values.ts";
 import { requireValidJoinToken } from "./join.ts";
 
 const chunkserverScript = path.resolve(import.meta.dirname, "../../../chunkserver/src/main.ts");
-/** A second signal within this time is ignored, because npm and the launcher may each forward the same Ctrl+C. */
-const repeatedSignalMs = 2_000;
 
 /** Options that are passed to the chunkserver unchanged. */
 const passedOn = {

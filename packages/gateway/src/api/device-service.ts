@@ -9,9 +9,9 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
   getDeviceSettings: {
     requires: "person",
     handle: (_request, { gateway, caller, info }) => ({
-      address: info.address.slice(0, -1),
+      address: info.webAppUrl.slice(0, -1),
       loginName: appUserIdOf(caller),
-      s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.address),
+      s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.webAppUrl),
     }),
   },
   connectDevice: {
@@ -30,7 +30,7 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
     ) {
       const name = mayNumberName ? await gateway.appPasswords.freeName(caller, request.name, scope) : request.name;
       const key = await gateway.s3Keys.create(caller, { ...request, name }, scope);
-      return { ...key, name, s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.address) };
+      return { ...key, name, s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.webAppUrl) };
     },
   },
   enableObjectLock: {

@@ -43,7 +43,7 @@ export const linkAdminHandlers: Handlers<typeof LinkAdminService> = {
 };
 
 function sharingOf({ gateway, caller, scope, info }: Call): Sharing {
-  return new Sharing(gateway, { caller, scope, address: info.address });
+  return new Sharing(gateway, { caller, scope, address: info.webAppUrl });
 }
 
 function tokenIn(address: string): string {

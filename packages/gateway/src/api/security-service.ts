@@ -116,12 +116,12 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   },
   preparePasskey: {
     requires: "confirmedPerson",
-    handle: (_request, { gateway, caller, scope, info }) => gateway.passkeys.prepare(caller, info.address, scope),
+    handle: (_request, { gateway, caller, scope, info }) => gateway.passkeys.prepare(caller, info.webAppUrl, scope),
   },
   addPasskey: {
     requires: "confirmedPerson",
     handle: ({ state, response, name }, { gateway, caller, scope, info }) =>
-      gateway.passkeys.add(caller, { state, response, name, address: info.address }, scope),
+      gateway.passkeys.add(caller, { state, response, name, address: info.webAppUrl }, scope),
   },
   removePasskey: {
     requires: "confirmedPerson",
@@ -139,9 +139,9 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
     requires: "confirmedPerson",
     async handle(_request, call) {
       const { gateway, caller, scope, info } = call;
-      const journey = { next: "/security", redirectUri: callbackAddress(info.address), connecting: caller };
+      const journey = { next: "/security", redirectUri: callbackAddress(info.webAppUrl), connecting: caller };
       const begun = await singleSignOnOf(gateway).begin(journey, scope);
-      call.addCookie(info.journeyCookie(begun.journey));
+      call.addCookie(info.singleSignOnCookie(begun.journey));
       return { address: begun.location };
     },
   },

@@ -20,9 +20,9 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
   signIn: {
     requires: "nobody",
     async handle({ email, password, keepSignedIn, ...request }, call) {
-      const { ip, client, deviceToken } = call.info;
+      const { ip, userAgent, deviceToken } = call.info;
       const channel = sessionChannelOf(request.channel);
-      const attempt = { email, password, keepSignedIn, channel, ip, client, deviceToken } as const;
+      const attempt = { email, password, keepSignedIn, channel, ip, client: userAgent, deviceToken } as const;
       const answer = await call.gateway.sessions.signIn(attempt, call.scope);
       if (!("ticket" in answer)) return signedIn(call, answer);
       return { secondStep: { ...answer, ways: answer.ways.map(({ kind, sentTo }) => ({ kind, sentTo })) } };
@@ -44,21 +44,21 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
   },
   beginPasskeySignIn: {
     requires: "nobody",
-    handle: (_request, { gateway, scope, info }) => gateway.passkeys.beginSignIn(info.address, scope),
+    handle: (_request, { gateway, scope, info }) => gateway.passkeys.beginSignIn(info.webAppUrl, scope),
   },
   finishPasskeySignIn: {
     requires: "nobody",
     async handle({ state, response, keepSignedIn }, call) {
-      const { ip, client, address } = call.info;
-      const answer = { state, response, keepSignedIn, ip, client, address };
+      const { ip, userAgent, webAppUrl } = call.info;
+      const answer = { state, response, keepSignedIn, ip, client: userAgent, address: webAppUrl };
       return signedIn(call, await call.gateway.passkeys.finishSignIn(answer, call.scope));
     },
   },
   setUp: {
     requires: "nobody",
     async handle({ token, email, password, name }, call) {
-      const { ip, client } = call.info;
-      const request = { token, email, password, name, ip, client };
+      const { ip, userAgent } = call.info;
+      const request = { token, email, password, name, ip, client: userAgent };
       return signedIn(call, await call.gateway.sessions.setUp(request, call.scope));
     },
   },
@@ -92,7 +92,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
       // Signing out of Holdfast must succeed even if the identity provider is offline.
       const providerAddress = await gateway.singleSignOn?.signOutAddress(caller, scope).catch(ignoreHoldfastError);
       await gateway.sessions.signOut(caller, scope);
-      call.setCookies(info.cookiesGone());
+      call.setCookies(info.signOutCookies());
       return { providerAddress: providerAddress ?? "" };
     },
   },

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import {
   accountClient,
+  codeLifetimeMs,
   HoldfastError,
   ignoringKinds,
-  minuteMs,
   must,
   phrase,
   userActor,
@@ -63,8 +63,6 @@ type SentFactor = Factor & { readonly kind: ContactChannel };
 function isSent(factor: Factor): factor is SentFactor {
   return factor.kind === "email" || factor.kind === "sms";
 }
-
-const codeLifetimeMs = 5 * minuteMs;
 
 /** Begins two-factor authentication, and sends the first code. */
 export async function beginTwoFactor(

@@ -7,6 +7,7 @@ import {
   ignoringKinds,
   isHoldfastError,
   must,
+  pageKeysMax,
   toHex,
 } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -131,7 +132,6 @@ export interface ObjectPage {
   readonly ownerId: bigint;
 }
 
-const pageKeysMax = 1000;
 /** The maximum number of deletions that the masters accept in one command. */
 const deletedAtOnceMax = 250;
 

@@ -15,14 +15,14 @@ export interface RequestInfo {
   readonly token: string | undefined;
   /** The client's IP address, or undefined if a proxy on this machine hides it. */
   readonly ip: string | undefined;
-  /** The user agent, which can be empty. */
-  readonly client: string;
+  /** The `User-Agent` header, or an empty string if there is none. */
+  readonly userAgent: string;
   /** The URL at which this client reaches the web app, with a trailing slash. */
-  readonly address: string;
+  readonly webAppUrl: string;
   /** The state of a sign-in with a provider, from its cookie; see `SingleSignOn.begin`. */
-  readonly journey: string | undefined;
-  /** Returns the `Set-Cookie` value that stores `journey`. An empty string deletes the cookie. */
-  readonly journeyCookie: (journey: string) => string;
+  readonly singleSignOnState: string | undefined;
+  /** Returns the `Set-Cookie` value that stores `singleSignOnState`. An empty string deletes the cookie. */
+  readonly singleSignOnCookie: (state: string) => string;
   /** The pass of a link's visitor, from its cookie; see `LinkVisits`. */
   readonly visit: string | undefined;
   /** Returns the `Set-Cookie` value that stores `visit`. Use it only for paths directly below the link's URL. */
@@ -32,7 +32,7 @@ export interface RequestInfo {
   /** Returns the `Set-Cookie` values that store a session in the browser. */
   readonly cookiesFor: (session: SessionToStore) => readonly string[];
   /** Returns the `Set-Cookie` values that delete the session cookies. */
-  readonly cookiesGone: () => readonly string[];
+  readonly signOutCookies: () => readonly string[];
   /** Renews the session cookie, so that its idle limit starts again. */
   readonly onSignedIn: (caller: Caller) => void;
 }

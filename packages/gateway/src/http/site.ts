@@ -48,15 +48,15 @@ export class Site {
     // At sign-in the browser sends the origin of the page, which shows whether a proxy uses TLS.
     const isSecure =
       this.isAlwaysSecure || origin.isSecure || header(request, "origin")?.startsWith("https://") === true;
-    const ownAddress = `${isSecure ? "https" : "http"}://${header(request, "host") ?? ""}${this.basePath}`;
+    const ownUrl = `${isSecure ? "https" : "http"}://${header(request, "host") ?? ""}${this.basePath}`;
     return {
       requestId,
       token: credential ?? sessionCookie?.token,
       ip: origin.clientAddress,
-      client: header(request, "user-agent") ?? "",
-      address: this.#address === undefined ? ownAddress : `${linkTo(this.#address)}/`,
-      journey: this.#cookies.readJourney(cookie),
-      journeyCookie: (journey) => this.#cookies.storeJourney({ token: journey, isSecure }),
+      userAgent: header(request, "user-agent") ?? "",
+      webAppUrl: this.#address === undefined ? ownUrl : `${linkTo(this.#address)}/`,
+      singleSignOnState: this.#cookies.readJourney(cookie),
+      singleSignOnCookie: (state) => this.#cookies.storeJourney({ token: state, isSecure }),
       visit: this.#cookies.readVisit(cookie),
       visitCookie: (visit) => this.#cookies.storeVisit({ token: visit, isSecure }),
       deviceToken: this.#cookies.readDevice(cookie),
@@ -64,7 +64,7 @@ export class Site {
         this.#cookies.storeSession({ token, isSecure }, caller.idleMs),
         ...(deviceToken === undefined ? [] : [this.#cookies.storeDevice({ token: deviceToken, isSecure })]),
       ],
-      cookiesGone: () => this.#cookies.deleteSessions(cookie),
+      signOutCookies: () => this.#cookies.deleteSessions(cookie),
       onSignedIn: ({ idleMs }) => {
         if (credential === undefined && sessionCookie !== undefined && !response.headersSent)
           response.setHeader("Set-Cookie", this.#cookies.storeSession(sessionCookie, idleMs));

@@ -1,12 +1,11 @@
 /** ListObjects and ListObjectsV2, and the parts that all listings share. */
+import { pageKeysMax } from "@holdfast/base";
 import type { ObjectPage } from "../fs/bucket.ts";
 import type { Caller } from "../fs/caller.ts";
 import { percentEncoded, percentEncodedPath } from "./address.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Request } from "./request.ts";
 import { element, field, sendDocument, timeField } from "./xml.ts";
-
-const pageKeysMax = 1000;
 
 /** Parses a count and caps it at `countMax`, which is also the default. Errors: InvalidArgument. */
 export function countOf(name: string, text: string | undefined, countMax: number): number {

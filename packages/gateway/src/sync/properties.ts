@@ -88,7 +88,7 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
   {
     name: "oc:privatelink",
     async prepare({ exchange }) {
-      const address = escapeXml(exchange.info.address);
+      const address = escapeXml(exchange.info.webAppUrl);
       return ({ entry }) => pageAddressOf(entry, address);
     },
   },

@@ -39,7 +39,7 @@ export async function searchNames(gateway: Gateway, exchange: Exchange): Promise
     if (found.length > end) break;
   }
   const hasMore = found.length > end && end <= cursorMax;
-  const entries = found.slice(start, end).map((one) => resultOf(one, info.address));
+  const entries = found.slice(start, end).map((one) => resultOf(one, info.webAppUrl));
   return { name: "Files", isPaginated: hasMore, cursor: hasMore ? end : null, entries };
 }
 

@@ -43,7 +43,7 @@ export async function describeCapabilities(gateway: Gateway, exchange: Exchange)
   const caller = await authenticateApp(gateway.sessions, exchange).catch(ignoringKinds("unauthenticated"));
   const may = (permission: Permission) => caller === undefined || checkPermission(permission, caller, 0) === undefined;
   const sharing =
-    caller && may("writeAll") ? new Sharing(gateway, { caller, scope, address: info.address }) : undefined;
+    caller && may("writeAll") ? new Sharing(gateway, { caller, scope, address: info.webAppUrl }) : undefined;
   const linkPolicy = await sharing?.linkPolicy();
   const hasPlaceholders = caller !== undefined && may("readAll") && deletesUnsentFiles(exchange.request);
   const ignoredPathPattern = hasPlaceholders ? await placeholderPattern(gateway.files(caller, scope)) : undefined;

@@ -31,7 +31,7 @@ export function aboutShares(answer: (request: ShareRequest) => Promise<OcsValue>
   return async (gateway: Gateway, exchange: Exchange, [id = "0"]: readonly string[]): Promise<OcsValue> => {
     const { scope, info } = exchange;
     const caller = await exchange.caller();
-    const sharing = new Sharing(gateway, { caller, scope, address: info.address });
+    const sharing = new Sharing(gateway, { caller, scope, address: info.webAppUrl });
     const shareNumber = Number(id) < 2 ** 31 ? Number(id) : 0;
     const parameters = await readParameters(exchange);
     return answer({ caller, files: gateway.files(caller, scope), sharing, parameters, shareNumber });

@@ -11,10 +11,10 @@ import { appUserIdOf } from "./user-id.ts";
 
 /** Tells an app which page to open, and where to poll. */
 export async function startLogin({ loginFlow }: Gateway, { response, info, scope }: Exchange): Promise<void> {
-  const { pollToken, request } = await loginFlow.start(info, scope);
+  const { pollToken, request } = await loginFlow.start({ client: info.userAgent, ip: info.ip }, scope);
   sendJson(response, 200, {
-    poll: { token: pollToken, endpoint: `${info.address}index.php/login/v2/poll` },
-    login: `${info.address}approve/${request}`,
+    poll: { token: pollToken, endpoint: `${info.webAppUrl}index.php/login/v2/poll` },
+    login: `${info.webAppUrl}approve/${request}`,
   });
 }
 
@@ -31,7 +31,11 @@ export async function pollLogin({ loginFlow }: Gateway, exchange: Exchange): Pro
   if (granted === undefined)
     return void response.writeHead(404, { "Content-Length": 0, "Cache-Control": "no-store" }).end();
   const { caller, password } = granted;
-  sendJson(response, 200, { server: info.address.slice(0, -1), loginName: appUserIdOf(caller), appPassword: password });
+  sendJson(response, 200, {
+    server: info.webAppUrl.slice(0, -1),
+    loginName: appUserIdOf(caller),
+    appPassword: password,
+  });
 }
 
 /** Revokes the caller's app password. An app calls this when its user removes the account. */

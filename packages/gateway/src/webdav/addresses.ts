@@ -99,7 +99,7 @@ export function sentPathOf(exchange: Exchange, reference: string): string | unde
  */
 function isThisServer({ request, info }: Exchange, url: URL | null): boolean {
   if (url === null || !/^https?:$/.test(url.protocol)) return false;
-  const hosts = [header(request, "host"), header(request, "x-forwarded-host"), URL.parse(info.address)?.host];
+  const hosts = [header(request, "host"), header(request, "x-forwarded-host"), URL.parse(info.webAppUrl)?.host];
   return hosts.some((host) => {
     const own = host === undefined ? null : URL.parse(`${url.protocol}//${host}`);
     return own?.hostname === url.hostname && (own.port === "" || own.port === url.port);

@@ -94,7 +94,7 @@ class Replication {
   }
 
   async step(isLeading: () => boolean): Promise<number> {
-    const { clock, preset } = this.#options;
+    const { clock, preset, progress } = this.#options;
     this.#resetOnNewTerm();
     const cluster = this.#tables.get(clusterTable, []);
     if (cluster === undefined) return untilWoken;
@@ -108,7 +108,8 @@ class Replication {
     if (!isLeading()) return 0;
     const copies = [...repairs.copies, ...moves];
     const sentCount = await this.#send(clusterView, { copies, isLeading });
-    this.#repairer.showProgress(clusterView, this.#pace);
+    this.#repairer.showProgress(clusterView, repairs, this.#pace);
+    progress.setCopyRate(clusterView.memory.rate(clusterView.nowMs, ["repair", "replication", "drain", "balance"]));
     this.#balancer.showProgress(clusterView);
     this.#drainer.showProgress(clusterView, repairs);
     const trimCount = isLeading() ? await this.#trimmer.trim(clusterView, repairs) : 0;

@@ -41,7 +41,7 @@ test("a thousand nodes and ten million chunks are planned by their copy sets, no
   const classes = classifySets(sets, { nodes, replication: 3 });
   const plan = { nodes, sets, replication: 3, chunkSizeBytes: chunkBytes };
   const balance = planBalance({ ...plan, active: [], limits: presets.production.balance });
-  const drains = planDrains({ ...plan, stoppedReason: "" }, [2]);
+  const drains = planDrains({ ...plan, stoppedReason: undefined }, [2]);
   const rates = { writeCopiesMin: 2, measuredBytesPerSecond: 0, bytesPerSecondMax: 1 };
   const lost = forecast(withoutNodes({ ...plan, ...rates }, [3, 4, 5]));
   const weakest = whole(findWeakest(nodes, sets));

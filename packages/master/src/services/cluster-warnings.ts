@@ -1,9 +1,10 @@
 import { listWords } from "@holdfast/base";
 import type { Master, Node } from "@holdfast/proto/model/v1/model";
+import { isResponding } from "./overview/states.ts";
 
 /** Returns the id of the disk that all reachable masters share, or undefined if they use different or unknown disks. */
 export function diskOfMasters(masters: readonly Master[]): string | undefined {
-  const disks = new Set(masters.filter(isReachable).map(({ fileSystemId }) => fileSystemId));
+  const disks = new Set(masters.filter(isResponding).map(({ fileSystemId }) => fileSystemId));
   const [disk = ""] = disks;
   return disks.size === 1 && disk !== "" ? disk : undefined;
 }
@@ -11,7 +12,7 @@ export function diskOfMasters(masters: readonly Master[]): string | undefined {
 /** Returns warnings about risks to the whole cluster, with the most urgent first. */
 export function warningsOf(masters: readonly Master[], nodes: readonly Node[]): readonly string[] {
   const warnings: string[] = [];
-  const missing = masters.filter((master) => !isReachable(master));
+  const missing = masters.filter((master) => !isResponding(master));
   if (missing.length > 0) {
     const names = listWords(missing.map(({ name }) => name));
     // The number of additional masters that can fail before the cluster loses its majority.
@@ -30,8 +31,4 @@ export function warningsOf(masters: readonly Master[], nodes: readonly Node[]): 
     );
   else if (nodesShareDisk) warnings.push("All replicas are on one disk.");
   return warnings;
-}
-
-function isReachable({ role }: Master): boolean {
-  return role !== "unreachable";
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, ok } from "@holdfast/base";
+import { generationMax, HoldfastError, ok } from "@holdfast/base";
 import { freedAtOnceMax, givenUpAtOnceMax } from "@holdfast/proto/fsck-paging";
 import {
   FreeOrphansRequestSchema,
@@ -56,8 +56,6 @@ export interface FsckServiceOptions {
 /** A page of orphans ends at the first bucket boundary after it reaches one of these limits. */
 const pageBucketsMax = 32;
 const pageReplicasMax = 10_000;
-/** The highest generation of a chunk that nodes accept. */
-const generationMax = 2 ** 26 - 1;
 
 /** Serves `holdfast admin fsck`. It keeps no state between calls, so any leader can continue a listing. */
 export function createFsckService(options: FsckServiceOptions): ServedService {

@@ -16,7 +16,8 @@ import { describeCapacity, readStoredBytes, type CapacityInput } from "./overvie
 import { describeFeatureLevel } from "./overview/feature-level.ts";
 import { groupByMachine, type OverviewInput } from "./overview/machines.ts";
 import { findProblems } from "./overview/problems.ts";
-import { describeTolerance, findMustStay } from "./overview/tolerance.ts";
+import { findMustStay } from "./overview/outages.ts";
+import { describeTolerance, outageTexts } from "./overview/tolerance.ts";
 
 /**
  * How long the storage totals of all accounts are cached. Slightly outdated totals are acceptable, because they are
@@ -67,7 +68,10 @@ export function createOverviewService(options: OverviewOptions & { readonly comm
           medianTenthMs: Math.ceil(10 * commits.medianMs),
           worstTenthMs: Math.ceil(10 * commits.worstMs),
         },
-        machines: machines.map((machine) => ({ ...machine, mustStayReason: mustStay.get(machine) ?? "" })),
+        machines: machines.map((machine) => {
+          const outage = mustStay.get(machine);
+          return { ...machine, mustStayReason: outage === undefined ? "" : outageTexts[outage] };
+        }),
         tolerance: describeTolerance(view, mustStay),
         problems: findProblems(view, readerOf(store).get(suspensionTable, [])),
         capacity: describeCapacity({ ...view, stored: await stored() }),

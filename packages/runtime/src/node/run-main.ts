@@ -41,8 +41,8 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
   readonly stopTimeoutMs?: number;
 }
 
-/** The exit code for a failure that a restart would not fix. */
-const exitLasting = 2;
+/** The exit code for errors that a restart would not fix, such as wrong settings or another cluster's data. */
+export const exitLasting = 2;
 const stopTimeoutMsDefault = 15_000;
 const parentCheckIntervalMs = 500;
 /** How long a program that is still starting may continue to start after it has been asked to stop. */

@@ -28,7 +28,7 @@ export function visitorRequestOf({ request, info }: Exchange, token: string): Vi
   // Any range request may belong to an earlier download, even if the range starts at byte 0. Media players request the
   // start of a file and then the whole file, and download managers request ranges in any order.
   const intent = header(request, "range") === undefined ? undefined : "resume";
-  return { token, cookie: info.visit, password, ip: info.ip, client: info.client, intent };
+  return { token, cookie: info.visit, password, ip: info.ip, client: info.userAgent, intent };
 }
 
 /** Returns the visitor as a caller. Throws `unauthenticated` if the visitor has not entered the link's password. */
@@ -151,7 +151,7 @@ async function previewTagsOf(gateway: Gateway, exchange: Exchange, token: string
   if (!isPublic(visit.link)) return "";
   const hasPicture = (await findPicture(gateway, exchange, visit)) !== undefined;
   return openGraphOf(visit.link, {
-    address: `${exchange.info.address}s/${token}`,
+    address: `${exchange.info.webAppUrl}s/${token}`,
     hasPicture,
     language: languageOf(exchange.request),
   });

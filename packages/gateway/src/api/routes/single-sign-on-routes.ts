@@ -12,9 +12,9 @@ const logoutTokenBytesMax = 64 * 1024;
 export async function beginSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
   const { url, response, info, scope } = exchange;
   const next = safeAppPath(url.searchParams.get("next"));
-  const start = { next, redirectUri: callbackAddress(info.address), connecting: undefined };
+  const start = { next, redirectUri: callbackAddress(info.webAppUrl), connecting: undefined };
   const { location, journey } = await singleSignOnOf(gateway).begin(start, scope);
-  response.setHeader("Set-Cookie", info.journeyCookie(journey));
+  response.setHeader("Set-Cookie", info.singleSignOnCookie(journey));
   response.writeHead(303, { Location: location, "Cache-Control": "no-store", "Content-Length": 0 }).end();
 }
 
@@ -22,12 +22,13 @@ export async function beginSingleSignOn(gateway: Gateway, exchange: Exchange): P
 export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
   const { url, response, info, scope } = exchange;
   // An empty value deletes the cookie.
-  const cookies = [info.journeyCookie("")];
+  const cookies = [info.singleSignOnCookie("")];
   try {
     // The provider compares the callback URL with the redirect URI, so it must be the public URL rather than the
     // internal URL behind a proxy.
-    const callbackUrl = new URL(`${callbackAddress(info.address)}${url.search}`);
-    const result = await singleSignOnOf(gateway).finish({ ...info, callbackUrl, journey: info.journey ?? "" }, scope);
+    const callbackUrl = new URL(`${callbackAddress(info.webAppUrl)}${url.search}`);
+    const end = { ...info, client: info.userAgent, callbackUrl, journey: info.singleSignOnState ?? "" };
+    const result = await singleSignOnOf(gateway).finish(end, scope);
     if (result.kind === "signedIn") {
       cookies.push(...info.cookiesFor(result.started));
       cookies.push(...(await languageCookiesAtSignIn(gateway, result.started.caller, exchange)));
@@ -60,7 +61,7 @@ function safeAppPath(next: string | null): string {
  * redirects that began at the provider, so the user would appear to be signed out.
  */
 function openPage({ request, response, info }: Exchange, page: string): void {
-  const target = `${info.address.slice(0, -1)}${page}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+  const target = `${info.webAppUrl.slice(0, -1)}${page}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
   const language = languageOf(request);
   const label = translatePhrase(phrase("Continue to your files"), language);
   const body = `<!doctype html><html lang="${language}"><meta charset="utf-8"><title>Holdfast</title><meta http-equiv="refresh" content="0; url=${target}"><p><a href="${target}">${label}</a></p></html>\n`;

@@ -108,7 +108,7 @@ export class Balancer {
 
   #reasonToRest({ nodes, memory, nowMs }: ClusterView, repairs: RepairPlan): string | undefined {
     if (readHousekeeping(this.#options.tables).isBalancePaused) return "An administrator paused balancing.";
-    if (repairs.stoppedReason !== "") return repairs.stoppedReason;
+    if (repairs.stoppedReason !== undefined) return repairs.stoppedReason;
     const isRepairing = repairs.copies.length > 0 || memory.active(nowMs).some(({ purpose }) => purpose !== "balance");
     return isRepairing ? "Balancing waits until repair and draining have finished." : replacingReason(nodes);
   }

@@ -39,7 +39,7 @@ export class Drainer {
   /** Publishes the progress of each drain for the status. */
   showProgress({ nodes, sets, cluster, memory, nowMs }: ClusterView, repairs: RepairPlan): void {
     // Draining stops when many nodes go down together (a mass loss), but not when an administrator pauses repair.
-    const stoppedReason = repairs.isMassLoss ? repairs.stoppedReason : "";
+    const stoppedReason = repairs.isMassLoss ? repairs.stoppedReason : undefined;
     const nodeIds = nodes.filter((node) => node.isLeaving).map((node) => node.nodeId);
     const { replication, chunkSizeBytes } = cluster;
     const rate = memory.rate(nowMs, ["drain"]);

@@ -7,7 +7,7 @@ const set = (nodeIds: readonly number[], heldCount: number): DrainView["sets"][n
 };
 
 function view(fields: Partial<DrainView>): DrainView {
-  return { nodes: [], sets: [], replication: 3, chunkSizeBytes: 10, stoppedReason: "", ...fields };
+  return { nodes: [], sets: [], replication: 3, chunkSizeBytes: 10, stoppedReason: undefined, ...fields };
 }
 
 const drained = { nodeId: 5, copiesLeft: 0, bytesLeft: 0, blockedReasons: [] };

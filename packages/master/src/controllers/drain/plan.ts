@@ -10,8 +10,8 @@ export interface DrainView {
   readonly sets: readonly CountedSet[];
   readonly replication: number;
   readonly chunkSizeBytes: number;
-  /** Why all copying has stopped. As in the status message, it is empty while copying continues. */
-  readonly stoppedReason: string;
+  /** Why all copying has stopped, or undefined while it continues. */
+  readonly stoppedReason: string | undefined;
 }
 
 /** The progress of one node's drain. */
@@ -47,7 +47,7 @@ export function planDrains(view: DrainView, nodeIds: readonly number[]): readonl
       nodeId,
       copiesLeft: sumOf(own, (set) => set.heldCount),
       bytesLeft: sumOf(own, (set) => set.heldBytes),
-      blockedReasons: view.stoppedReason !== "" && own.length > 0 ? [view.stoppedReason, ...blocked] : blocked,
+      blockedReasons: view.stoppedReason !== undefined && own.length > 0 ? [view.stoppedReason, ...blocked] : blocked,
     };
   });
 }

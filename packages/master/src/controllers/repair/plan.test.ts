@@ -142,7 +142,7 @@ describe("planRepair", () => {
     expect(together.stoppedReason).toContain("2 of 6 nodes went offline within 30 s");
     expect(planRepair(view({ nodes: gone(1000, 31_000), chunks, isPaused: true })).isMassLoss).toBe(true);
     const apart = planRepair(view({ nodes: gone(1000, 31_001), chunks }));
-    expect(apart.stoppedReason).toBe("");
+    expect(apart.stoppedReason).toBeUndefined();
     expect(apart.copies).toHaveLength(2);
     const accepted = planRepair(view({ nodes: gone(1000, 31_000), chunks, isMassLossAccepted: true }));
     expect(accepted.copies).toHaveLength(2);

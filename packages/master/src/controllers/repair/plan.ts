@@ -51,8 +51,8 @@ interface ReplicaRequest {
 
 export interface RepairPlan {
   readonly copies: readonly PlannedCopy[];
-  /** Why repair has stopped. As in the status message, it is empty while repair continues. */
-  readonly stoppedReason: string;
+  /** Why repair has stopped, or undefined while it continues. */
+  readonly stoppedReason: string | undefined;
   /** Many nodes went down together. Unlike a pause, this also stops draining and trimming. */
   readonly isMassLoss: boolean;
 }
@@ -66,7 +66,7 @@ export function planRepair(view: RepairView): RepairPlan {
   if (massLoss !== undefined) return { copies: [], stoppedReason: massLoss, isMassLoss: true };
   const planning = new Planning(view);
   const copies = view.chunks.flatMap((chunk) => planning.planChunk(chunk));
-  return { copies, stoppedReason: view.isPaused ? pausedReason : "", isMassLoss: false };
+  return { copies, stoppedReason: view.isPaused ? pausedReason : undefined, isMassLoss: false };
 }
 
 class Planning {

@@ -1,18 +1,17 @@
-import { controllerActor, sumOf } from "@holdfast/base";
+import { controllerActor } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideHousekeeping } from "../../domain/cluster/nodes/decide-settings.ts";
 import { readHousekeeping } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import { ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
+import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { ClusterView } from "../replication/cluster-view.ts";
 import { openPlaces, type SeenChunk } from "../replication/read-replicas.ts";
-import { remainingMsAt, repairPurposes } from "../replication/memory.ts";
 import type { ReaderPace } from "../replication/reader-pace.ts";
 import type { RepairPace } from "../presets.ts";
 import type { RepairLimits } from "./copy-loads.ts";
-import { explainLimit } from "./limit.ts";
+import { measureRepair } from "./measure.ts";
 import { planRepair, type RepairPlan, type ShortChunk } from "./plan.ts";
 import type { RepairProgress } from "./progress.ts";
 
@@ -25,23 +24,26 @@ export interface RepairerOptions {
   readonly progress: RepairProgress;
 }
 
+interface TimedRepairPlan extends RepairPlan {
+  /** The time until the first chunk is due for repair, or 0 if a chunk is already due. */
+  readonly dueInMs: number;
+}
+
 /** Plans new replicas for chunks that have too few, or too few on nodes that stay, and reports the progress. */
 export class Repairer {
   readonly #options: RepairerOptions;
-  #stoppedReason = "";
-  /** The longest time for which any chunk has had too few replicas. */
-  #shortForMs = 0;
+  #wasStopped = false;
 
   constructor(options: RepairerOptions) {
     this.#options = options;
   }
 
-  plan({ nodes, order, wanting, memory, nowMs, cluster, ageMs }: ClusterView): RepairPlan {
+  plan({ nodes, order, wanting, memory, nowMs, cluster, ageMs }: ClusterView): TimedRepairPlan {
     const { replication, chunkSizeBytes } = cluster;
     const { isRepairPaused, isMassLossAccepted } = readHousekeeping(this.#options.tables);
     const down = new Map(nodes.filter(({ downAtMs }) => downAtMs !== undefined).map((node) => [node.nodeId, node]));
     const chunks = wanting.map((chunk) => this.#shortChunk(chunk, { down, ageMs: ageMs(chunk) }));
-    this.#shortForMs = chunks.reduce((longest, { shortForMs }) => Math.max(longest, shortForMs), 0);
+    const longestShortMs = chunks.reduce((longest, { shortForMs }) => Math.max(longest, shortForMs), 0);
     const plan = planRepair({
       nodes,
       order,
@@ -55,7 +57,7 @@ export class Repairer {
       isMassLossAccepted,
     });
     this.#noteStop(plan.stoppedReason);
-    return plan;
+    return { ...plan, dueInMs: Math.max(0, this.#options.limits.delayMs - longestShortMs) };
   }
 
   /** Withdraws an administrator's acceptance of a mass loss once no chunk lacks replicas. */
@@ -68,45 +70,11 @@ export class Repairer {
     });
   }
 
-  showProgress({ classes, nodes, cluster, memory, nowMs }: ClusterView, pace: ReaderPace): void {
+  showProgress(view: ClusterView, { stoppedReason, dueInMs }: TimedRepairPlan, pace: ReaderPace): void {
     const { progress, limits } = this.#options;
-    const active = memory.active(nowMs).filter(({ purpose }) => repairPurposes.includes(purpose));
-    const shortCount = sumOf(classes.short, (set) => set.heldCount);
-    // If a dead node comes back, the copies that are in progress continue, but they are no longer reported as repair.
-    const activeChunks = Math.min(shortCount, new Set(active.map(({ chunkId }) => chunkId)).size);
-    const rate = memory.rate(nowMs, repairPurposes);
-    const counter = new ReplicaCounter(nodes, cluster.replication);
-    const missingBytes = sumOf(
-      classes.short,
-      (set) => set.heldBytes * (cluster.replication - counter.count(set.nodeIds).retained),
-    );
-    const fetchedBytes = sumOf(active, (copy) => copy.fetchedBytes);
-    // At least one byte is shown as left until the last replica is confirmed.
-    const leftBytes = Math.max(Math.min(1, missingBytes), missingBytes - fetchedBytes);
-    const doneBytes = Math.max(0, progress.get().doneBytes + memory.takeRepairedBytes());
-    const limitNow = (): string => {
-      const names = new Map(nodes.map(({ nodeId, name }) => [nodeId, name]));
-      const busyIds = active.flatMap(({ sourceId, targetId }) => [sourceId, targetId]);
-      const throttledId = busyIds.find((nodeId) => pace.shareOf([nodeId]) < 1);
-      return explainLimit({
-        targets: active.map(({ targetId }) => names.get(targetId) ?? ""),
-        dueInMs: Math.max(0, limits.delayMs - this.#shortForMs),
-        bytesPerSecond: Math.max(rate.bytesPerSecond, rate.expectedBytesPerSecond),
-        bytesPerSecondMax: limits.bytesPerSecondMax,
-        yielding: throttledId === undefined ? undefined : names.get(throttledId),
-      });
-    };
-    progress.set({
-      waitingChunks: shortCount - activeChunks,
-      activeChunks,
-      bytesPerSecond: rate.bytesPerSecond,
-      remainingMs: remainingMsAt(rate, leftBytes),
-      leftBytes,
-      doneBytes: leftBytes === 0 ? 0 : doneBytes,
-      limit: leftBytes === 0 || this.#stoppedReason !== "" ? "" : limitNow(),
-      stoppedReason: this.#stoppedReason,
-    });
-    progress.setCopyRate(memory.rate(nowMs, ["repair", "replication", "drain", "balance"]));
+    const doneBytes = Math.max(0, progress.get().doneBytes + view.memory.takeRepairedBytes());
+    const { bytesPerSecondMax } = limits;
+    progress.set(measureRepair(view, { stoppedReason, dueInMs, doneBytes, bytesPerSecondMax, pace }));
   }
 
   #shortChunk(
@@ -123,10 +91,12 @@ export class Repairer {
     return { chunkId: chunk.chunkId, lengthBytes, placedNodeIds, confirmedNodeIds, openNodeIds, shortForMs };
   }
 
-  #noteStop(stoppedReason: string): void {
+  /** Logs when repair stops and when it resumes. */
+  #noteStop(reason: string | undefined): void {
     const { logger } = this.#options;
-    if (stoppedReason !== "" && this.#stoppedReason === "") logger.warn("repair.stopped", { reason: stoppedReason });
-    if (stoppedReason === "" && this.#stoppedReason !== "") logger.info("repair.goes_on", {});
-    this.#stoppedReason = stoppedReason;
+    const isStopped = reason !== undefined;
+    if (isStopped && !this.#wasStopped) logger.warn("repair.stopped", { reason });
+    if (!isStopped && this.#wasStopped) logger.info("repair.goes_on", {});
+    this.#wasStopped = isStopped;
   }
 }

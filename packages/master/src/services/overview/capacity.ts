@@ -12,6 +12,7 @@ import { usageTable } from "../../domain/kernel/state.ts";
 import { teamsSet, usersSet, usersTable } from "../../domain/kernel/users.ts";
 import { idsIn } from "../../domain/store/ordered-index.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
+import { hasDiskFailed, isDiskFull } from "./states.ts";
 
 /** The total size of the data in all accounts, without replication. */
 export interface StoredBytes {
@@ -117,9 +118,9 @@ function estimateFreeSpace(
   const { status } = input;
   const { replication, writeCopiesMin, repair } = status;
   const usable = status.nodes.filter(
-    ({ isSilent, intent, diskState }) => !isSilent && intent === Intent.ACTIVE && diskState !== "failed",
+    ({ isSilent, intent, diskState }) => !isSilent && intent === Intent.ACTIVE && !hasDiskFailed(diskState),
   );
-  const writable = usable.filter(({ diskState }) => diskState !== "full");
+  const writable = usable.filter(({ diskState }) => !isDiskFull(diskState));
   const freeByNode = new Map(freeBytesAmong(writable).map((freeBytes, position) => [writable[position], freeBytes]));
   const freeOf = (node: Node) => freeByNode.get(node) ?? 0;
   const repairBytes = Math.ceil(Number(repair?.leftBytes ?? 0) / Math.max(1, replication));

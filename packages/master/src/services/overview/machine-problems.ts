@@ -4,6 +4,7 @@ import { Intent, Liveness, type Master, type Node } from "@holdfast/proto/model/
 import { clockWarning } from "../../clocks/plan.ts";
 import { incidentShownMs, recoveryHelpPage, type Finding } from "./finding.ts";
 import type { OverviewInput } from "./machines.ts";
+import { hasDiskFailed, isOffline, isResponding } from "./states.ts";
 
 const diskShareMax = 0.85;
 const certificateWarningMs = 14 * dayMs;
@@ -20,7 +21,7 @@ export function* checkMachines(view: OverviewInput): Generator<Finding> {
   const nodesById = new Map(view.status.nodes.map((node) => [node.nodeId, node]));
   for (const machine of view.machines) {
     const nodes = machine.nodeIds.flatMap((nodeId) => nodesById.get(nodeId) ?? []);
-    if (machine.liveness === "away") {
+    if (isOffline(machine)) {
       yield describeOfflineMachine(machine, nodes);
       continue;
     }
@@ -57,9 +58,9 @@ function describeOfflineMachine(machine: Machine, nodes: readonly Node[]): Findi
 }
 
 function* checkMaster(master: Master, machine: Machine, { status }: OverviewInput): Generator<Finding> {
-  const { name, role, address } = master;
+  const { name, address } = master;
   const common = { severity: "warning", subject: name, helpPage: recoveryHelpPage } as const;
-  if (role === "unreachable")
+  if (!isResponding(master))
     yield {
       ...common,
       kind: "master_away",
@@ -125,7 +126,7 @@ function* checkNode(node: Node, machine: Machine): Generator<Finding> {
   const isCovered = isNearlyFull(machine.condition?.diskUsedBytes ?? 0n, machine.condition?.diskFreeBytes ?? 0n);
   for (const { path, state, capacityBytes, sizeBytes, freeBytes } of disks) {
     const subject = `${name}:${path}`;
-    if (state === "failed")
+    if (hasDiskFailed(state))
       yield {
         kind: "disk_failed",
         severity: "warning",

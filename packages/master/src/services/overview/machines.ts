@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { splitAddress } from "@holdfast/base";
+import { listFewWords, splitAddress } from "@holdfast/base";
 import { MachineSchema, type Machine } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
@@ -7,6 +7,7 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";
 import type { Rollback } from "../../domain/cluster/setup/rollback.ts";
 import type { MachineLiveness, MachineObserver } from "../../observed/machine-observer.ts";
+import { isResponding, type MasterRole } from "./states.ts";
 
 export interface OverviewInput {
   readonly status: GetClusterStatusResponse;
@@ -21,6 +22,11 @@ export interface OverviewInput {
 /** Returns false for a host whose processes were started individually. Such a host has the machine id 0. */
 export function isSupervised({ machineId }: Machine): boolean {
   return machineId !== 0;
+}
+
+/** Lists the names of machines for use in a sentence. */
+export function namesOf(machines: readonly Machine[]): string {
+  return listFewWords(machines.map(({ name }) => name));
 }
 
 /** Groups masters and nodes by machine. Processes without a supervisor are grouped by their address. */
@@ -83,7 +89,7 @@ function livenessOf(
   nodes: readonly Node[],
   masters: readonly Master[],
 ): MachineLiveness {
-  const hasReachableMaster = masters.some(({ role }) => role !== "unreachable");
+  const hasReachableMaster = masters.some(isResponding);
   const hasNode = (wanted: Liveness): boolean => nodes.some(({ liveness }) => liveness === wanted);
   if (supervisor === "live") return "live";
   if (supervisor === "away") return hasReachableMaster || hasNode(Liveness.LIVE) ? "live" : "away";
@@ -98,10 +104,9 @@ function deadSinceMsOf(nodes: readonly Node[]): bigint {
   return nodes.reduce((latest, { deadSinceMs }) => (deadSinceMs > latest ? deadSinceMs : latest), 0n);
 }
 
-/** Returns `Machine.master_role`; see machines.proto for its values. */
-function masterRoleOf(masters: readonly Master[], wantsMaster: boolean): string {
+function masterRoleOf(masters: readonly Master[], wantsMaster: boolean): MasterRole {
   if (!wantsMaster) return masters.length === 0 ? "" : "leaving";
-  const answering = masters.filter(({ role }) => role !== "unreachable");
+  const answering = masters.filter(isResponding);
   if (answering.some(({ role }) => role === "leader")) return "leader";
   if (answering.some(({ isLearner }) => !isLearner)) return "master";
   if (answering.some(({ standing }) => standing === "member")) return "standby";

@@ -6,7 +6,8 @@ import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { groupByMachine } from "./machines.ts";
 import { findProblems } from "./problems.ts";
-import { describeTolerance, findMustStay } from "./tolerance.ts";
+import { findMustStay } from "./outages.ts";
+import { describeTolerance } from "./tolerance.ts";
 
 const dayMs = 86_400_000n;
 const nowMs = 100n * dayMs;

@@ -1,5 +1,6 @@
 import { Link } from "@tanstack/react-router";
 import { useEffect, useRef, useState, type ReactNode } from "react";
+import { s3Region } from "@holdfast/base";
 import { t, tRich } from "../../lib/i18n.ts";
 import { problemOf, useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
@@ -8,7 +9,7 @@ import { devices } from "./device-client.ts";
 import { CopyLine, Warnings } from "./device-steps.tsx";
 import styles from "./devices.module.css";
 import { deviceKinds, obstaclesOf } from "./model/device-kinds.ts";
-import { s3OffMessage, s3Region, s3Snippets, type S3Login } from "./model/s3-snippets.ts";
+import { s3OffMessage, s3Snippets, type S3Login } from "./model/s3-snippets.ts";
 
 export type CreatedS3Key = S3Login & { readonly name: string };
 

@@ -1,4 +1,4 @@
-import { equalBytes, ok, phrase, secondMs } from "@holdfast/base";
+import { codeLifetimeMs, equalBytes, ok, phrase, secondMs } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -10,15 +10,7 @@ import { restOfTimeKey } from "../../store/time-key.ts";
 import { cutText, checkToken } from "../users/checks.ts";
 import { clientBytesMax, decideStartSession } from "../users/decide-sessions.ts";
 import { authenticatorTable, type AuthenticatorRecord } from "./authenticator.ts";
-import {
-  codeLifetimeMs,
-  judge,
-  nextCodeDelayMs,
-  signInLifetimeMs,
-  triesMax,
-  type Proof,
-  type Verdict,
-} from "./next-step.ts";
+import { judge, nextCodeDelayMs, signInLifetimeMs, triesMax, type Proof, type Verdict } from "./next-step.ts";
 import { signInExpirySet, signInTable } from "./state.ts";
 
 /** Each new sign-in deletes up to this many expired ones, so that they do not accumulate. */

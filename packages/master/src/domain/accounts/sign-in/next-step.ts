@@ -4,8 +4,6 @@ import type { SignInRecord } from "./state.ts";
 
 /** How long a sign-in may take after the password has been accepted. */
 export const signInLifetimeMs = 10 * minuteMs;
-/** How long a code is valid. */
-export const codeLifetimeMs = 5 * minuteMs;
 /** A new code is required after this many wrong attempts. The chance of guessing a code is therefore 1 in 200,000. */
 export const triesMax = 5;
 const nextCodeAfterMs = [30 * secondMs, 60 * secondMs, 120 * secondMs] as const;

@@ -118,8 +118,11 @@ export function decideContinuing(
     draft.add([{ kind: "attributesSet", entryId, propertiesSourceId: 0, propertyChanges: [] }]);
   const saved = decideReplacing(draft.tables);
   if (!saved.ok) return undefined;
+  // The gateway must compare the content first and then send the command again, so the file is not put back yet.
+  if (saved.value.outcome.comparison !== undefined) return saved;
+  // The name was free when the client saved, so the client is told that it created a file, not that it replaced one.
   const { isReplaced: _isReplaced, ...outcome } = saved.value.outcome;
-  return outcome.comparison === undefined ? ok({ events: [...draft.events, ...saved.value.events], outcome }) : saved;
+  return ok({ events: [...draft.events, ...saved.value.events], outcome });
 }
 
 function outOfTrash({ entryId }: LocatedEntry, { parent, name }: Place): readonly DomainEvent[] {
@@ -154,8 +157,10 @@ function outOfBackup(
 
 /**
  * Returns the event that deletes the version replaced by a save, if that version is not worth keeping. This applies to
- * transient files, and to an empty placeholder that the same writer has just created. Pass the writer that
- * `withWriterIn` returns.
+ * transient files, and to an empty placeholder that the same writer has just created.
+ *
+ * The caller must already have adapted `step` to the file's owner with `withWriterIn`. Otherwise a guest would be
+ * treated like the owner, and could permanently delete a version that someone else wrote.
  */
 export function dropReplaced(tables: TableReader, entry: EntryRecord, step: Step): readonly DomainEvent[] {
   if ((entry.sizeBytes > 0 && entry.isTransient !== true) || !isSaving(step)) return [];

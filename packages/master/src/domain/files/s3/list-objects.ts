@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ByteWriter, compareBytes, concatBytes, encodeUtf8 } from "@holdfast/base";
+import { ByteWriter, compareBytes, concatBytes, encodeUtf8, pageKeysMax } from "@holdfast/base";
 import {
   ListObjectsResponseSchema,
   type ListObjectsRequest,
@@ -11,8 +11,6 @@ import type { TableReader } from "../../store/tables.ts";
 import { summaryOf } from "../changes/object-metadata.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { KeyWalk } from "./key-order.ts";
-
-const pageKeysMax = 1000;
 
 /**
  * Returns a page of a bucket's objects. The keys below a common prefix are skipped, so the cost does not grow with the

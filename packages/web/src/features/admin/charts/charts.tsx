@@ -41,7 +41,8 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
   // The list is memoised, because a new one would redraw every strip.
   const series = useMemo(() => (isCluster ? clusterSeries : seriesOfNodes(nodeIds)), [isCluster, nodesKey]);
   const { history, problem } = useHistory(range, nodeIds);
-  const { events } = useEvents({ machine, node, kinds: isCluster ? markedKinds : [] }, markedEventsMax);
+  const eventFilter = { machine, node, kinds: isCluster ? markedKinds : [] };
+  const { events, problem: eventsProblem } = useEvents(eventFilter, markedEventsMax);
   const marks = history === undefined ? [] : marksOf(history, events ?? []);
   const choose = (chosen: Range) =>
     void navigate({ to: ".", search: (search) => ({ ...search, range: chosen }), replace: true, resetScroll: false });
@@ -63,6 +64,9 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
         </p>
       ) : (
         <Strips history={history} series={series} marks={marks} isCurrent={!isStale && problem === ""} />
+      )}
+      {history !== undefined && eventsProblem !== "" && (
+        <p>Events could not be loaded, so some marks may be missing from the charts. {eventsProblem}</p>
       )}
     </Section>
   );

@@ -1,3 +1,4 @@
+import { nextStepActions } from "@holdfast/proto/fleet-words";
 import type { Tolerance } from "@holdfast/proto/machines/v1/machines";
 import { useNavigate } from "@tanstack/react-router";
 import type { MouseEvent, ReactNode } from "react";
@@ -71,7 +72,8 @@ function FaultTolerance({ isInTrouble }: { readonly isInTrouble: boolean }): Rea
 function NextStepButton({ tolerance, isPrimary }: { tolerance: Tolerance; isPrimary: boolean }): ReactNode {
   const { overview, nodesById } = useAdmin();
   const navigate = useNavigate();
-  const { action, machineId, nodeId } = tolerance;
+  const { machineId, nodeId } = tolerance;
+  const action = nextStepActions.find((each) => each === tolerance.action);
   const button = (label: string, onClick: (event: MouseEvent<HTMLButtonElement>) => void) => (
     <Button look={isPrimary ? "primary" : "plain"} onClick={onClick}>
       {label}

@@ -42,7 +42,8 @@ export function TimelinePage(): ReactNode {
   const { history, problem } = useHistory(range, nodeIds);
   const ageMs = history === undefined || chosenMs === undefined ? 0 : history.toMs - chosenMs;
   // The figures come from the shortest range that includes the moment, because shorter ranges have finer samples.
-  const { history: detailed } = useHistory(rangeFor(ageMs, Object.keys(ranges) as Range[]), nodeIds);
+  const detailedRange = rangeFor(ageMs, Object.keys(ranges) as Range[]);
+  const { history: detailed, problem: detailedProblem } = useHistory(detailedRange, nodeIds);
   const sample = detailed && (chosenMs === undefined ? detailed.current : sampleAt(detailed, chosenMs));
   const moment = history && { atMs: chosenMs ?? history.toMs, sample };
 
@@ -95,6 +96,9 @@ export function TimelinePage(): ReactNode {
         </div>
       )}
       <LaneLegend />
+      {history !== undefined && detailedProblem !== "" && (
+        <p>The figures for this time could not be loaded. {detailedProblem}</p>
+      )}
       <div className={styles["columns"]}>
         <AsItWas
           atMs={chosenMs}

@@ -1,3 +1,4 @@
+import { s3Region } from "@holdfast/base";
 import { t } from "../../../lib/i18n.ts";
 
 /** The settings that an S3 client needs. See `holdfast.devices.v1.CreateS3KeyResponse`. */
@@ -7,9 +8,6 @@ export interface S3Login {
   /** The URL of the S3 API. It is empty if S3 is turned off. */
   readonly s3Endpoint: string;
 }
-
-/** S3 clients require a region, and Holdfast accepts any. */
-export const s3Region = "us-east-1";
 
 export const s3OffMessage = t(
   "S3 is turned off on this server. An administrator can turn it on by starting Holdfast with --s3-port.",

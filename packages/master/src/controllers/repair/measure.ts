@@ -1,0 +1,68 @@
+import { sumOf } from "@holdfast/base";
+import type { ClusterView } from "../replication/cluster-view.ts";
+import { remainingMsAt, repairPurposes, type CopyRate } from "../replication/memory.ts";
+import type { ReaderPace } from "../replication/reader-pace.ts";
+import { ReplicaCounter } from "../replication/replica-node.ts";
+import { explainLimit, type RepairMoment } from "./limit.ts";
+import type { RepairNumbers } from "./progress.ts";
+
+type ActiveCopies = ReturnType<ClusterView["memory"]["active"]>;
+
+interface RepairState extends Pick<RepairMoment, "dueInMs" | "bytesPerSecondMax"> {
+  readonly stoppedReason: string | undefined;
+  /** The bytes that have been repaired since the last time that no replica was missing. */
+  readonly doneBytes: number;
+  readonly pace: ReaderPace;
+}
+
+/** Calculates the progress of repair for the cluster status. */
+export function measureRepair(view: ClusterView, state: RepairState): RepairNumbers {
+  const { classes, memory, nowMs } = view;
+  const active = memory.active(nowMs).filter(({ purpose }) => repairPurposes.includes(purpose));
+  const shortCount = sumOf(classes.short, (set) => set.heldCount);
+  // If a dead node comes back, the copies that are in progress continue, but they are no longer reported as repair.
+  const activeChunks = Math.min(shortCount, new Set(active.map(({ chunkId }) => chunkId)).size);
+  const rate = memory.rate(nowMs, repairPurposes);
+  const leftBytes = bytesLeftToCopy(view, active);
+  const isFinished = leftBytes === 0;
+  const isRunning = !isFinished && state.stoppedReason === undefined;
+  return {
+    waitingChunks: shortCount - activeChunks,
+    activeChunks,
+    bytesPerSecond: rate.bytesPerSecond,
+    remainingMs: remainingMsAt(rate, leftBytes),
+    leftBytes,
+    doneBytes: isFinished ? 0 : state.doneBytes,
+    limit: isRunning ? describeLimit(view, active, rate, state) : "",
+    stoppedReason: state.stoppedReason ?? "",
+  };
+}
+
+function bytesLeftToCopy({ classes, nodes, cluster }: ClusterView, active: ActiveCopies): number {
+  const counter = new ReplicaCounter(nodes, cluster.replication);
+  const missingBytes = sumOf(
+    classes.short,
+    (set) => set.heldBytes * (cluster.replication - counter.count(set.nodeIds).retained),
+  );
+  const fetchedBytes = sumOf(active, (copy) => copy.fetchedBytes);
+  // At least one byte is shown as left until the last replica is confirmed.
+  return Math.max(Math.min(1, missingBytes), missingBytes - fetchedBytes);
+}
+
+function describeLimit(
+  { nodes }: ClusterView,
+  active: ActiveCopies,
+  rate: CopyRate,
+  { dueInMs, bytesPerSecondMax, pace }: RepairState,
+): string {
+  const names = new Map(nodes.map(({ nodeId, name }) => [nodeId, name]));
+  const busyIds = active.flatMap(({ sourceId, targetId }) => [sourceId, targetId]);
+  const throttledId = busyIds.find((nodeId) => pace.shareOf([nodeId]) < 1);
+  return explainLimit({
+    targets: active.map(({ targetId }) => names.get(targetId) ?? ""),
+    dueInMs,
+    bytesPerSecond: Math.max(rate.bytesPerSecond, rate.expectedBytesPerSecond),
+    bytesPerSecondMax,
+    yielding: throttledId === undefined ? undefined : names.get(throttledId),
+  });
+}

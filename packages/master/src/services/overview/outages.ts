@@ -1,0 +1,97 @@
+import type { Machine } from "@holdfast/proto/machines/v1/machines";
+import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
+import { isReachableUrl } from "../../domain/cluster/machines/state.ts";
+import { isBehind } from "./machine-problems.ts";
+import type { OverviewInput } from "./machines.ts";
+import { hasDiskFailed, isDiskFull, isOffline, isResponding } from "./states.ts";
+
+/** The most serious consequence of a failure. */
+export type Outage = "filesUnreadable" | "majorityLost" | "noGateway" | "uploadsBlocked";
+
+/** Returns the machines that are single points of failure, each with the outage that its failure would cause. */
+export function findMustStay(view: OverviewInput): ReadonlyMap<Machine, Outage> {
+  return findIndispensable(view, (machine) => machine);
+}
+
+/** Returns whether the cluster spans several zones and can survive the loss of any one of them. */
+export function canLoseAnyZone(view: OverviewInput): boolean {
+  const isZoned = new Set(view.machines.map(({ zone }) => zone)).size > 1;
+  return isZoned && findIndispensable(view, ({ zone }) => zone).size === 0;
+}
+
+/**
+ * Like `findMustStay`, for groups of machines that fail together. The cost is proportional to the nodes and copy sets.
+ */
+function findIndispensable<Group>(
+  { status, machines, voterIds, sets }: OverviewInput,
+  groupOf: (machine: Machine) => Group,
+): ReadonlyMap<Group, Outage> {
+  const voters = status.masters.filter(
+    (master) => voterIds.includes(master.masterId) && isResponding(master) && !isBehind(master, status.index),
+  );
+  // The nodes of an offline machine can take a little longer to be counted as offline themselves.
+  const offlineIds = new Set(machines.flatMap((machine) => (isOffline(machine) ? machine.nodeIds : [])));
+  const readable = status.nodes.filter(
+    ({ nodeId, liveness, intent }) => liveness !== Liveness.DEAD && intent !== Intent.FAILED && !offlineIds.has(nodeId),
+  );
+  const writableIds = new Set(
+    readable
+      .filter(
+        ({ intent, diskState }) => intent === Intent.ACTIVE && !isDiskFull(diskState) && !hasDiskFailed(diskState),
+      )
+      .map(({ nodeId }) => nodeId),
+  );
+  const ownerOf = new Map(machines.flatMap((machine) => machine.nodeIds.map((id) => [id, groupOf(machine)] as const)));
+  const holderOf = new Map(readable.map(({ nodeId }) => [nodeId, ownerOf.get(nodeId)]));
+  const lastHolders = new Set<Group>();
+  for (const { nodeIds, heldCount } of sets) {
+    const holder = heldCount > 0 ? onlyHolder(nodeIds, holderOf) : undefined;
+    if (holder !== undefined) lastHolders.add(holder);
+  }
+  const gateways = new Set(servingGateways(machines).map(groupOf));
+  const outageOf = (group: Group, members: readonly Machine[]): Outage | undefined => {
+    if (lastHolders.has(group)) return "filesUnreadable";
+    const masterIds = members.flatMap((machine) => machine.masterIds);
+    const votesLeft = voters.filter(({ masterId }) => !masterIds.includes(masterId)).length;
+    if (votesLeft < voters.length && 2 * votesLeft <= voterIds.length) return "majorityLost";
+    if (gateways.size === 1 && gateways.has(group)) return "noGateway";
+    const lostCount = members.flatMap(({ nodeIds }) => nodeIds).filter((nodeId) => writableIds.has(nodeId)).length;
+    const blocksUploads = writableIds.size - lostCount < Math.min(writableIds.size, status.writeCopiesMin);
+    return blocksUploads ? "uploadsBlocked" : undefined;
+  };
+  const outages = new Map<Group, Outage>();
+  for (const [group, members] of Map.groupBy(machines, groupOf)) {
+    const outage = outageOf(group, members);
+    if (outage !== undefined) outages.set(group, outage);
+  }
+  return outages;
+}
+
+/**
+ * Returns the group that holds all readable replicas, or undefined if no single group does. This function runs for
+ * every copy set, so it avoids allocating memory.
+ */
+function onlyHolder<Group>(
+  nodeIds: readonly number[],
+  holderOf: ReadonlyMap<number, Group | undefined>,
+): Group | undefined {
+  let only: Group | undefined;
+  for (const nodeId of nodeIds) {
+    const holder = holderOf.get(nodeId);
+    only ??= holder;
+    if (holder !== undefined && holder !== only) return undefined;
+  }
+  return only;
+}
+
+/**
+ * Returns the running gateways that can replace each other. A gateway that listens on localhost cannot replace a
+ * gateway on another host.
+ */
+export function servingGateways(machines: readonly Machine[]): readonly Machine[] {
+  const running = machines.filter(
+    (machine) => !isOffline(machine) && machine.gatewayUrl !== "" && machine.condition?.isGatewayRunning !== false,
+  );
+  const reachable = running.filter(({ gatewayUrl }) => isReachableUrl(gatewayUrl));
+  return reachable.length > 0 ? reachable : running.filter(({ host }) => host === running[0]?.host);
+}
