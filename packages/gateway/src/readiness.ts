@@ -57,7 +57,7 @@ export class Readiness {
     if (!this.#areAccountsSeeded)
       return {
         isReady: false,
-        reason: "The first accounts have not been created yet, because no leader has answered.",
+        reason: "No leader has answered yet, so the gateway cannot check the accounts.",
       };
     const nowMs = this.#clock.monotonicMs();
     if (this.#answer === undefined || nowMs - this.#askedAtMs > answerKeptMs) {

@@ -59,6 +59,9 @@ test.each([
   ["import from Google Drive", "how-to/migrate-to-holdfast"],
   ["undelete a file", "how-to/restore-deleted-files"],
   ["SMTP", "administration/set-up-email"],
+  ["password protected link", "how-to/share-with-a-link"],
+  ["overwrote a file", "how-to/restore-an-earlier-version"],
+  ["second server", "administration/add-machines"],
 ])("a search for %j finds %s among the first three results", (query, sitePath) => {
   expect(
     search(query)

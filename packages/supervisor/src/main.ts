@@ -122,10 +122,11 @@ async function main(): Promise<number> {
   if (setupLink !== undefined) output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
   const { recoverAccount } = values;
   if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
+  // A mail server that is saved in the Admin pages is not known here, so the message must be true in both cases.
   const missing = missingTransports(values);
   if (missing !== "" && cluster.origin !== undefined) {
     report(
-      `Sending ${missing} is not set up, so messages with codes and links are kept in the outbox (npx holdfast admin outbox). See ${cluster.origin}/help/administration/set-up-email`,
+      `Unless you have set up ${missing}, messages with codes and links are kept in the outbox (npx holdfast admin outbox). See ${cluster.origin}/help/administration/set-up-email`,
     );
   }
   if (cluster.s3Endpoint !== undefined)

@@ -97,7 +97,7 @@ describe("holdfast on the command line", () => {
   });
 
   it("asks for the code that was sent, and an administrator finds it in the outbox", async () => {
-    expect(cluster.output()).toContain("Sending e-mail or SMS is not set up");
+    expect(cluster.output()).toContain("Unless you have set up e-mail or SMS");
     const [email, input] = ["karen@example.org", "a long passphrase"];
     await holdfast.ok(["user", "create", email, "--password", input, "--channels", "email"]);
     const karen = new CommandLine(path.join(folder, "karen"));

@@ -1,4 +1,4 @@
-import { dayMs, formatBytes, hourMs, minuteMs } from "@holdfast/base";
+import { dayMs, formatBytes, hourMs, minuteMs, sharedWithMeName } from "@holdfast/base";
 import { locale, t } from "./i18n.ts";
 
 const numberFormat = new Intl.NumberFormat(locale);
@@ -33,17 +33,35 @@ export function formatRate(bytesPerSecond: number): string {
   return `${formatSize(Math.round(bytesPerSecond))}/s`;
 }
 
-/** Formats a duration coarsely, so that a changing estimate does not flicker: "4 s", "2 min", "1 h 20 min". */
-export function formatDuration(durationMs: number): string {
+const englishUnits = {
+  seconds: (seconds: number) => `${seconds} s`,
+  minutes: (minutes: number) => `${minutes} min`,
+  hours: (hours: number) => `${hours} h`,
+  hoursAndMinutes: (hours: number, minutes: number) => `${hours} h ${minutes} min`,
+  days: (days: number) => formatItems(days, "day"),
+};
+
+/** The units of a duration in the user's language. */
+export const translatedUnits: typeof englishUnits = {
+  seconds: (seconds) => t("{seconds} s", { seconds }),
+  minutes: (minutes) => t("{minutes} min", { minutes }),
+  hours: (hours) => t("{hours} h", { hours }),
+  hoursAndMinutes: (hours, minutes) => t("{hours} h {minutes} min", { hours, minutes }),
+  days: (days) => t("{days, plural, one {# day} other {# days}}", { days }),
+};
+
+/**
+ * Formats a duration coarsely, so that a changing estimate does not flicker: "4 s", "2 min", "1 h 20 min". The default
+ * units are English, for the Admin pages. Pass `translatedUnits` everywhere else.
+ */
+export function formatDuration(durationMs: number, units = englishUnits): string {
   const seconds = Math.max(1, Math.round(durationMs / 1000));
-  if (seconds < 60) return t("{seconds} s", { seconds });
+  if (seconds < 60) return units.seconds(seconds);
   const minutes = Math.round(seconds / 60);
-  if (minutes < 60) return t("{minutes} min", { minutes });
+  if (minutes < 60) return units.minutes(minutes);
   const hours = Math.floor(minutes / 60);
-  if (hours >= 48) return t("{days, plural, one {# day} other {# days}}", { days: Math.round(hours / 24) });
-  return minutes % 60 === 0
-    ? t("{hours} h", { hours })
-    : t("{hours} h {minutes} min", { hours, minutes: minutes % 60 });
+  if (hours >= 48) return units.days(Math.round(hours / 24));
+  return minutes % 60 === 0 ? units.hours(hours) : units.hoursAndMinutes(hours, minutes % 60);
 }
 
 /** Shown instead of a time that is not set. The protocol sends 0 for such a time. */
@@ -123,5 +141,7 @@ function dayNumber(atMs: number): number {
 
 /** Formats the path "/Trips/2026" as "Trips › 2026". */
 export function formatFolderPath(folderPath: string): string {
-  return folderPath === "/" ? t("My files") : folderPath.slice(1).replaceAll("/", " › ");
+  if (folderPath === "/") return t("My files");
+  const [top, ...below] = folderPath.slice(1).split("/");
+  return [top === sharedWithMeName ? t("Shared with me") : top, ...below].join(" › ");
 }

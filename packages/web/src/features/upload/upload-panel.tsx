@@ -2,7 +2,7 @@ import { Link } from "@tanstack/react-router";
 import { ChevronDown, ChevronUp, Pause, Play, RotateCcw, X } from "lucide-react";
 import { useEffect, useMemo, useRef, useState, type ReactNode } from "react";
 import { isLinkPage } from "../../lib/base-path.ts";
-import { formatDuration, formatRate, formatSize } from "../../lib/format.ts";
+import { formatDuration, formatRate, formatSize, translatedUnits } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import type { UploadOffer } from "../../lib/upload-port.ts";
@@ -144,7 +144,10 @@ function Pace({ summary }: { readonly summary: UploadSummary }): ReactNode {
   const leftMs = timeLeftMs(rate, totalBytes - sentBytes);
   const info = [t("{done} of {total}", { done: formatSize(sentBytes), total: formatSize(totalBytes) })];
   if (leftMs !== undefined)
-    info.push(formatRate(rate.bytesPerSecond), t("{duration} left", { duration: formatDuration(leftMs) }));
+    info.push(
+      formatRate(rate.bytesPerSecond),
+      t("{duration} left", { duration: formatDuration(leftMs, translatedUnits) }),
+    );
   return <p className={styles["pace"]}>{info.join(" · ")}</p>;
 }
 

@@ -74,7 +74,8 @@ function UnreachableNotice({ onSkip }: { readonly onSkip: () => void }): ReactNo
         Other machines can’t reach this one yet
       </h2>
       <p className={pages["small"]}>
-        Holdfast is listening on localhost only. To change this, restart it once. Your files and accounts are kept.
+        The masters and nodes are listening on localhost only. To change this, restart Holdfast once. Your files and
+        accounts are kept.
       </p>
       <TextField
         label="Address that other machines use to reach this one"
