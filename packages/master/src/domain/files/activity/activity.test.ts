@@ -153,3 +153,10 @@ it("the name of a deleted file is erased after a day, and all activity is delete
   tidyAfter(activityLifetimeMs);
   expect(world.tables.get(ownerActivityTable, [ann])).toBeUndefined();
 });
+
+it("tells the creator of a team folder that they shared it with themselves", () => {
+  const { ann, other, as, lines } = setUp();
+  as(ann).must({ kind: "createTeamFolder", userId: ann, name: "Team", managerName: "ann@example.org", quotaBytes: 0 });
+  const teamRootId = other + 1;
+  expect(lines(ann, teamRootId)).toContain("You shared “Team” with yourself as manager");
+});

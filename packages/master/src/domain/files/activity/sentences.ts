@@ -46,7 +46,7 @@ export function lineOf(tables: TableReader, group: ItemGroup, reader: Reader): P
   const isThroughLink = actorId === visitorActorId && items.every(({ isManaged }) => isManaged);
   const isOneEntry = items.every(({ entryId }) => entryId === first.entryId) && namesOneEntry(kind, first);
   const sentenceFor = (addressedId: number | undefined) => {
-    const action = kind.sentence({ ...partsOf(tables, group, reader), people: granteesOf(tables, items, addressedId) });
+    const action = kind.sentence({ ...partsOf(tables, group, reader), people: granteesOf(tables, group, addressedId) });
     return isThroughLink ? phrase("{action} through a link", { action }) : action;
   };
   const wording = {
@@ -110,12 +110,17 @@ function countEntries(items: readonly SeenItem[], { grouping }: ActivityKind): P
   return fileCount > 0 ? phrase("{first} and {second}", { first: files, second: folders }) : folders;
 }
 
-/** Lists the people and groups that are involved. The person with `addressedId` is called "you". */
-function granteesOf(tables: TableReader, items: readonly SeenItem[], addressedId: number | undefined): Phrase | string {
+/** Lists the people and groups that are involved. The person with `addressedId` is called "you" or "yourself". */
+function granteesOf(
+  tables: TableReader,
+  { actorId, items }: ItemGroup,
+  addressedId: number | undefined,
+): Phrase | string {
+  const pronoun = actorId === addressedId ? "yourself" : "you";
   const ids = [...new Set(items.map(({ granteeId }) => granteeId))];
   const [first = "", second, third] = ids
     .slice(0, namedGranteesMax)
-    .map((id) => (id === addressedId ? "you" : granteeName(tables, id)));
+    .map((id) => (id === addressedId ? pronoun : granteeName(tables, id)));
   if (second === undefined) return first;
   if (third === undefined) return phrase("{first} and {second}", { first, second });
   if (ids.length === namedGranteesMax) return phrase("{first}, {second} and {third}", { first, second, third });
