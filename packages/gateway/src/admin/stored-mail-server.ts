@@ -46,7 +46,7 @@ export class StoredMailServer {
     this.#deps = deps;
   }
 
-  /** Returns the stored server, or undefined if there is none. */
+  /** Returns the stored server, or undefined if there is none or a restore has suspended it. */
   async read(signal: AbortSignal): Promise<MailServer | undefined> {
     const query = this.#deps.masters.queries.getMailServer(create(GetMailServerRequestSchema), { signal });
     // Masters of version 0.1.0 do not know this query, and store no mail server.

@@ -39,7 +39,7 @@ export const suspensionTable = defineTable({
   }),
 });
 
-/** The row of a session, an app password, a link, a password link, a share or an account. */
+/** The row of a session, an app password, a link, a password link, a share, an account or the mail server. */
 export interface Credential {
   /** See `currentEpoch`. */
   readonly accessEpoch?: number | undefined;

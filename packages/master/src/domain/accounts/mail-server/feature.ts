@@ -7,6 +7,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import { clusterChange, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
+import { accessEpochField, currentEpoch, isSuspended, type Credential } from "../../kernel/suspension.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, record, text, uint } from "../../store/value-codec.ts";
 
@@ -17,8 +18,26 @@ export const mailServerTable = defineTable({
   name: "mailServer",
   tag: 0xb8,
   keyParts: [],
-  value: record<MailServer>({ host: text, port: uint, user: text, sender: text, sealedPassword: blob }),
+  value: record<MailServer & Credential>({
+    host: text,
+    port: uint,
+    user: text,
+    sender: text,
+    sealedPassword: blob,
+    accessEpoch: accessEpochField,
+  }),
 });
+
+/**
+ * Returns the mail server, unless it is suspended. A restore can bring back a server that was replaced because it was
+ * compromised, and that server would receive the password reset links of administrators.
+ */
+function usableMailServer(tables: TableReader): MailServer | undefined {
+  const stored = tables.get(mailServerTable, []);
+  if (stored === undefined || isSuspended(tables, stored)) return undefined;
+  const { accessEpoch: _accessEpoch, ...server } = stored;
+  return server;
+}
 
 const portMax = 65_535;
 const textLengthMax = 320;
@@ -31,9 +50,10 @@ const senderPattern = /^(?:[^\s@<>]+@[^\s@<>]+|[^<>]*<[^\s@<>]+@[^\s@<>]+>)$/;
 /** Stores or removes the mail server. Errors: `invalidArgument`. */
 function decideSetMailServer(tables: TableReader, command: CommandOf<"setMailServer">): DecideResult {
   const { server, formerSealedPassword } = command;
-  const stored = tables.get(mailServerTable, []);
-  if (server === undefined) return stored === undefined ? unchanged : decided({ kind: "mailServerRemoved" });
+  if (server === undefined)
+    return tables.get(mailServerTable, []) === undefined ? unchanged : decided({ kind: "mailServerRemoved" });
   if (formerSealedPassword !== undefined) {
+    const stored = usableMailServer(tables);
     // Re-encryption must not undo a change that an administrator has made in the meantime.
     if (stored === undefined || !equalBytes(stored.sealedPassword, formerSealedPassword)) return unchanged;
     return decideStore({ ...stored, sealedPassword: server.sealedPassword });
@@ -71,7 +91,8 @@ export const mailServerFeature = [
   defineEvent("mailServerSet", {
     ...unannounced,
     since: "isolation",
-    evolve: (tables, { kind: _kind, ...server }) => tables.set(mailServerTable, [], server),
+    evolve: (tables, { kind: _kind, ...server }) =>
+      tables.set(mailServerTable, [], { ...server, accessEpoch: currentEpoch(tables) }),
     describe: ({ host, port, sender }) => `Mail server set to ${host}:${port}, with the sender ${sender}`,
     timeline: clusterChange,
   }),
@@ -85,7 +106,7 @@ export const mailServerFeature = [
 
   defineQuery("getMailServer", {
     access: permittedByGateway,
-    answer: (tables) => messageOf(GetMailServerResponseSchema, { server: tables.get(mailServerTable, []) }),
+    answer: (tables) => messageOf(GetMailServerResponseSchema, { server: usableMailServer(tables) }),
     files: "none",
   }),
 ];

@@ -135,3 +135,21 @@ test("a manager's link is not stopped permanently while their share is suspended
   world.must({ kind: "changeUser", userId: bob, name: "Bob" });
   expect(decideReviewLinks(world.tables, world.atMs).events.map(({ kind }) => kind)).toEqual(["linkReviewAdvanced"]);
 });
+
+test("a restored mail server is not used until an administrator saves it again or the suspension is lifted", () => {
+  const sealedPassword = Uint8Array.of(1);
+  const server = { host: "old.example.org", port: 587, user: "files", sender: "files@example.org", sealedPassword };
+  const hostInUse = () => world.ask({ kind: "cluster" }, "getMailServer", {}).server?.host;
+  world.must({ kind: "setMailServer", server });
+  suspend();
+  expect(hostInUse()).toBeUndefined();
+  world.fold([{ kind: "accessResumed" }]);
+  expect(hostInUse()).toBe(server.host);
+
+  suspend();
+  // Re-encrypting the password does not confirm the server.
+  world.must({ kind: "setMailServer", server, formerSealedPassword: sealedPassword });
+  expect(hostInUse()).toBeUndefined();
+  world.must({ kind: "setMailServer", server });
+  expect(hostInUse()).toBe(server.host);
+});
