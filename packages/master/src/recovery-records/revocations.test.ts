@@ -4,7 +4,8 @@ import { expect, it, onTestFinished } from "vitest";
 import { machineChanged } from "../domain/cluster/machines/state.ts";
 import { lastChangeNumber } from "../domain/files/tree/change-journal.ts";
 import { History, machineWithId } from "../testing/recorded-history.ts";
-import { RevocationTracker } from "./revocations.ts";
+import { DomainWorld } from "../testing/domain-world.ts";
+import { mayRevoke, RevocationTracker } from "./revocations.ts";
 
 /** A leader whose cluster has machines with one master each. `fireTimers` lets all timeouts pass. */
 async function leaderOf(machineCount: number) {
@@ -52,4 +53,8 @@ it("stops waiting for a machine that records nothing, until it makes progress ag
 
 it("does not wait in a cluster without supervisors", async () => {
   expect(await isDone((await leaderOf(0)).tracker.untilRecorded())).toBe(true);
+});
+
+it("treats a change of the mail server as a revocation, because the former server could read reset links", () => {
+  expect(mayRevoke(new DomainWorld().tables, { kind: "setMailServer" }, [])).toBe(true);
 });

@@ -49,6 +49,7 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "setAuthenticator",
   "setCodeWays",
   "setLinkPolicy",
+  "setMailServer",
   "setPasswordByLink",
   "updateLink",
 ]);
