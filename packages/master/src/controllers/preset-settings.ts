@@ -26,8 +26,8 @@ function setting(unit: string, max: number, help: string): PresetSetting {
 
 /** The settings that override the preset's times and rates. */
 export const presetSettings = {
-  suspectAfterMs: setting("ms", dayMs, "Time without a heartbeat until a node counts as not responding."),
-  deadAfterMs: setting("ms", dayMs, "Time without a heartbeat until a node counts as offline."),
+  suspectAfterMs: setting("ms", dayMs, "How long a node may miss heartbeats before it is shown as not responding."),
+  deadAfterMs: setting("ms", dayMs, "How long a node may miss heartbeats before it is considered offline."),
   garbageIntervalMs: setting("ms", dayMs, "Interval between checks for unused chunks."),
   expiryIntervalMs: setting("ms", dayMs, "Interval between checks for expired uploads and sessions."),
   purgeIntervalMs: setting("ms", dayMs, "Interval between steps of deleting files or versions and copying folders."),
@@ -56,7 +56,7 @@ export const presetSettings = {
   yieldSlowdownPercent: setting(
     "percent",
     10_000,
-    "Copying is throttled when the read latency exceeds this percentage of its value without copying.",
+    "Copying is throttled when the read latency exceeds this percentage of the normal latency.",
   ),
   yieldBearableTenthMs: setting("0.1 ms", 1_000_000, "Read latencies below this value never throttle copying."),
   yieldShareMinPercent: setting("percent", 100, "Copying is never throttled below this share of its maximum rate."),

@@ -194,7 +194,7 @@ export function* answerQuery(
   return Symbol.iterator in answer ? yield* answer : answer;
 }
 
-/** The next step of a controller. It has no events while the cluster's feature level does not allow them. */
+/** Decides a controller's next step. The step is empty if its events require a higher feature level than the cluster's. */
 export function decideStep(
   tables: TableReader,
   rules: ControllerRules,

@@ -11,8 +11,8 @@ export interface ArchiveRecord {
   readonly manifest: Uint8Array;
   readonly expiresAtMs: number;
   /**
-   * Set if `ownerId` is a link: the owner of the link's entry when the download started. Recorded from feature level
-   * 10.
+   * For a download through a public link, the account that owned the linked item when the download started. Clusters
+   * below feature level 10 do not record it.
    */
   readonly linkOwnerId?: number | undefined;
 }
