@@ -11,3 +11,7 @@ test("a typed amount is a positive number or nothing, and is never guessed", () 
 test("with a decimal comma, a thousands separator is not taken for a decimal point", () => {
   expect(["1.000", "1.5", "1,125"].map((text) => parseAmount(text, 1000, ","))).toEqual([undefined, 1500, 1125]);
 });
+
+test("a number below 1 is accepted with either separator, because it cannot mean thousands", () => {
+  expect([parseAmount("0,002", 1000, "."), parseAmount("0.002", 1000, ",")]).toEqual([2, 2]);
+});

@@ -10,7 +10,7 @@ export function parseAmount(text: string, scale: number, separator = decimalSepa
   if (trimmed === "") return 0;
   if (!/^\d{1,9}([.,]\d+)?$/.test(trimmed)) return undefined;
   // "1,000" in English and "1.000" in German are rejected, because the user may mean a thousand or one.
-  if (/[.,]\d{3}/.test(trimmed) && !trimmed.includes(separator)) return undefined;
+  if (/^[1-9]\d*[.,]\d{3}/.test(trimmed) && !trimmed.includes(separator)) return undefined;
   return Math.round(Number(trimmed.replace(",", ".")) * scale) || undefined;
 }
 

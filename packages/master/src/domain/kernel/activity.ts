@@ -53,6 +53,8 @@ export interface ActivityKind {
    * - "additions": like "summary", and the files of one folder are stored as a range of ids.
    */
   readonly grouping: "separate" | "byEntry" | "summary" | "repeats" | "additions";
+  /** The sentence uses `people` as the subject of a clause, so the reader is "you" rather than "yourself". */
+  readonly hasPeopleAsSubject?: true;
   /** By default, everyone who can read the entry sees the line. */
   readonly visibleTo?: "managers" | "owner";
   /**

@@ -113,10 +113,10 @@ function countEntries(items: readonly SeenItem[], { grouping }: ActivityKind): P
 /** Lists the people and groups that are involved. The person with `addressedId` is called "you" or "yourself". */
 function granteesOf(
   tables: TableReader,
-  { actorId, items }: ItemGroup,
+  { actorId, items, kind }: ItemGroup,
   addressedId: number | undefined,
 ): Phrase | string {
-  const pronoun = actorId === addressedId ? "yourself" : "you";
+  const pronoun = actorId === addressedId && kind.hasPeopleAsSubject !== true ? "yourself" : "you";
   const ids = [...new Set(items.map(({ granteeId }) => granteeId))];
   const [first = "", second, third] = ids
     .slice(0, namedGranteesMax)

@@ -100,6 +100,7 @@ export const locksFeature = [
         kind: {
           name: "lockBroken",
           grouping: "separate",
+          hasPeopleAsSubject: true,
           sentence: ({ items, people }) => phrase("broke the lock that {people} held on {items}", { items, people }),
         },
         action: ({ entryId, brokenHolderId }, tables) =>
