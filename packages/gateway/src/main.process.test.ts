@@ -56,7 +56,7 @@ test("without masters, the gateway runs but is not ready, gives the reason, and 
   const ready = await fetch(`${at}/readyz`);
   expect({ status: ready.status, text: await ready.text() }).toMatchObject({
     status: 503,
-    text: expect.stringContaining("no leader"),
+    text: expect.stringContaining("No leader has answered"),
   });
   gateway.child.kill("SIGTERM");
   expect(await gateway.exit).toBe(0);

@@ -35,7 +35,7 @@ class ServingCluster extends SimCluster {
         10_000,
       );
       if (refusal === undefined) return;
-      if (!refusal.message.includes("under way")) throw refusal;
+      if (!refusal.message.includes("in progress")) throw refusal;
       await this.world.runFor(50);
     }
   }
