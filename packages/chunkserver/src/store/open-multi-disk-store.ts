@@ -25,7 +25,11 @@ export async function openMultiDiskStore(options: OpenMultiDiskStoreOptions): Pr
       const store = await openFileChunkStore({ ...options, dataDirectory: path, listener, onFailed });
       disks.push({ path, store });
     } catch (error) {
-      if (!isHoldfastError(error, "diskFailed", "notFound")) throw error;
+      if (!isHoldfastError(error, "diskFailed", "notFound")) {
+        // The node restarts inside the same process, so the stores that are already open must stop their timers.
+        await Promise.allSettled(disks.map(async ({ store }) => store?.close()));
+        throw error;
+      }
       failures.push(error);
       options.logger.error("chunkserver.disk_failed", { directory: path, step: "open", reason: String(error) });
       disks.push({ path, store: undefined });

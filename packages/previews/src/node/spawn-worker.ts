@@ -25,7 +25,8 @@ const limitThenRun = 'ulimit -c 0; ulimit -t "$1" 2>/dev/null; ulimit -v "$2" 2>
 
 /**
  * Starts a worker in its own session and without the gateway's environment variables. Node's permission model lets the
- * worker read only its own program files and denies it network access.
+ * worker read only its own program files and denies it network access. That model is not a sandbox: it does not
+ * apply to the native libraries that the worker loads, or to the programs that it starts, such as ffmpeg.
  */
 export function spawnWorker(limits: KernelLimits): ChildProcess {
   const script = fileURLToPath(new URL("../main.ts", import.meta.url));

@@ -110,11 +110,12 @@ export function checkLastAdministrator(
     return undefined;
   return refuseVerbatim(
     "precondition",
-    "This is the only administrator account. Nothing was changed. Make another user an administrator first.",
+    "This is the only administrator who can sign in with a password. Nothing was changed. First make another user who has a password an administrator.",
     "LastAdministrator",
   );
 }
 
+/** An administrator without a password does not count, because single sign-on may fail or be turned off. */
 function canAdminister(user: UserRecord): boolean {
   return user.isAdmin && !user.isDisabled && user.passwordHash !== "";
 }

@@ -26,7 +26,8 @@ export function decideInitialise(tables: TableReader, wanted: ClusterRecord): De
   const { clusterId, chunkSizeBytes, replication } = wanted;
   if (!/^[0-9a-f]{32}$/.test(clusterId)) return invalid("A cluster id must be 32 hex digits");
   // The lower limit is only reached in tests; the setting requires at least 1 MiB.
-  if (chunkSizeBytes < 1024 || chunkSizeBytes > 64 * mebibyte) return invalid("A chunk can have at most 64 MiB");
+  if (chunkSizeBytes < 1024 || chunkSizeBytes > 64 * mebibyte)
+    return invalid("The chunk size must be between 1 KiB and 64 MiB");
   const outOfRange = checkReplication(replication);
   if (outOfRange !== undefined) return outOfRange;
   return ok({
