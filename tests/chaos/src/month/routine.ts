@@ -144,7 +144,8 @@ const changesOfNextVersion = [
 export async function upgrade(site: Site): Promise<Experience> {
   const next = site.hosts.laptop.path("next");
   await mkdir(next);
-  for (const name of ["packages", "package.json", "pnpm-lock.yaml", ...globSync("tsconfig*.json", { cwd: repository })])
+  const topFiles = globSync(["tsconfig*.json", "*.md"], { cwd: repository });
+  for (const name of ["packages", "docs", "compose", "package.json", "pnpm-lock.yaml", ...topFiles])
     await cp(`${repository}/${name}`, `${next}/${name}`, { recursive: true, verbatimSymlinks: true });
   await symlink(`${repository}/node_modules`, `${next}/node_modules`);
   for (const [name, place, text] of changesOfNextVersion) {
