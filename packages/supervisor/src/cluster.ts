@@ -5,7 +5,7 @@ import { closeToOthers } from "@holdfast/runtime/node";
 import { findOpenKeyFiles } from "./key-files.ts";
 import { requestRestarts } from "./launcher.ts";
 import { keepLogsShort } from "./log-files.ts";
-import { gatewayUrls } from "./machine/condition.ts";
+import { gatewayUrls } from "./machine/gateway-urls.ts";
 import { readMachineState } from "./machine/machine-file.ts";
 import type { GivenSettings } from "./machine/resolve-settings.ts";
 import { startMachine, type ClusterOptions } from "./machine/start-machine.ts";
@@ -20,7 +20,7 @@ export interface LocalCluster {
   readonly s3Endpoint: string | undefined;
   /** Resolves when an administrator has removed this machine. */
   readonly removed: Promise<void>;
-  /** With `--https private`: the certificate that devices have to trust, in PEM. */
+  /** The certificate that devices have to trust, in PEM format. It is undefined unless `--https private` is set. */
   readonly siteAuthority: string | undefined;
   /** One-time link for creating the first account; undefined if there is an account. */
   setupLink(): Promise<string | undefined>;
@@ -31,15 +31,15 @@ export interface LocalCluster {
 }
 
 /**
- * Starts all roles and waits until users can sign in and upload. If it fails, everything is stopped. Errors:
- * `precondition`.
+ * Starts all roles, and waits until users can sign in and upload. If the start fails, any roles that were already
+ * started are stopped. Errors: `precondition`.
  */
 export async function startCluster(asked: GivenSettings, options: ClusterOptions): Promise<LocalCluster> {
   await using cleanup = new AsyncDisposableStack();
   const data = await openData(asked, options);
   cleanup.defer(() => data.release());
-  // Ask the launcher for automatic restarts only now, because a restart after an earlier crash would skip an unfinished
-  // `--restore`.
+  // Automatic restarts are requested only after the data is open. A restart ignores `--restore`, so restarting after an
+  // earlier crash would leave a restore unfinished.
   if (!data.settings.noRestart && !data.settings.processes) requestRestarts(options.environment);
   cleanup.defer(keepLogsShort(data.runPath));
   const openReason = await closeToOthers(data.path);

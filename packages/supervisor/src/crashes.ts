@@ -3,11 +3,11 @@ import { minuteMs } from "@holdfast/base";
 import type { CrashSchema } from "@holdfast/proto/machines/v1/machines";
 
 /**
- * A process's first `singleCrashesMax` crashes in a period are reported individually, and the rest together when the
- * period ends.
+ * If a process keeps crashing, only its first `singleCrashesMax` crashes in a period are reported individually. The
+ * remaining crashes are reported together when the period ends.
  */
 const loop = { singleCrashesMax: 3, periodMs: 10 * minuteMs };
-/** The number of unconfirmed crashes to keep; older ones are dropped. */
+/** The maximum number of crashes that wait to be reported. The oldest crashes are dropped first. */
 const waitingMax = 32;
 /** Reasons are truncated, because the size of a report is limited. */
 const reasonLengthMax = 200;
@@ -20,7 +20,10 @@ export interface Crash {
   readonly isRestarted: boolean;
 }
 
-/** Describes a crash of the supervisor and of all roles embedded in it, which only the next start can report. */
+/**
+ * Describes a crash of the supervisor's process, including the roles that ran in it. Such a crash is reported after the
+ * next start.
+ */
 export function wholeCrash(reason = "it was killed, it failed, or its machine went down"): Crash {
   return { name: "Holdfast", reason, isRestarted: true };
 }
@@ -53,7 +56,9 @@ export class Crashes {
     if (count < loop.singleCrashesMax) this.#add(crash, 1, nowMs);
   }
 
-  /** Returns the crashes for the next report, oldest first. Call `confirm` once the leader has responded to it. */
+  /**
+   * Returns the crashes for the next report, oldest first. Call `confirm` once the leader has responded to that report.
+   */
   unreported(nowMs: number): { readonly crashes: MessageInitShape<typeof CrashSchema>[]; confirm(): void } {
     this.#endPeriods(nowMs);
     const sent = this.#waiting;

@@ -14,6 +14,7 @@ import {
 import { spareCopies } from "@holdfast/runtime/node";
 import { explainFullDisk } from "./full-disk.ts";
 import { lockRunFolder, pidName } from "./run-lock.ts";
+import { helpPages } from "./help-pages.ts";
 
 /** Content of `<data>/holdfast.json`. */
 export interface ClusterIdentity {
@@ -46,7 +47,10 @@ const identityName = "holdfast.json";
 const formatNewest = 13;
 /** See `oldestDataFormat` in packages/master. */
 const formatOldest = 12;
-/** Names that an interrupted start leaves behind, or that an administrator puts here for a restore. */
+/**
+ * The files and folders that a data directory may contain before it has an identity file. An interrupted start can
+ * leave them behind, or an administrator can add them for a restore.
+ */
 const allowedWithoutIdentity =
   /^(run|tls|backups|lost\+found|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)(\.spare)?$/;
 
@@ -121,8 +125,8 @@ async function ensureWritable(dataPath: string): Promise<void> {
 }
 
 /**
- * Creates folders one level at a time, because Node's recursive mkdir can hang on file systems that report "not found"
- * when a folder is created.
+ * Creates a folder and its parents, one level at a time. Node's recursive `mkdir` is avoided because it can loop
+ * forever on file systems that answer every attempt to create a folder with "not found".
  */
 async function makeFolders(folder: string): Promise<void> {
   try {
@@ -199,7 +203,7 @@ async function refuseOlder(dataPath: string): Promise<void> {
   if (format >= formatOldest) return;
   throw new HoldfastError(
     "precondition",
-    `The data in ${dataPath} is from a version of Holdfast before 0.1.0 (data format ${format}), which this version cannot read. Nothing was changed. Start it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level 9, and then upgrade (docs/administration/upgrade.md).`,
+    `The data in ${dataPath} is from a version of Holdfast before 0.1.0 (data format ${format}), which this version cannot read. Nothing was changed. Start it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level 9, and then start this version again.`,
   );
 }
 
@@ -228,7 +232,7 @@ function refuseNewer(file: string, text: string, advice = ""): void {
 function lostIdentity(file: string, state: "damaged" | "missing"): HoldfastError {
   return new HoldfastError(
     "precondition",
-    `${file} is ${state}, and there is no intact spare copy. Nothing was changed. To recreate the file, see docs/reference/formats/data-directory.md.`,
+    `${file} is ${state}, and there is no intact spare copy. Nothing was changed. To recreate the file, see ${helpPages.damagedFiles}.`,
   );
 }
 

@@ -2,7 +2,7 @@ import { minuteMs } from "@holdfast/base";
 
 const restartDelayMs = 1_000;
 const restartDelayMaxMs = 10_000;
-/** If a process ran for longer than this, its restart delay is not increased. */
+/** If a process ran for longer than this before it died, its restart delay returns to the minimum. */
 const healthyAfterMs = 10_000;
 /**
  * Once a process has died this many times in a row shortly after starting, each further death adds `restartDelayMs` to
@@ -11,7 +11,7 @@ const healthyAfterMs = 10_000;
 const quickDeathsAtFullSpeed = 4;
 const failing = { deathsMin: 5, withinMs: 10 * minuteMs };
 
-/** The recent deaths of one process. */
+/** Tracks the recent deaths of one process, and chooses the delay before each restart. */
 export class Deaths {
   #atMs: readonly number[] = [];
   #quickCount = 0;

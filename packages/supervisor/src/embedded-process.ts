@@ -19,10 +19,15 @@ export class EmbeddedProcess implements Supervised {
   readonly #options: SupervisionOptions;
   readonly #stopWanted = Promise.withResolvers<void>();
   #isStopping = false;
-  /** Whether a failed run could not be stopped, and so may still hold its folder or its ports. */
+  /**
+   * Whether the role failed and could not be stopped afterwards, in which case it may still hold its folder or ports.
+   */
   #hasLeftovers = false;
   #ended: Promise<void> = Promise.resolve();
-  /** A start that was abandoned, but still runs in this process and uses the role's folder. */
+  /**
+   * Set if the role was stopped while it was still starting. The start continues to use the role's folder until this
+   * promise resolves.
+   */
   #abandonedStart: Promise<void> | undefined;
 
   constructor(plan: ProcessPlan, options: SupervisionOptions) {
@@ -41,7 +46,10 @@ export class EmbeddedProcess implements Supervised {
     });
   }
 
-  /** Stops the role. It is abandoned after `graceMs`, which is safe because the next start can recover from a crash. */
+  /**
+   * Stops the role, and waits for at most `graceMs`. Giving up is safe, because the next start recovers in the same way
+   * as after a crash.
+   */
   async stop(graceMs: number): Promise<void> {
     this.#isStopping = true;
     this.#stopWanted.resolve();
@@ -60,8 +68,8 @@ export class EmbeddedProcess implements Supervised {
       } catch (error) {
         if (this.#isStopping || ending.aborted) return;
         const reason = errorMessageOf(error);
-        // This rejection is deliberately unhandled, because only restarting the whole process releases the folder and
-        // ports that the failed run still holds.
+        // Nothing handles this error, so it deliberately crashes the whole process. That is the only way to release the
+        // folder and ports that the failed role still holds.
         if (this.#hasLeftovers && isHoldfastError(error, "precondition"))
           throw new Error(`${name} cannot be restarted alone: ${reason}`, { cause: error });
         if (isLasting(error)) {

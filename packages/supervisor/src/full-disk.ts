@@ -49,7 +49,10 @@ async function hasRoomToStart(dataPath: string): Promise<boolean> {
   }
 }
 
-/** Deletes files and folders, ignoring failures. If too little space was freed, the start then reports a full disk. */
+/**
+ * Deletes files and folders, ignoring failures. If this frees too little space, startup later fails with a message
+ * about the full disk.
+ */
 async function removeAll(paths: readonly string[]): Promise<void> {
   await Promise.allSettled(paths.map((each) => rm(each, { recursive: true, force: true })));
 }

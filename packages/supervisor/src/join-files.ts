@@ -8,8 +8,8 @@ export interface JoinFiles {
   /** Durably stores the secret of a join token for a new node. */
   keep(name: string, joinSecret: string): Promise<void>;
   /**
-   * Returns the file with the join secret for starting a node. Once the node has joined, its own token is deleted and
-   * the cluster's secret is used.
+   * Returns the path of the file with the secret that a node should start with. A node uses its own join token until it
+   * has joined. The token's file is then deleted, and the node uses the cluster's join secret.
    */
   secretFileOf(name: string): Promise<string>;
   /** The node's id in the cluster; 0 if it has not joined or its directory cannot be read. */
@@ -23,10 +23,13 @@ export function nodeNameOf(fileName: string): string {
   return fileName.endsWith(suffix) ? fileName.slice(0, -suffix.length) : fileName;
 }
 
-/** `joinSecretFile` contains the cluster's join secret, which every node of this machine may use. */
+/**
+ * Manages the join files in a data directory. `joinSecretFile` contains the cluster's join secret, which every node of
+ * this machine may use.
+ */
 export function createJoinFiles(dataPath: string, joinSecretFile: string): JoinFiles {
-  // The file is not kept in `run`, which may be deleted. Without its token, a replacement node would join as an
-  // additional node.
+  // A node's token is not stored in the `run` folder, because that folder may be deleted. If a replacement node lost
+  // its token, it would join as an additional node instead of replacing the old one.
   const ownFileOf = (name: string): string => path.join(dataPath, `${name}${suffix}`);
   const nodeIdOf = (name: string): Promise<number> => readNodeId(dataPath, name);
   return {

@@ -20,7 +20,10 @@ export function requestRestarts(environment: EnvironmentSettings): void {
   if (environment["HOLDFAST_LAUNCHER_PID"] === String(process.ppid)) process.kill(process.ppid, "SIGUSR2");
 }
 
-/** How the previous run ended, such as "signal SIGKILL"; undefined unless the launcher has restarted this process. */
+/**
+ * Returns how the previous run ended, such as "signal SIGKILL", or undefined if this process was not restarted by the
+ * launcher.
+ */
 export function restartReasonOf(environment: EnvironmentSettings): string | undefined {
   return environment["HOLDFAST_RESTART_REASON"];
 }

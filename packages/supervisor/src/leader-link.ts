@@ -29,8 +29,8 @@ export interface LeaderLink {
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
   fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
   /**
-   * Resolves when there may be a revocation after the `recorded` position. It is cancelled if a different master
-   * responds to a report.
+   * Resolves when the leader may have a revocation that is newer than the `recorded` position. The call is cancelled if
+   * a different master responds to a report.
    */
   awaitRevocation(
     recorded: { readonly idFloor: number; readonly changeNumber: number },
@@ -39,12 +39,14 @@ export interface LeaderLink {
   close(): Promise<void>;
 }
 
-/** The leader answers within a minute. */
+/**
+ * The leader ends each `AwaitRevocation` call within a minute, so a longer wait means that the connection is broken.
+ */
 const awaitRevocationTimeoutMs = 70_000;
 
 /**
- * Connects to the masters. The secret is sent only to those whose certificate was issued by `authority`, a PEM
- * certificate.
+ * Connects to the masters. The machine's secret is sent to a master only if its certificate was issued by `authority`,
+ * which is a certificate in PEM format.
  */
 export function openLeaderLink(authority: string, secret: string, addresses: () => readonly string[]): LeaderLink {
   const ports = { clock: createNodeClock(), timers: createNodeTimers(), random: createNodeRandom() };

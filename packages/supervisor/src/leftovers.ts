@@ -9,13 +9,13 @@ const rolePidFile = /^(master|node|gateway)-\d+\.pid$/;
 const exitPollMs = 20;
 
 /**
- * Kills the masters, nodes and gateway that outlived an earlier supervisor, and deletes their pid files. It holds the
- * lock while doing so, and therefore never kills a running supervisor's processes. Throws the errors of
+ * Kills any masters, nodes and gateway that outlived an earlier supervisor, and deletes their pid files. This function
+ * holds the data directory's lock, so it can never kill the processes of a running supervisor. Throws the errors of
  * `lockRunFolder`.
  */
 export async function killLeftovers(dataPath: string, report: (line: string) => void): Promise<void> {
   const runPath = path.join(dataPath, "run");
-  // If the folder is unreadable, claiming the data directory reports that later.
+  // An unreadable folder is ignored here, because `claimDataDirectory` reports the problem later.
   const names = (await readdir(runPath).catch(ignoreSystemError)) ?? [];
   const pidFiles = names.filter((name) => rolePidFile.test(name)).map((name) => path.join(runPath, name));
   if (pidFiles.length === 0) return;

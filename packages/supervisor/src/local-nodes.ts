@@ -83,7 +83,7 @@ export class LocalNodes {
       const chosen = name === "" ? this.#newName() : name;
       const isAdded = !this.#options.plannedNames.includes(chosen);
       if (joinSecret !== "") await this.#options.saveJoinSecret(chosen, joinSecret);
-      // Write the file first, so that a running node is never missing after a restart.
+      // Write the file before starting the node, so that the node is always started again after a restart.
       await this.#options.file.write({
         added: [...new Set([...this.#added, ...(isAdded ? [chosen] : [])])].sort(byNumber),
         stopped: [...this.#stopped].filter((each) => each !== chosen),

@@ -3,7 +3,7 @@ import path from "node:path";
 import { ignoreSystemError, minuteMs } from "@holdfast/base";
 import { requireSpareRoom } from "./full-disk.ts";
 
-/** Maximum size of a log file. One older file of the same size is kept. */
+/** The size at which a log file is rotated. One rotated file is kept. */
 export const logSizeMaxBytes = 16 * 1024 * 1024;
 
 const checkIntervalMs = minuteMs;

@@ -21,6 +21,9 @@ import { removedMessage } from "./wait-until-ready.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 
+/** `refused` means that starting again with the same settings and data cannot succeed. */
+const exitCodes = { ok: 0, failed: 1, refused: 2 } as const;
+
 // Output errors are ignored, because a full disk must not stop the cluster.
 const describeLoss = (lineCount: number): string => `(${lineCount} lines could not be written)\n`;
 const output = openLogOutput(1, describeLoss);
@@ -37,7 +40,7 @@ function watchForStop(environment: EnvironmentSettings): AbortSignal {
   const onSignal = (): void => {
     const nowMs = performance.now();
     firstSignalAtMs ??= nowMs;
-    if (nowMs - firstSignalAtMs > repeatedSignalMs) process.exit(1);
+    if (nowMs - firstSignalAtMs > repeatedSignalMs) process.exit(exitCodes.failed);
     controller.abort();
   };
   process.on("SIGINT", onSignal);
@@ -76,6 +79,35 @@ function explainFailure(thrown: unknown, dataPath: string): HoldfastError {
   return explainFullDisk(thrown, dataPath) ?? new HoldfastError("precondition", `${thrown.message}. ${advice}`);
 }
 
+/** Prints the links and advice that the administrator needs after startup, followed by the ready line. */
+async function announceReady(cluster: LocalCluster, values: ClusterSettings): Promise<void> {
+  if (cluster.siteAuthority !== undefined) {
+    output.write(
+      `To stop browser warnings, install this server's certificate on each device: ${cluster.origin}/trust\n`,
+    );
+    output.write(
+      `Check that its SHA-256 fingerprint is: ${new X509Certificate(cluster.siteAuthority).fingerprint256}\n`,
+    );
+  }
+  const setupLink = await cluster.setupLink();
+  if (setupLink !== undefined) output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
+  const { recoverAccount } = values;
+  if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
+  // The supervisor cannot tell whether a mail server has been saved in the Admin pages, so the message has to be true
+  // either way.
+  const missing = missingTransports(values);
+  if (missing !== "" && cluster.origin !== undefined) {
+    report(
+      `Unless you have set up ${missing}, messages with codes and links are kept in the outbox (npx holdfast admin outbox). See ${cluster.origin}/help/administration/set-up-email`,
+    );
+  }
+  if (cluster.s3Endpoint !== undefined)
+    output.write(`S3 is at ${cluster.s3Endpoint} (create a key: npx holdfast s3-key create NAME)\n`);
+  output.write(
+    `Holdfast is ready: ${cluster.origin ?? "this machine has joined, and other machines serve the web app."}\n`,
+  );
+}
+
 /** Runs the cluster until it is stopped. Returns the exit code. */
 async function main(): Promise<number> {
   ensureBulkOptions();
@@ -85,13 +117,13 @@ async function main(): Promise<number> {
   const parsed = clusterSettings.parse({ argv: process.argv.slice(2), env: environment });
   if (parsed.kind === "help") {
     output.write(`${startHelp()}\n`);
-    return 0;
+    return exitCodes.ok;
   }
   if (parsed.kind === "problems") {
     report(
       `Holdfast cannot start because of invalid settings:\n${parsed.problems.map((problem) => `  ${problem}`).join("\n")}`,
     );
-    return 2;
+    return exitCodes.refused;
   }
   // Recovery flags apply to a single start, and must not be repeated when the launcher restarts after a crash.
   const values = {
@@ -106,39 +138,16 @@ async function main(): Promise<number> {
     cluster = await startCluster(asked, { root, callerDirectory, environment, report, signal: stopWanted });
   } catch (thrown) {
     const error = explainFailure(thrown, path.resolve(callerDirectory, values.data));
-    if (error.kind === "cancelled") return 0;
+    if (error.kind === "cancelled") return exitCodes.ok;
     report(`Holdfast cannot start. ${error.message}`);
-    return error.kind === "wrongCluster" ? 2 : 1;
+    return error.kind === "wrongCluster" ? exitCodes.refused : exitCodes.failed;
   }
-  if (cluster.siteAuthority !== undefined) {
-    output.write(
-      `To stop browser warnings, install this server's certificate on each device: ${cluster.origin}/trust\n`,
-    );
-    output.write(
-      `Check that its SHA-256 fingerprint is: ${new X509Certificate(cluster.siteAuthority).fingerprint256}\n`,
-    );
-  }
-  const setupLink = await cluster.setupLink();
-  if (setupLink !== undefined) output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
-  const { recoverAccount } = values;
-  if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
-  // A mail server that is saved in the Admin pages is not known here, so the message must be true in both cases.
-  const missing = missingTransports(values);
-  if (missing !== "" && cluster.origin !== undefined) {
-    report(
-      `Unless you have set up ${missing}, messages with codes and links are kept in the outbox (npx holdfast admin outbox). See ${cluster.origin}/help/administration/set-up-email`,
-    );
-  }
-  if (cluster.s3Endpoint !== undefined)
-    output.write(`S3 is at ${cluster.s3Endpoint} (create a key: npx holdfast s3-key create NAME)\n`);
-  output.write(
-    `Holdfast is ready: ${cluster.origin ?? "this machine has joined, and other machines serve the web app."}\n`,
-  );
+  await announceReady(cluster, values);
   if (!stopWanted.aborted) await Promise.race([once(stopWanted, "abort"), cluster.removed]);
   report("Stopping ...");
   await cluster.stop();
   report(stopWanted.aborted ? "Stopped. All data is safe on disk." : removedMessage);
-  return stopWanted.aborted ? 0 : 2;
+  return stopWanted.aborted ? exitCodes.ok : exitCodes.refused;
 }
 
 process.exit(await main());

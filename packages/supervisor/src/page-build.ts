@@ -29,7 +29,7 @@ async function pageFingerprint(root: string): Promise<string> {
   return hash.digest("hex");
 }
 
-/** Lists what the documentation site is built from, relative to the repository. */
+/** Lists the source files and folders of the documentation site, relative to the repository. */
 async function helpSources(root: string): Promise<readonly string[]> {
   const topDocuments = (await readdir(root)).filter((name) => name.endsWith(".md")).sort();
   return [...topDocuments, "compose/README.md", "docs", "packages/help/src", "packages/help/browser"];
@@ -78,8 +78,8 @@ export async function ensurePageBuilt(root: string, nodePath: string, report: (l
 }
 
 /**
- * Moves `folder` to `previous` and `next` to `folder`. It retries if another process puts its own build there in
- * between.
+ * Moves `folder` to `previous`, and then `next` to `folder`. Both steps are repeated if another process moves its own
+ * build to `folder` between them.
  */
 async function replaceFolder(folder: string, next: string, previous: string): Promise<void> {
   for (;;) {

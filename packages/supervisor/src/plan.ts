@@ -1,6 +1,6 @@
 import { joinAddress } from "@holdfast/base";
 
-/** Everything that the flags of the processes depend on. */
+/** The settings, paths and addresses from which the flags of this machine's processes are built. */
 export interface ClusterShape {
   readonly dataPath: string;
   readonly runPath: string;
@@ -12,14 +12,14 @@ export interface ClusterShape {
   readonly trustedProxies: readonly string[];
   /** Settings that only the gateway reads. */
   readonly gatewayFlags: readonly string[];
-  /** The name of a machine that joined. It is empty on the machine that created the cluster. */
+  /** This machine's name if it joined the cluster, or an empty string if it created the cluster. */
   readonly joinedName: string;
   readonly zone: string;
   /** Additional data folders of the first node. */
   readonly moreData: readonly string[];
   /** All masters of the cluster, with host:port. */
   readonly masters: readonly { readonly id: number; readonly address: string }[];
-  /** Whether the cluster already exists, in which case the masters here must never found a new one. */
+  /** Whether the cluster already exists, in which case this machine's masters must never found a new cluster. */
   readonly isFounded: boolean;
   readonly addressesFile: string;
   readonly replication: number;
@@ -106,7 +106,10 @@ export function planGateway(shape: ClusterShape): PlannedProcess {
   return { name: "gateway-1", package: "gateway", parameters };
 }
 
-/** Returns a node's name, which must be unique in the cluster although every machine has a folder node-1. */
+/**
+ * Returns a node's name in the cluster. Every machine has a folder named node-1, so the nodes of a machine that joined
+ * are named after the machine.
+ */
 function nodeName({ joinedName }: ClusterShape, folder: string): string {
   if (joinedName === "") return folder;
   return folder === "node-1" ? joinedName : `${joinedName}.${folder}`;

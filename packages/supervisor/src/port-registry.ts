@@ -6,9 +6,12 @@ import { writeFileDurably } from "@holdfast/runtime/node";
 export interface PortRegistryOptions {
   /** The lowest port to use. If it is undefined, any free ports are used. */
   readonly basePort?: number | undefined;
-  /** Addresses on which the ports must be free. Default loopback. */
+  /** The addresses on which the ports must be free. The default is the loopback address. */
   readonly hosts?: readonly string[];
-  /** Ports that other machines already know, by name. They are preferred even if `ports.json` was lost. */
+  /**
+   * The ports that other machines already use to reach this machine, keyed by name. They are preferred even if
+   * `ports.json` was lost.
+   */
   readonly published?: Readonly<Record<string, number>>;
   /** Ports that must not be used although they are free now. */
   readonly reserved?: readonly number[];
@@ -45,7 +48,10 @@ export class PortRegistry {
   }
 }
 
-/** Reads the stored ports. If the file is missing or damaged, the processes get new ones. */
+/**
+ * Opens the registry with the ports that are stored in `file`. If the file is missing or damaged, the processes get new
+ * ports.
+ */
 export async function openPortRegistry(file: string, options: PortRegistryOptions = {}): Promise<PortRegistry> {
   return new PortRegistry(file, options, { ...(await readPrevious(file)), ...options.published });
 }

@@ -66,7 +66,10 @@ export async function requireOwnAddress(host: string): Promise<void> {
   );
 }
 
-/** Finds a port that is free on all hosts. */
+/**
+ * Tries to listen on a port on each host in turn. Returns the port if it is free on all hosts, or else the first error
+ * code.
+ */
 async function probeOnAll(port: number, hosts: readonly string[]): ReturnType<typeof probePort> {
   const [first = "127.0.0.1", ...others] = hosts;
   const found = await probePort(port, first);
@@ -98,7 +101,7 @@ export async function choosePorts(
     readonly basePort: number | undefined;
     /** Ports of other processes, including stopped ones. */
     readonly taken?: readonly number[];
-    /** Addresses on which the ports must be free. Default loopback. */
+    /** The addresses on which the ports must be free. The default is the loopback address. */
     readonly hosts?: readonly string[];
   },
 ): Promise<Record<string, number>> {
@@ -125,7 +128,10 @@ export async function choosePorts(
   return chosen;
 }
 
-/** Lists the previous port first, because other machines know it, and then the ports that no other process has used. */
+/**
+ * Returns the ports to try, in order. The previous port comes first, because other machines may know it. It is followed
+ * by the ports from `basePort` upwards that no other process has used.
+ */
 function portsFrom(basePort: number, name: string, previous: Readonly<Record<string, number>>): number[] {
   const range = Array.from({ length: portsAboveBase }, (_, step) => basePort + step).filter((port) => port <= portMax);
   const used = Object.values(previous);

@@ -15,7 +15,7 @@ export async function isOurProcess(pid: number, word: string, procPath = "/proc"
     // There is no such process, or it belongs to another user.
     return false;
   }
-  // In a restarted container, an old pid often names a thread of this very process.
+  // After a container restarts, a stored pid often belongs to one of this process's own threads.
   if (existsSync(`${procPath}/self/task/${pid}`)) return false;
   const commandLine = existsSync(`${procPath}/self`)
     ? await readFile(`${procPath}/${pid}/cmdline`, "utf8").catch(ignoreSystemError)
@@ -23,7 +23,10 @@ export async function isOurProcess(pid: number, word: string, procPath = "/proc"
   return commandLine?.includes(word) ?? false;
 }
 
-/** For systems without /proc, such as macOS. Returns undefined if the process has exited or `ps` cannot be run. */
+/**
+ * Reads a command line with `ps`, on systems such as macOS that have no /proc. Returns undefined if the process has
+ * exited or `ps` cannot be run.
+ */
 function commandLineFromPs(pid: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     execFile("ps", ["-ww", "-o", "args=", "-p", String(pid)], (error, output) =>

@@ -10,11 +10,11 @@ export interface ProcessMakerOptions {
   /** Path of the repository. */
   readonly root: string;
   readonly data: Pick<DataDirectory, "path" | "runPath">;
-  /** Restart a process that dies. */
+  /** Whether a process that dies is restarted. */
   readonly isRestarted: boolean;
-  /** Run everything in the supervisor's process. */
+  /** Whether the roles run inside the supervisor's process. */
   readonly isEmbedded: boolean;
-  /** Settings of `npm start`. */
+  /** The environment variables of `npm start`. */
   readonly settings: EnvironmentSettings;
   /** Aborts when the whole cluster has to stop. */
   readonly ending: AbortSignal;

@@ -6,8 +6,9 @@ import { sparePathOf, type Reconcile } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import { isKeyOf, isSoundAuthorityCertificate } from "@holdfast/trust";
 import { reconcileIdentity } from "./data-directory.ts";
+import { helpPages } from "./help-pages.ts";
 
-/** Files that the supervisor rewrites while it runs. Their readers validate them. */
+/** The files that the supervisor rewrites while it runs. Their content is validated by the code that reads them. */
 const stateFiles = ["holdfast.json", "machine.json", "addresses.json", "local-nodes.json"];
 
 /** The cluster's keys, each with a check of its content. */
@@ -28,7 +29,10 @@ export function repairFiles(dataPath: string, report: Report): Promise<void> {
   return repair(dataPath, [...stateFiles, ...Object.keys(keyFiles)], report);
 }
 
-/** Repairs only the keys. It is called while the cluster runs, because a restarted process reads them again. */
+/**
+ * Repairs only the key files. Call it while the cluster is running, because a role reads its keys again when it
+ * restarts.
+ */
 export function repairKeys(dataPath: string, report: Report): Promise<void> {
   return repair(dataPath, Object.keys(keyFiles), report);
 }
@@ -60,7 +64,7 @@ export async function requireSoundKeys(dataPath: string, required: readonly stri
     if (exists ? isSound(await readFile(file, "utf8")) : !required.includes(name)) continue;
     throw new HoldfastError(
       "dataLoss",
-      `${file} is ${exists ? "damaged" : "missing"}, and there is no intact spare copy. Nothing was changed. Copy the file from another machine that runs a master. If there is no such machine, move the file and the masters' folders away, and start with --restore BACKUP, because backups include the keys. See docs/administration/recover-from-a-failure.md.`,
+      `${file} is ${exists ? "damaged" : "missing"}, and there is no intact spare copy. Nothing was changed. Copy the file from another machine that runs a master. If there is no such machine, move the file and the masters' folders away, and start with --restore BACKUP, because backups include the keys. See ${helpPages.recovery}.`,
     );
   }
 }
@@ -71,9 +75,9 @@ export async function protectFiles(dataPath: string): Promise<void> {
 }
 
 /**
- * Merges the encryption keys file with its spare copy. Administrators edit and copy this file, so new keys are kept and
- * lost ones are restored. A key that shares its first or last half with a known key is treated as a damaged copy of
- * that key.
+ * Merges the file of encryption keys with its spare copy. The result contains the keys from both, because
+ * administrators can add keys to the file, and can also lose keys by overwriting it. A key that shares its first or
+ * last half with a key in the spare copy is treated as damaged, and is dropped.
  */
 export function reconcileEncryptionKeys(found: string, spare: string): string {
   const keysIn = (text: string): readonly string[] => text.match(/^[0-9a-f]{64}(?=\s*$)/gm) ?? [];

@@ -1,39 +1,25 @@
 import { existsSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import {
-  adviceText,
-  describeSuspension,
-  errorMessageOf,
-  HoldfastError,
-  ignoreMissingFile,
-  ignoreSystemError,
-  isSystemError,
-  splitAddress,
-  type SuspensionReason,
-} from "@holdfast/base";
+import { errorMessageOf, HoldfastError, ignoreMissingFile, ignoreSystemError, isSystemError, splitAddress } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
+import { backupFile } from "./backups/backup-checksum.ts";
 import type { ClusterIdentity } from "./data-directory.ts";
+import { describeRestore, type Restored } from "./describe-restore.ts";
 import { readNodeId } from "./join-files.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
+import { helpPages } from "./help-pages.ts";
 
 const script = path.resolve(import.meta.dirname, "../../master/src/recovery/main.ts");
-
-/** See `restoreMaster` in packages/master. */
-type Restored = BackupHeader &
-  Readonly<Record<"fileCount" | "replacedCount" | "movedCount" | "deletedCount" | "damagedCount", number>> & {
-    readonly suspension?: SuspensionReason;
-    readonly accessThroughMs?: number;
-  };
 
 export interface RestoreOptions {
   /** The folder of a backup, its file, or the folder of a node with recovery records. */
   readonly backupPath: string;
   /**
-   * The file with the backup key. If empty, `backup.key` is looked for next to the backup and then in the data
-   * directory.
+   * The file with the backup key. If this is empty, Holdfast looks for `backup.key` next to the backup, and then in the
+   * data directory.
    */
   readonly keyFile: string;
   /** The number of masters that are about to start. */
@@ -88,12 +74,7 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
     await syncFolder(dataPath);
-    report(describeFiles(header));
-    report(describeAccess(header));
-    if (records.length === 0)
-      report(
-        "This machine has no recovery records, so uploads, moves and deletions made after the backup were not restored. Other machines may have these records. See docs/administration/recover-from-a-failure.md.",
-      );
+    for (const line of describeRestore(header, records.length > 0)) report(line);
     if ((await joinedNodesIn(dataPath)).length === 0)
       report(
         `File contents are stored on the nodes, and ${dataPath} has no node folders. Waiting for the nodes of other machines to connect to ${addresses.join(", ")}.`,
@@ -105,9 +86,8 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
 }
 
 /**
- * Tells the masters of a locked data directory that it was rolled back. Each master deletes its marker file once the
- * cluster has begun a new epoch, so the information survives an interrupted start. See `StartRecord` in
- * packages/master.
+ * Marks each master in a locked data directory as rolled back. A master deletes its marker file only after the cluster
+ * has begun a new epoch, so the marker survives an interrupted start. See `StartRecord` in packages/master.
  */
 export async function markRolledBack(dataPath: string, report: (line: string) => void): Promise<void> {
   const masters = await mastersIn(dataPath);
@@ -115,13 +95,14 @@ export async function markRolledBack(dataPath: string, report: (line: string) =>
   report(
     masters.length === 0
       ? "This machine has no master, so --rolled-back has no effect here."
-      : "Continuing from the rolled-back data. Sync clients will keep their newer files. Everyone will be signed out, and accounts, shares, links, app passwords and S3 keys will be suspended until they are confirmed. Administrators can still sign in (docs/administration/recover-from-a-failure.md). Omit --rolled-back from now on.",
+      : "Continuing from the rolled-back data. Sync clients will keep their newer files. Everyone will be signed out, and accounts, shares, links, app passwords and S3 keys will be suspended until they are confirmed. Administrators can still sign in. Omit --rolled-back from now on.",
   );
 }
 
 /**
- * Throws `precondition` instead of founding a new cluster if there are nodes whose masters have been lost. New masters
- * would reuse the ids of the nodes' chunks, and would delete the existing chunks as unreferenced.
+ * Throws `precondition` if the data directory contains nodes whose masters have been lost. Founding a new cluster would
+ * destroy data, because the new masters would reuse the ids of the nodes' chunks and delete those chunks as
+ * unreferenced.
  */
 export async function refuseLostMasters(dataPath: string): Promise<void> {
   const { masterIds = [] } = (await readMachineState(dataPath)) ?? {};
@@ -129,7 +110,7 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   if ((await readKnownAddresses(dataPath, [])).masters.some(({ id }) => !masterIds.includes(id))) return;
   if ((await mastersIn(dataPath)).length > 0 || (await joinedNodesIn(dataPath)).length === 0) return;
   refuse(
-    `${dataPath} contains nodes, but the folders of their masters are missing. Put the folders back, or start with --restore BACKUP. If you have no backup, use --restore ${path.join(dataPath, "node-1")}. See docs/administration/recover-from-a-failure.md.`,
+    `${dataPath} contains nodes, but the folders of their masters are missing. Put the folders back, or start with --restore BACKUP. If you have no backup, use --restore ${path.join(dataPath, "node-1")}. See ${helpPages.recovery}.`,
   );
 }
 
@@ -138,7 +119,7 @@ function locateBackup(dataPath: string, { backupPath, keyFile }: RestoreOptions)
   const isFile = statSync(backupPath, { throwIfNoEntry: false })?.isFile() === true;
   const keysOfNode = path.join(backupPath, "labels", "keys.age");
   const isNodeFolder = existsSync(keysOfNode);
-  const file = isFile ? backupPath : isNodeFolder ? keysOfNode : path.join(backupPath, "metadata.age");
+  const file = isFile ? backupPath : isNodeFolder ? keysOfNode : path.join(backupPath, backupFile);
   const beside = path.join(path.dirname(file), "backup.key");
   const defaultKeyFile = [beside, path.join(dataPath, "backup.key")].find(existsSync) ?? beside;
   return { file, keyFile: keyFile || defaultKeyFile, isNodeFolder };
@@ -154,35 +135,7 @@ function preferredPorts(own: ClusterAddresses["masters"], backedUp: readonly str
   return [...new Set(addresses.map((address) => splitAddress(address).port))];
 }
 
-function describeFiles(restored: Restored): string {
-  const { index, madeAtMs, fileCount, replacedCount, movedCount, deletedCount, damagedCount } = restored;
-  const origin =
-    restored.accessThroughMs === undefined
-      ? "Restored without a backup, so no account has a password. Use --recover-account to set one."
-      : "Restored from the recovery records alone, without a backup.";
-  const sentences = [
-    index > 0n ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.` : origin,
-    fileCount > 0 &&
-      `Files found on the nodes: ${fileCount}. They are back in their folders, or in "Recovered" if a folder is unknown.`,
-    replacedCount + movedCount + deletedCount > 0 &&
-      `Changes made after the backup were reapplied: ${replacedCount} replaced, ${movedCount} moved, ${deletedCount} deleted.`,
-    damagedCount > 0 &&
-      "Some recovery records on this machine are damaged, so some files may be missing, and deleted files were put in the trash. Other machines have their own records.",
-    "Omit --restore from now on.",
-  ];
-  return sentences.filter((sentence) => sentence !== false).join(" ");
-}
-
-function describeAccess({ suspension, accessThroughMs }: Restored): string {
-  const repeated =
-    accessThroughMs === undefined
-      ? "Changes to accounts, shares, links and keys after the backup are unknown."
-      : `Changes to accounts, shares, links and keys were reapplied up to ${new Date(accessThroughMs).toISOString()}, the last change that this machine recorded.`;
-  const advice = suspension && describeSuspension(suspension);
-  const suspended = advice === undefined ? "" : ` ${adviceText(advice)}`;
-  return `${repeated} Unused join tokens were revoked.${suspended}`;
-}
-
+/** Returns the content of the files that a restore writes, keyed by their paths in the data directory. */
 function filesOf(header: BackupHeader, masters: number, oldPorts: readonly number[]): Readonly<Record<string, string>> {
   const { format, clusterId, chunkSizeBytes } = header;
   const identity: ClusterIdentity = { format, clusterId, masters, chunkSizeBytes };

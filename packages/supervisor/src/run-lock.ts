@@ -10,8 +10,9 @@ import { isOurProcess } from "./process-identity.ts";
 export const pidName = "supervisor.pid";
 
 /**
- * Takes an operating system lock. A pid file would not be enough, because a pid means nothing in another container and
- * is reused after a reboot. Throws `precondition` if another supervisor holds the lock. Disk errors are passed on.
+ * Locks the data directory with an operating system lock. A pid file would not be enough, because a pid means nothing
+ * in another container and can be reused after a reboot. Throws `precondition` if another supervisor holds the lock.
+ * Disk errors are passed on.
  */
 export async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
   // The process's own umask is not restricted until the web app has been built, so restrict it temporarily.

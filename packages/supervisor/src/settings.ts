@@ -1,6 +1,7 @@
 import path from "node:path";
 import { presetChoices } from "@holdfast/base";
 import { defineSettings, flagOf, type SettingsOf, type SettingsTable } from "@holdfast/runtime/node";
+import { localNodesMax } from "./local-nodes.ts";
 
 /** Settings that are passed to the gateway unchanged. The gateway validates them. */
 const gatewaySettings = {
@@ -226,7 +227,7 @@ export const clusterSettings = defineSettings({
     type: "integer",
     unit: "nodes",
     min: 1,
-    max: 64,
+    max: localNodesMax,
     default: 4,
     help: "the number of storage nodes on this machine",
   },
@@ -306,8 +307,7 @@ Usage: npm start -- [SETTINGS]
 
 ${clusterSettings.help()}
 
-For details, see docs/reference/settings.md, or /help/reference/settings in the
-web app.
+For details, see /help/reference/settings in the web app.
 
 Examples:
   npm start -- --port 8081 --data /srv/holdfast
@@ -325,7 +325,8 @@ export function gatewayFlags(settings: ClusterSettings, directory: string): read
     return [flagOf(key), isPath ? path.resolve(directory, value) : value];
   });
   const { s3Port, s3PublicUrl } = settings;
-  // Another cluster that starts at the same time may take the usual port after it was found free.
+  // The default S3 port is optional for the gateway, because another cluster that is starting at the same time may take
+  // the port after the supervisor has checked it.
   const isOptional = s3Port === usualS3Port;
   const s3 = ["--s3-port", String(s3Port), "--s3-port-optional", String(isOptional), "--s3-public-url", s3PublicUrl];
   return [...passed, ...s3];
@@ -337,7 +338,8 @@ export function missingTransports({ smtpHost, smsUrl }: Pick<ClusterSettings, "s
 }
 
 /**
- * Lists the optional features that the gateway is configured for. All gateways of a cluster should have the same ones.
+ * Lists the optional features that the gateway is configured for. All gateways of a cluster should have the same
+ * features.
  */
 export function gatewayFeatures({ smtpHost, smsUrl, oidcIssuer }: ClusterSettings): string[] {
   const features = { "e-mail": smtpHost, SMS: smsUrl, "single sign-on": oidcIssuer };

@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { ignoreSystemError, secondMs } from "@holdfast/base";
+import { errorMessageOf, ignoreSystemError, secondMs } from "@holdfast/base";
 import { bulkOptions, type EnvironmentSettings, exitLasting, spawnWithSettings } from "@holdfast/runtime/node";
 import type { Crash } from "./crashes.ts";
 import { Deaths } from "./deaths.ts";
@@ -14,16 +14,19 @@ export interface ProcessPlan {
   readonly script: string;
   /** The command-line arguments, which are read again for each restart. */
   readonly parameters: readonly string[];
-  /** Passed through a pipe, because every user of the machine can read the parameters of a process. */
+  /**
+   * Settings that may contain secrets. They are passed through a pipe, because every user of the machine can read the
+   * arguments of a process.
+   */
   readonly settings: EnvironmentSettings;
 }
 
 export interface SupervisionOptions {
   readonly runPath: string;
   readonly nodePath: string;
-  /** Restart a process that dies. */
+  /** Whether a process that dies is restarted. */
   readonly isRestarted: boolean;
-  /** Aborts when the whole cluster has to stop; then nothing is restarted. */
+  /** Aborts when the whole cluster has to stop. No process is restarted after that. */
   readonly ending: AbortSignal;
   /** Called with messages about deaths and restarts. */
   readonly report: (line: string) => void;
@@ -56,7 +59,7 @@ export class SupervisedProcess {
     return this.#restartTimer !== undefined && !this.#isStopping ? "restarting" : "stopped";
   }
 
-  /** The error message of a process that is not restarted; otherwise undefined. */
+  /** The reason why the process cannot start, if it failed in a way that a restart cannot fix. Otherwise undefined. */
   get refusal(): string | undefined {
     return this.#refusal;
   }
@@ -66,14 +69,17 @@ export class SupervisedProcess {
     return this.#child?.pid ?? 0;
   }
 
-  /** Starts the process; call it once. If the start fails, for example because of a full disk, it is repeated. */
+  /**
+   * Starts the process. Call this method only once: if the start fails, for example because of a full disk, it is
+   * retried automatically.
+   */
   start(): void {
     this.#restartTimer = undefined;
     if (this.#options.ending.aborted) return;
     try {
       this.#spawn();
     } catch (error) {
-      this.#scheduleRestart(`it could not be started: ${String(error)}`, 0);
+      this.#scheduleRestart(`it could not be started: ${errorMessageOf(error)}`, 0);
     }
   }
 
@@ -90,7 +96,8 @@ export class SupervisedProcess {
         this.#child = undefined;
         this.#removePid();
         resolve();
-        // A service manager may have signalled all processes at once.
+        // During a shutdown, an exit is not a crash, because a service manager may signal all processes at the same
+        // time.
         if (this.#isStopping || this.#options.ending.aborted) return;
         const message = code === null ? undefined : readLastError(logPath, logStart);
         if (code === exitLasting) this.#giveUp(message ?? `See ${logPath} for the reason.`);
@@ -117,23 +124,23 @@ export class SupervisedProcess {
     }
   }
 
-  /** Writes the pid file. If that fails, it is reported once and retried while the process runs. */
+  /** Writes the pid file. A failure is reported once, and the write is retried for as long as the process runs. */
   #writePid(child: ChildProcess, report = this.#options.report): void {
     if (child.pid === undefined || this.#child !== child) return;
     try {
       writeFileSync(this.#pidPath(), `${child.pid}\n`);
     } catch (error) {
-      report(`${this.plan.name} is running, but its pid file cannot be written: ${String(error)}`);
+      report(`${this.plan.name} is running, but its pid file cannot be written: ${errorMessageOf(error)}`);
       setTimeout(() => this.#writePid(child, () => undefined), pidRetryMs).unref();
     }
   }
 
-  /** A stale pid file is harmless: the next start replaces it. */
+  /** Removes the pid file. A failure is only reported, because the next start replaces a stale pid file. */
   #removePid(): void {
     try {
       rmSync(this.#pidPath(), { force: true });
     } catch (error) {
-      this.#options.report(`${this.plan.name} exited, but its pid file cannot be removed: ${String(error)}`);
+      this.#options.report(`${this.plan.name} exited, but its pid file cannot be removed: ${errorMessageOf(error)}`);
     }
   }
 

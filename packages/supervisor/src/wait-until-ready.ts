@@ -3,12 +3,14 @@ import { HoldfastError, secondMs } from "@holdfast/base";
 import type { ClusterOptions, RunningMachine } from "./machine/start-machine.ts";
 import { explainNotReady } from "./not-ready.ts";
 import { probeGateway } from "./probe-gateway.ts";
+import { helpPages } from "./help-pages.ts";
 
 /** The message for the operator of a machine that was removed. */
 export const removedMessage =
   "An administrator removed this machine from the cluster. To add it again, delete its data folder and join with a new token.";
 
 const readyTimeoutMs = 80_000;
+const pollMs = 100;
 /**
  * How long the supervisor waits at startup before it explains why the machine is not ready. This is also the minimum
  * time between two explanations.
@@ -41,13 +43,13 @@ export async function waitUntilReady(
     if (isStandalone && performance.now() > untilMs)
       throw new HoldfastError(
         "unavailable",
-        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Your data is safe. ${reason} If data folders were lost, see docs/administration/recover-from-a-failure.md.`,
+        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Your data is safe. ${reason} If data folders were lost, see ${helpPages.recovery}.`,
       );
     if (reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs) {
       reported = { reason, atMs: performance.now() };
       report(`Holdfast is not ready yet. ${reason}`);
     }
-    if (await Promise.race([reporter.removed.promise.then(() => true), delay(100, false)]))
+    if (await Promise.race([reporter.removed.promise.then(() => true), delay(pollMs, false)]))
       throw new HoldfastError("wrongCluster", removedMessage);
   }
 }

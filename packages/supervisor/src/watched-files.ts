@@ -59,7 +59,8 @@ export class WatchedFiles implements Disposable {
   }
 
   /**
-   * Recreates all watchers. They are closed after every change, because the change may have replaced a watched folder.
+   * Closes all watchers and creates new ones. This is necessary after every change, because the change may have
+   * replaced a watched folder.
    */
   #restartWatchers(): void {
     const onChange = (): void => {

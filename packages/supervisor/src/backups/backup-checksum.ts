@@ -4,11 +4,14 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isSystemError } from "@holdfast/base";
 
-// The backup key is not kept on the machine, so only a checksum can reveal damage before a restore.
-const backupFile = "metadata.age";
+/** The name of the encrypted file in a backup's folder. */
+export const backupFile = "metadata.age";
 const checksumFile = "SHA256SUMS";
 
-/** Writes the checksum to a backup's folder, in `sha256sum` format. File system errors are passed on. */
+/**
+ * Writes the checksum to a backup's folder, in `sha256sum` format. The checksum is the only way to detect damage before
+ * a restore, because the backup key is not meant to stay on the machine. File system errors are passed on.
+ */
 export async function writeBackupChecksum(folder: string): Promise<void> {
   await writeFile(path.join(folder, checksumFile), await checksumLineOf(folder), { flush: true });
 }

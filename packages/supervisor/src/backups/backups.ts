@@ -1,13 +1,14 @@
 import { existsSync } from "node:fs";
-import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, HoldfastError, ignoreSystemError, isSystemError, minuteMs } from "@holdfast/base";
-import { saveFile, syncFolder, toDiskError } from "@holdfast/runtime/node";
+import { errorMessageOf, ignoreSystemError, minuteMs } from "@holdfast/base";
+import { syncFolder } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
-import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
+import { backupFile, isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
+import { BackupKeyFile } from "./backup-key-file.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
-/** The time before the first attempt, and between attempts that fail. */
+/** The delay before the first backup attempt, and between failed attempts. */
 const pauseMs = minuteMs;
 
 export interface BackupsOptions {
@@ -29,23 +30,23 @@ export class Backups {
   newRecipient = "";
   readonly #options: BackupsOptions;
   readonly #folder: string;
-  readonly #keyFile: string;
+  readonly #keyFile: BackupKeyFile;
   #isKeyNew: boolean;
+  /** The public key that the leader currently encrypts backups for; empty if the cluster has no backup key. */
   #recipient = "";
   /** Whether the newest backup is damaged or was encrypted for a previous key. */
   #isNewestUnusable = false;
-  #checkedKey = { text: "", isDamaged: true };
   #triedAtMs = performance.now();
   /** The running task: either the initial check of the newest backup, or the download of a new one. */
   #working: Promise<void> | undefined;
   #failure = "";
-  /** The time of the newest backup when the folder was last read. */
+  /** The creation time of the newest backup, as of the last time that the folder was read. */
   #newestSeenMs = 0;
 
   constructor(options: BackupsOptions) {
     this.#options = options;
     this.#folder = path.join(options.dataPath, "backups");
-    this.#keyFile = path.join(options.dataPath, "backup.key");
+    this.#keyFile = new BackupKeyFile(path.join(options.dataPath, "backup.key"));
     this.#isKeyNew = options.isKeyNew;
     this.#working = this.#checkNewest().finally(() => (this.#working = undefined));
   }
@@ -61,8 +62,8 @@ export class Backups {
       backupAtMs: BigInt(await this.#readNewestMs()),
       backupIntervalMs: BigInt(this.#options.intervalMs),
       backupFailure: this.#failure,
-      backupKeyFile: existsSync(this.#keyFile) ? this.#keyFile : "",
-      isBackupKeyDamaged: await this.#isKeyDamaged(),
+      backupKeyFile: existsSync(this.#keyFile.path) ? this.#keyFile.path : "",
+      isBackupKeyDamaged: await this.#keyFile.isDamaged(),
     };
   }
 
@@ -103,39 +104,15 @@ export class Backups {
     this.#triedAtMs = -Infinity;
   }
 
-  /**
-   * Checks the key file, because an administrator who stores a damaged key elsewhere could never decrypt the backups.
-   */
-  async #isKeyDamaged(): Promise<boolean> {
-    let text: string;
-    try {
-      text = await readFile(this.#keyFile, "utf8");
-    } catch (error) {
-      if (!isSystemError(error)) throw error;
-      // The key file does not count as damaged if it has been moved away, or if only the administrator may read it.
-      return !["ENOENT", "EACCES"].includes(error.code) && toDiskError("read", error).kind !== "tooBusy";
-    }
-    if (text !== this.#checkedKey.text) this.#checkedKey = { text, isDamaged: (await recipientOf(text)) === undefined };
-    return this.#checkedKey.isDamaged;
-  }
-
   async #makeKey(): Promise<void> {
-    const age = await import("age-encryption");
-    const text = await saveFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
-    const recipient = await recipientOf(text);
-    if (recipient === undefined)
-      throw new HoldfastError(
-        "dataLoss",
-        `${this.#keyFile} is damaged. Delete it, and Holdfast will create a new key.`,
-      );
-    this.newRecipient = recipient;
+    this.newRecipient = await this.#keyFile.readOrCreate();
     this.#isKeyNew = false;
     if (this.newRecipient === this.#recipient)
       return this.#options.report(
-        `${this.#keyFile} is already the backup key. To create a new key, move this file away first.`,
+        `${this.#keyFile.path} is already the backup key. To create a new key, move this file away first.`,
       );
     this.#options.report(
-      `Backups are saved to ${this.#folder}. You need ${this.#keyFile} to restore them, so move that file to a safe place off this machine.`,
+      `Backups are saved to ${this.#folder}. You need ${this.#keyFile.path} to restore them, so move that file to a safe place off this machine.`,
     );
   }
 
@@ -145,7 +122,7 @@ export class Backups {
     try {
       await mkdir(unfinished, { recursive: true });
       const pieces = whileSpareRoom(unfinished, this.#options.fetch(signal));
-      await writeFile(path.join(unfinished, "metadata.age"), pieces, { flush: true });
+      await writeFile(path.join(unfinished, backupFile), pieces, { flush: true });
       await writeBackupChecksum(unfinished);
       await syncFolder(unfinished);
       await rename(unfinished, path.join(this.#folder, name));
@@ -171,19 +148,9 @@ export class Backups {
    * they cannot prevent new backups.
    */
   async #readTimesMs(): Promise<readonly number[]> {
-    // An unreadable folder has no usable backup. The health check then warns, and the next attempt reports the error.
+    // An unreadable folder is treated as empty. The health check then warns that there is no backup, and the next
+    // backup attempt reports the error.
     const names = (await readdir(this.#folder).catch(ignoreSystemError)) ?? [];
     return names.flatMap((name) => backupTimeMs(name) ?? []).filter((atMs) => atMs <= Date.now());
-  }
-}
-
-/** Returns the public key for a key file's content, or undefined if the key's built-in checksum shows damage. */
-async function recipientOf(keyText: string): Promise<string | undefined> {
-  const age = await import("age-encryption");
-  try {
-    return await age.identityToRecipient(/^AGE-SECRET-KEY-\S+/m.exec(keyText)?.[0] ?? "");
-  } catch {
-    // The library throws a plain error for a malformed key.
-    return undefined;
   }
 }

@@ -1,46 +1,41 @@
 import { existsSync } from "node:fs";
-import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { mkdir, open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { dayMs, ignoreSystemError, isHoldfastError, parseObject, type ErrorKind } from "@holdfast/base";
+import { dayMs, errorMessageOf, ignoreSystemError, isHoldfastError, parseObject, type ErrorKind } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import { requireSpareRoom } from "../full-disk.ts";
 import type { RecoveryPosition, LeaderLink } from "../leader-link.ts";
+import { readEarlierRecords, type EarlierRecords } from "./earlier-records.ts";
 import { backupName } from "./plan.ts";
 
-/** A rewrite drops outdated records. The pause after it is `restFactor` times its duration, within these limits. */
+/**
+ * A rewrite removes outdated records from the file. The pause until the next rewrite is `restFactor` times the duration
+ * of the last rewrite, but at least `restMsMin` and at most `restMsMax`.
+ */
 const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: dayMs };
 
 /** These errors occur during every leader change, so they are not reported. */
 const transientKinds: readonly ErrorKind[] = ["notLeader", "unavailable", "deadline", "cancelled", "tooBusy"];
 
-/** The position in the leader's records that is covered by the first `sizeBytes` of a records file. */
+/** The position in the leader's records that a records file has reached, and the size of the file at that position. */
 interface Written extends RecoveryPosition {
   readonly sizeBytes: number;
 }
 
 /** Content of `position.json`. */
 interface Position extends Written {
-  /** The wall-clock time at which the next rewrite is due; 0 means immediately. */
+  /** The wall-clock time at which the next rewrite is due. The value 0 means that it is due immediately. */
   readonly rewriteAtMs: number;
   /** The public backup key with which the cluster's keys are encrypted. */
   readonly recipient: string;
   /** The cluster's id floor, which changes with every recovery and restore. */
   readonly idFloor: number;
-  /** Whether the file starts with a full listing of the recorded rows, as it does from feature level 10. */
+  /**
+   * Whether the file starts with a full listing of the rows that control access. Files have this listing from feature
+   * level 10.
+   */
   readonly hasRows?: boolean;
-}
-
-/** A summary of the records that a machine stored before the last recovery. */
-interface EarlierRecords {
-  /** The highest version id in those records; 0 if there are none. */
-  readonly versionId: number;
-  /** The position at which the newest of these records end. It is undefined if there are none, or if it is unknown. */
-  readonly position: { readonly idFloor: bigint; readonly changeNumber: bigint } | undefined;
-}
-
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && Number(value) >= 0;
 }
 
 /** How long the final update may delay a shutdown. */
@@ -58,9 +53,12 @@ export class RecoveryRecordStore {
   readonly #link: RecoverySource;
   readonly #report: (line: string) => void;
   #latest = { index: 0n, recipient: "", idFloor: 0 };
+  /** The leader's log index at the last append, or 0 if nothing has been appended since startup. */
   #appendedIndex = 0n;
+  /** The leader's log index at the last rewrite, or 0 if there has been no rewrite since startup. */
   #rewrittenIndex = 0n;
-  #notBeforeMs = 0;
+  /** The earliest time for a retry after a failure, or undefined if the last update succeeded. */
+  #retryAtMs: number | undefined;
   /**
    * The file size that the last rewrite reached, even if that rewrite failed. The next rewrite requires at least this
    * much free space.
@@ -69,7 +67,7 @@ export class RecoveryRecordStore {
   #updating: Promise<void> | undefined;
   #rewriting: Promise<void> | undefined;
   #following: Promise<void> | undefined;
-  /** Guards `files` and `position.json`. */
+  /** Guards the records file (`files`) and `position.json`. */
   readonly #lock = new Semaphore(1);
 
   constructor(dataPath: string, link: RecoverySource, report: (line: string) => void) {
@@ -81,14 +79,15 @@ export class RecoveryRecordStore {
   /** Handles a response from the leader by fetching new records in the background. */
   onAnswer(latest: { readonly index: bigint } & Pick<Position, "recipient" | "idFloor">, signal: AbortSignal): void {
     this.#latest = latest;
-    if (performance.now() < this.#notBeforeMs) return;
+    if (this.#retryAtMs !== undefined && performance.now() < this.#retryAtMs) return;
     this.#startFollowing(signal);
     if (latest.index === this.#rewrittenIndex) return;
     this.#updating ??= this.#tryUpdate(signal, false).finally(() => (this.#updating = undefined));
   }
 
   /**
-   * The id floor in the leader's last response; undefined before the first. It changes with every recovery and restore.
+   * The id floor in the leader's last response, or undefined if the leader has not responded yet. The id floor changes
+   * with every recovery and restore.
    */
   get idFloor(): number | undefined {
     return this.#latest.index === 0n ? undefined : this.#latest.idFloor;
@@ -99,23 +98,7 @@ export class RecoveryRecordStore {
    * folder is unreadable.
    */
   async earlierRecords(): Promise<EarlierRecords | undefined> {
-    if (this.#latest.index === 0n) return undefined;
-    const names = existsSync(this.#node) ? await readdir(this.#node).catch(ignoreSystemError) : [];
-    if (names === undefined) return undefined;
-    let newest = 0;
-    const ends: NonNullable<EarlierRecords["position"]>[] = [];
-    for (const name of names.filter((one) => one === "labels" || one.startsWith("labels-before-"))) {
-      const text = await readFile(path.join(this.#node, name, "position.json"), "utf8").catch(ignoreSystemError);
-      const { versionId, changeNumber, idFloor = this.#latest.idFloor } = parseObject(text ?? "") ?? {};
-      if (name === "labels" && idFloor === this.#latest.idFloor) continue;
-      if (isCount(idFloor) && isCount(changeNumber))
-        ends.push({ idFloor: BigInt(idFloor), changeNumber: BigInt(changeNumber) });
-      // Records without a valid position may contain any version.
-      const reached = Number.isSafeInteger(versionId) ? Math.abs(Number(versionId)) : Number.MAX_SAFE_INTEGER;
-      newest = Math.max(newest, reached);
-    }
-    ends.sort((left, right) => Number(left.idFloor - right.idFloor || left.changeNumber - right.changeNumber));
-    return { versionId: newest, position: ends.at(-1) };
+    return this.idFloor === undefined ? undefined : readEarlierRecords(this.#node, this.idFloor);
   }
 
   /** Fetches the final changes if the leader responds quickly. Abort the signal that was passed to `onAnswer` first. */
@@ -130,7 +113,8 @@ export class RecoveryRecordStore {
   async #tryUpdate(signal: AbortSignal, isLast: boolean): Promise<void> {
     if (!existsSync(path.join(this.#node, "node.json"))) return;
     try {
-      if (!(await this.#lock.run(() => this.#update(signal, isLast)))) return;
+      const isRewriteDue = await this.#lock.run(() => this.#update(signal, isLast));
+      if (!isRewriteDue) return;
       this.#rewriting ??= this.#rewrite(signal)
         .then(() => (isLast ? undefined : this.#startFollowing(signal)))
         .catch(async (error: unknown) => {
@@ -149,7 +133,10 @@ export class RecoveryRecordStore {
       .finally(() => (this.#following = undefined));
   }
 
-  /** Appends each revocation immediately, because the leader acknowledges it only once it is recorded (ADR 80). */
+  /**
+   * Appends each revocation to the records immediately, because the leader does not confirm a revocation to the user
+   * until machines have recorded it (ADR 80).
+   */
   async #followRevocations(signal: AbortSignal): Promise<void> {
     const isCurrent = (position: Position | undefined): position is Position & { readonly changeNumber: number } =>
       position?.hasRows === true && position.changeNumber !== undefined && position.idFloor === this.#latest.idFloor;
@@ -165,14 +152,14 @@ export class RecoveryRecordStore {
 
   #noteFailure(error: unknown, signal: AbortSignal): void {
     if (signal.aborted || (isHoldfastError(error) && transientKinds.includes(error.kind))) return;
-    if (this.#notBeforeMs === 0)
+    if (this.#retryAtMs === undefined)
       this.#report(
         isHoldfastError(error, "noSpace")
           ? `This machine will rewrite its recovery records when there is enough free space. ${error.message}`
-          : `The recovery records of new files cannot be saved on this machine: ${String(error)}`,
+          : `The recovery records of new files cannot be saved on this machine: ${errorMessageOf(error)}`,
       );
     // Back off only after a local disk failure. After any other error, retry at the leader's next response.
-    this.#notBeforeMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);
+    this.#retryAtMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);
   }
 
   /** Appends the new records. Returns whether a rewrite is due. */
@@ -190,11 +177,11 @@ export class RecoveryRecordStore {
       position = await this.#appendChanges(position, signal);
       this.#appendedIndex = index;
     }
-    // The records are rewritten at every startup to repair any unnoticed damage, because nothing else reads them until
-    // a restore.
+    // The records are rewritten at every startup, which repairs any damage. Damage would otherwise go unnoticed,
+    // because the records are only read during a restore.
     const isTime = this.#rewrittenIndex === 0n || Date.now() >= position.rewriteAtMs;
     const isDue = position.recipient !== recipient || (isTime && !isLast);
-    if (!isDue) this.#notBeforeMs = 0;
+    if (!isDue) this.#retryAtMs = undefined;
     return isDue;
   }
 
@@ -217,14 +204,14 @@ export class RecoveryRecordStore {
       await writeFile(this.#pathOf("keys.new"), this.#link.fetchBackup(signal, true), { flush: true });
       await rename(this.#pathOf("keys.new"), this.#pathOf("keys.age"));
     }
-    // The new file catches up twice: first with the changes made during the listing, and then, under the lock, with the
-    // few changes made during that first step.
+    // Changes made during the listing are appended in two steps. The first step runs without the lock, so that the
+    // second step, which holds the lock, has only a few changes left to append.
     const caughtUp = await this.#append("files.new", listed, signal);
     await this.#lock.run(async () => {
       const { needsFullListing, ...reached } = await this.#append("files.new", caughtUp, signal);
       if (this.#latest.idFloor !== idFloor) return;
-      // Delete the old position first. After a crash, it would cause the new file to be truncated to the old file's
-      // size.
+      // Delete the old position first. If it survived a crash, the next append would truncate the new file to the size
+      // of the old file.
       await rm(this.#pathOf("position.json"), { force: true });
       await rename(this.#pathOf("files.new"), this.#pathOf("files"));
       const dueAtMs = Date.now() + Math.min(rewriting.restMsMax, Math.max(rewriting.restMsMin, Math.round(restMs)));
@@ -236,7 +223,7 @@ export class RecoveryRecordStore {
         hasRows: listed.hasRows,
       });
       this.#rewrittenIndex = index;
-      this.#notBeforeMs = 0;
+      this.#retryAtMs = undefined;
     });
   }
 
@@ -254,7 +241,8 @@ export class RecoveryRecordStore {
     await using file = await open(this.#pathOf(name), "a");
     await file.truncate(sizeBytes);
     for await (const response of this.#link.fetchLabels(from, signal)) {
-      // Only a rewrite waits for free space. Deletions and compactions must be recorded even on a nearly full disk.
+      // Only a rewrite requires spare space, because deletions and compactions must be recorded even on a nearly full
+      // disk.
       if (name === "files.new") {
         this.#rewrittenBytes = sizeBytes + response.data.length;
         await requireSpareRoom(this.#node, response.data.length);

@@ -1,6 +1,6 @@
 import { statfs } from "node:fs/promises";
-import { joinAddress, newestFeatureLevel } from "@holdfast/base";
-import { readVersion, shownHost } from "@holdfast/runtime/node";
+import { newestFeatureLevel } from "@holdfast/base";
+import { readVersion } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import { readJoinedNode } from "../join-files.ts";
@@ -12,37 +12,14 @@ import type { Supervised } from "../supervised-process.ts";
 import type { MachineReport } from "../leader-link.ts";
 import type { WatchedFiles } from "../watched-files.ts";
 import type { Roles } from "./roles.ts";
+import { gatewayUrls } from "./gateway-urls.ts";
 
 /**
- * How often the key files' modes are checked if no change is reported. This is needed because the HTTPS key folders are
- * not watched.
+ * How often the permissions of the key files are checked when no file watcher has fired. The periodic check is needed
+ * because the folders with the HTTPS keys are not watched.
  */
 const keyFilesCheckMs = 60_000;
 const certificateCheckMs = 10_000;
-
-/**
- * Returns the gateway's URLs: `own` for this supervisor, `shown` for users, and `s3` for S3 clients (undefined if S3 is
- * off).
- */
-export function gatewayUrls(settings: ClusterSettings): {
-  readonly own: string;
-  readonly shown: string;
-  readonly s3: string | undefined;
-} {
-  const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
-  const scheme = https === "off" && tlsCertificate === "" ? "http" : "https";
-  const isAdvertised = ["0.0.0.0", "::"].includes(host) && advertiseHost !== "127.0.0.1";
-  const shown =
-    publicUrl.replace(/\/+$/, "") || `${scheme}://${shownHost(isAdvertised ? advertiseHost : host)}:${port}`;
-  return {
-    own: `${scheme}://${joinAddress(host, port)}`,
-    shown,
-    s3:
-      s3Port === 0
-        ? undefined
-        : s3PublicUrl.replace(/\/+$/, "") || `${scheme}://${URL.parse(shown)?.hostname}:${s3Port}`,
-  };
-}
 
 /** The parts of a running machine that its reports describe. */
 export interface MachineParts {
@@ -61,7 +38,7 @@ export interface MachineParts {
  */
 export function describeMachine(settings: ClusterSettings, deps: MachineParts): () => Promise<MachineReport> {
   const { dataPath, files, roles, nodes, processes, backups, records } = deps;
-  // Read the version only once, because the old version keeps running after `git pull`.
+  // The version is read only once, because `git pull` can change it on disk while the old version is still running.
   const version = readVersion();
   const urls = gatewayUrls(settings);
   let certificate: { readonly endsAtMs: number | undefined; readonly seenAtMs: number } | undefined;

@@ -13,7 +13,10 @@ import { openLeaderLink } from "../leader-link.ts";
 import { withPreset, writeAddresses, writeMachineState } from "./machine-file.ts";
 import { addressTowards, smallShape, type GivenSettings } from "./resolve-settings.ts";
 
-/** The first internal port of every machine that joins, so that the same firewall rule works for all of them. */
+/**
+ * The first port for traffic within the cluster. All joining machines use the same port, so that one firewall rule
+ * works for all of them.
+ */
 const basePort = 7300;
 const wishByChoice = { auto: undefined, yes: true, no: false } as const;
 
@@ -26,9 +29,9 @@ export function tokenOf({ join }: ClusterSettings): JoinToken | undefined {
 }
 
 /**
- * Joins a locked data directory to the token's cluster, unless it is already a member. The identity is written last, so
- * after a crash the join can be repeated with the same token. Errors: `denied`, `wrongCluster`, `unavailable`,
- * `precondition`.
+ * Makes this machine a member of the token's cluster, unless it already is one. The data directory must be locked. The
+ * identity file is written last, so the join can be repeated with the same token after a crash. Errors: `denied`,
+ * `wrongCluster`, `unavailable`, `precondition`.
  */
 export async function joinCluster(
   dataPath: string,

@@ -6,7 +6,7 @@ import type { ClusterSettings } from "../settings.ts";
 
 /** The content of `machine.json`, which lets this machine start without reaching a leader. */
 export interface MachineState {
-  /** Identifies the machine to the leader. */
+  /** The secret that identifies this machine to the leader. */
   readonly secret: string;
   /** Whether this machine founded its cluster, as opposed to joining it. */
   readonly isFirst: boolean;
@@ -78,36 +78,6 @@ export function writeAddresses(dataPath: string, { masters, gateways }: ClusterA
 }
 
 /**
- * Remembers the address changes from `--moved` until the leader has learned about them. The leader learns a master's
- * new address from the report of that master's machine, and keeps announcing the old address until then. If the masters
- * went back to the old address, they would lose contact permanently.
- */
-export class PendingMoves {
-  readonly #byMasterId = new Map<number, { readonly from: string; readonly to: string }>();
-
-  /** Takes the stored addresses before and after `--moved` was applied. */
-  constructor(before: ClusterAddresses["masters"], after: ClusterAddresses["masters"]) {
-    for (const { id, address: from } of before) {
-      const to = after.find((master) => master.id === id)?.address ?? from;
-      if (to !== from) this.#byMasterId.set(id, { from, to });
-    }
-  }
-
-  /**
-   * Replaces outdated addresses in the leader's response. A move is forgotten once the response no longer contains the
-   * old address.
-   */
-  applyTo(answered: ClusterAddresses["masters"]): ClusterAddresses["masters"] {
-    return answered.map(({ id, address }) => {
-      const move = this.#byMasterId.get(id);
-      if (move?.from === address) return { id, address: move.to };
-      this.#byMasterId.delete(id);
-      return { id, address };
-    });
-  }
-}
-
-/**
  * Returns the stored addresses, with each host replaced according to `moved` ("OLD=NEW"). Errors: `invalidArgument`.
  */
 export async function readKnownAddresses(dataPath: string, moved: readonly string[]): Promise<ClusterAddresses> {
@@ -129,7 +99,10 @@ export async function readKnownAddresses(dataPath: string, moved: readonly strin
   return { masters: masters.map(({ id, address }) => ({ id, address: move(address) })), gateways };
 }
 
-/** Skips the write if nothing changed, so that most calls succeed on a full disk. An unreadable file is replaced. */
+/**
+ * Writes a JSON file unless it already has this content, so that most calls succeed even on a full disk. An unreadable
+ * file is replaced.
+ */
 async function writeIfChanged(file: string, value: object): Promise<void> {
   const text = `${JSON.stringify(value, undefined, 2)}\n`;
   if ((await readFile(file, "utf8").catch(ignoreSystemError)) !== text) await spareCopies.write(file, text);

@@ -12,8 +12,11 @@ import type { Crashes } from "../crashes.ts";
 import type { LeaderLink, MachineReport } from "../leader-link.ts";
 import { repairKeys } from "../protected-files.ts";
 import type { WatchedFiles } from "../watched-files.ts";
-import type { PendingMoves } from "./machine-file.ts";
+import type { PendingMoves } from "./pending-moves.ts";
 import type { Roles } from "./roles.ts";
+import { helpPages } from "../help-pages.ts";
+import type { ClusterShape } from "../plan.ts";
+import type { MachineState } from "./machine-file.ts";
 
 const intervalMs = 1000;
 const keyCheckIntervalMs = 60_000;
@@ -30,7 +33,7 @@ export interface ReporterOptions {
   readonly crashes: Crashes;
   /** The secret of the join token that was passed to this start, or an empty string. */
   readonly tokenSecret: string;
-  /** Whether to request the gateway role until the leader has accepted this machine. */
+  /** Whether this machine asks for the gateway role. It stops asking once it has settled (see `isSettled`). */
   readonly wantsGateway: boolean;
   /** Returns the fields of a report that do not depend on the roles. */
   readonly describe: () => Promise<MachineReport>;
@@ -38,8 +41,8 @@ export interface ReporterOptions {
 }
 
 /**
- * Reports this machine's state to the leader every second, and applies the roles in its response. While the leader is
- * unreachable, everything keeps running unchanged.
+ * Reports this machine's state to the leader every second, and runs the roles that the leader assigns in its response.
+ * While the leader is unreachable, the current roles keep running.
  */
 export class Reporter {
   /** Whether this machine has reported a joined node to the leader and has started its roles. */
@@ -84,8 +87,8 @@ export class Reporter {
   }
 
   /**
-   * Repairs damaged keys once a minute. It runs between exchanges with the leader, because an exchange can also write
-   * keys.
+   * Repairs damaged key files once a minute. The repair never overlaps an exchange with the leader, because an exchange
+   * can also write key files.
    */
   async #checkKeys(): Promise<void> {
     if (performance.now() - this.#keysCheckedAtMs < keyCheckIntervalMs) return;
@@ -94,21 +97,10 @@ export class Reporter {
   }
 
   async #exchange(signal: AbortSignal): Promise<void> {
-    const { dataPath, files, link, roles, backups, tokenSecret, describe } = this.#options;
+    const { dataPath, files, link, roles, backups, crashes } = this.#options;
     const { state, shape } = roles;
-    const readCredential = async (): Promise<string> =>
-      shape.joinSecretFile === "" ? tokenSecret : (await readFile(shape.joinSecretFile, "utf8")).trim();
-    const unreported = this.#options.crashes.unreported(performance.now());
-    const report = {
-      ...(await describe()),
-      crashes: unreported.crashes,
-      name: state.name,
-      host: state.host,
-      credential: await files.remember("credential", shape.joinSecretFile, readCredential),
-      masters: shape.masters.filter(({ id }) => state.masterIds.includes(id)),
-      ...(this.#options.wantsGateway && !this.isSettled ? { wantsGateway: true } : {}),
-      backupRecipient: backups.newRecipient,
-    };
+    const unreported = crashes.unreported(performance.now());
+    const report = { ...(await this.#buildReport(state, shape)), crashes: unreported.crashes };
     let answer = await link.report(report, signal);
     unreported.confirm();
     if (missingKeys(dataPath, answer).length > 0) {
@@ -132,7 +124,25 @@ export class Reporter {
     await backups.onAnswer({ recipient: answer.backupRecipient, mayMakeKey: shape.joinSecretFile !== "" }, signal);
   }
 
-  /** Prints a rollback once, if the masters have noticed it since this process started. */
+  async #buildReport(state: MachineState, { joinSecretFile, masters }: ClusterShape): Promise<MachineReport> {
+    const { files, backups, tokenSecret, describe, wantsGateway } = this.#options;
+    const readCredential = async (): Promise<string> =>
+      joinSecretFile === "" ? tokenSecret : (await readFile(joinSecretFile, "utf8")).trim();
+    return {
+      ...(await describe()),
+      name: state.name,
+      host: state.host,
+      credential: await files.remember("credential", joinSecretFile, readCredential),
+      masters: masters.filter(({ id }) => state.masterIds.includes(id)),
+      ...(wantsGateway && !this.isSettled ? { wantsGateway: true } : {}),
+      backupRecipient: backups.newRecipient,
+    };
+  }
+
+  /**
+   * Prints the leader's notice about a rollback, once. Rollbacks that were detected before this process started are not
+   * printed.
+   */
   #announceRollback({ rollback }: ReportResponse): void {
     if (rollback === undefined || rollback.index === this.#announcedRollbackIndex) return;
     this.#announcedRollbackIndex = rollback.index;
@@ -142,7 +152,7 @@ export class Reporter {
   #explain(error: unknown): string {
     if (!isHoldfastError(error, "unavailable", "notLeader", "deadline")) return errorMessageOf(error);
     const addresses = this.#options.roles.masterAddresses.join(", ");
-    return `No leader was found at ${addresses}. Waiting for a majority of the masters to come online. If they are lost or their addresses have changed, see docs/administration/recover-from-a-failure.md.`;
+    return `No leader was found at ${addresses}. Waiting for a majority of the masters to come online. If they are lost or their addresses have changed, see ${helpPages.recovery}.`;
   }
 
   #setTrouble(trouble: string | undefined): void {
@@ -157,8 +167,8 @@ function missingKeys(dataPath: string, { masterIds, hasGateway }: ReportResponse
 }
 
 /**
- * Stores the keys that this machine is missing. The certificate authority is written last, because `missingKeys` stops
- * requesting `sealing.keys` once the authority's file exists.
+ * Stores the keys that this machine is missing. `authority.pem` is written last, because the machine stops requesting
+ * keys once that file exists, even if `sealing.keys` is still missing.
  */
 async function saveKeys(dataPath: string, { joinSecret, sealingKeys, authority }: ReportResponse): Promise<void> {
   const keys = { "join.secret": joinSecret, "sealing.keys": sealingKeys, "authority.pem": authority };

@@ -18,7 +18,7 @@ export interface GivenSettings {
   readonly given: Partial<ClusterSettings>;
 }
 
-/** The roles with which a small machine founds a cluster, and the defaults of a machine that joins one. */
+/** The default roles of a machine that joins a cluster, or that founds a cluster with little memory. */
 export const smallShape = { masters: "1", chunkservers: 1 } as const;
 
 /** Whether this machine, or its container, has less than 2 GB of memory. */
@@ -26,7 +26,10 @@ export function hasLittleMemory(): boolean {
   return Math.min(totalmem(), process.constrainedMemory() || Infinity) < smallBelowBytes;
 }
 
-/** Completes the given settings from this machine's memory size, network and earlier starts. It has no side effects. */
+/**
+ * Combines the given settings with defaults that depend on this machine's memory, network and earlier starts. Given
+ * settings take precedence over stored settings, which take precedence over defaults. It has no side effects.
+ */
 export async function resolveSettings({ values, given }: GivenSettings, dataPath: string): Promise<ClusterSettings> {
   const state = await readMachineState(dataPath);
   const small = given.small ?? (hasLittleMemory() && !values.processes);

@@ -53,14 +53,18 @@ export class Roles {
     return this.#addresses.map(({ address }) => address);
   }
 
-  /** The current inputs for planning a process. It checks on disk which key files exist. */
+  /**
+   * The current settings and addresses from which the flags of a process are built. Each access checks which key files
+   * exist on disk.
+   */
   get shape(): ClusterShape {
     const { fixed } = this.#options;
     const pathIfExists = (name: string): string => [path.join(fixed.dataPath, name)].find(existsSync) ?? "";
     return {
       ...fixed,
       masters: this.#addresses,
-      // No cluster begins with an even number of masters. An even number occurs only during a membership change.
+      // A cluster is always founded with an odd number of masters, so an even number means that an existing cluster is
+      // changing its members.
       isFounded: !this.isAlone || this.#addresses.length % 2 === 0,
       addressesFile: addressesFileOf(fixed.dataPath),
       joinSecretFile: pathIfExists("join.secret"),
@@ -97,10 +101,10 @@ export class Roles {
     }
   }
 
-  /** The error that permanently prevents this machine from becoming ready, if there is one. */
+  /** The error that permanently prevents this machine from becoming ready, or undefined if there is none. */
   get refusal(): string | undefined {
     const refusals = [...this.masters.values()].flatMap(({ refusal }) => refusal ?? []);
-    // Masters that cannot start are fatal only if they are the majority.
+    // Masters that cannot start block the machine only if they form a majority of the cluster's masters.
     const isMajorityLost = 2 * refusals.length > this.#addresses.length;
     return this.gateway?.refusal ?? (isMajorityLost ? refusals[0] : undefined);
   }

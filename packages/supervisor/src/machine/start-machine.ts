@@ -22,7 +22,8 @@ import { WatchedFiles } from "../watched-files.ts";
 import { describeMachine, type MachineParts } from "./condition.ts";
 import { tokenOf } from "./join.ts";
 import { openLeaderLink } from "../leader-link.ts";
-import { PendingMoves, readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
+import { readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
+import { PendingMoves } from "./pending-moves.ts";
 import { openNodes, serveLocalNodes } from "./nodes.ts";
 import { Reporter, type ReporterOptions } from "./reporter.ts";
 import { hasLittleMemory } from "./resolve-settings.ts";
@@ -33,7 +34,10 @@ export interface ClusterOptions {
   readonly root: string;
   /** Base of a relative `data` path. */
   readonly callerDirectory: string;
-  /** The environment's settings, of which the `DFS_` account settings are passed on to the gateway. */
+  /**
+   * The environment variables. Those that start with `DFS_` configure the initial accounts, and are passed on to the
+   * gateway.
+   */
   readonly environment: EnvironmentSettings;
   /** Called with messages for the user. */
   readonly report: (line: string) => void;
@@ -85,7 +89,7 @@ export async function startMachine(
   const hasAuthority = state.isFirst || existsSync(path.join(dataPath, "authority.pem"));
   const authority = hasAuthority ? await loadOrCreateAuthority(data) : undefined;
   if (state.isFirst) await saveSecretFile(path.join(dataPath, "join.secret"));
-  // The masters come first, so that master-1 has the base port.
+  // The masters take their ports first, so that master-1 gets the base port.
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
   const supervisorAddress = state.isFirst ? `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}` : "";
   const fixed = { ...shapeOf(settings, data, state, callerDirectory), pagePath, supervisorAddress };
@@ -163,9 +167,8 @@ async function followLeader(
 }
 
 /**
- * Returns the key files that must exist because an earlier start stored them. The leader does not send these keys
- * again. `machine.json` is written after the key files, so if `machine.json` exists, the key files must have existed
- * too.
+ * Returns the key files that an earlier start must have stored. `machine.json` is written after the key files, so its
+ * presence proves that they once existed. The leader does not send these keys again if they are lost.
  */
 async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]> {
   const state = await readMachineState(dataPath);
@@ -175,8 +178,8 @@ async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]>
 }
 
 /**
- * Returns the machine's stored state, updated from the settings. If there is no stored state, the machine is either
- * creating a new cluster or created its cluster with an old version that did not support joining.
+ * Returns the machine's stored state, updated from the settings. A machine without a stored state is the first machine
+ * of its cluster: either the cluster is new, or it was created by an old version that did not support joining.
  */
 async function stateOf(settings: ClusterSettings, dataPath: string, callerDirectory: string): Promise<MachineState> {
   const { name, masters, chunkservers, basePort, preset, advertiseHost: host } = settings;
@@ -232,7 +235,10 @@ function shapeOf(
   };
 }
 
-/** Creates the cluster's authority at the first start. Only masters get its private key; all processes get its certificate. */
+/**
+ * Loads the cluster's certificate authority, or creates it at the first start. Every process gets the authority's
+ * certificate, but only masters get its private key.
+ */
 async function loadOrCreateAuthority(data: DataDirectory): Promise<CertificateAuthority> {
   const pem = await saveAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId);
   const authority = openAuthority(pem);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { PendingMoves } from "./machine-file.ts";
+import { PendingMoves } from "./pending-moves.ts";
 
 const at = (...hosts: readonly string[]) => hosts.map((host, index) => ({ id: index + 1, address: `${host}:7000` }));
 

@@ -1,0 +1,50 @@
+import { adviceText, describeSuspension, type SuspensionReason } from "@holdfast/base";
+import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
+import { helpPages } from "./help-pages.ts";
+
+/** The result of `restoreMaster` in packages/master. */
+export type Restored = BackupHeader &
+  Readonly<Record<"fileCount" | "replacedCount" | "movedCount" | "deletedCount" | "damagedCount", number>> & {
+    readonly suspension?: SuspensionReason;
+    readonly accessThroughMs?: number;
+  };
+
+/** Returns the lines that tell the administrator what a restore has recovered, and what it could not recover. */
+export function describeRestore(restored: Restored, hasRecoveryRecords: boolean): readonly string[] {
+  const lines = [describeFiles(restored), describeAccess(restored)];
+  if (hasRecoveryRecords) return lines;
+  return [
+    ...lines,
+    `This machine has no recovery records, so uploads, moves and deletions made after the backup were not restored. Other machines may have these records. See ${helpPages.recovery}.`,
+  ];
+}
+
+function describeFiles(restored: Restored): string {
+  const { index, madeAtMs, fileCount, replacedCount, movedCount, deletedCount, damagedCount } = restored;
+  const origin =
+    restored.accessThroughMs === undefined
+      ? "Restored without a backup, so no account has a password. Use --recover-account to set one."
+      : "Restored from the recovery records alone, without a backup.";
+  const sentences = [
+    index > 0n ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.` : origin,
+    fileCount > 0 &&
+      `Files found on the nodes: ${fileCount}. They are back in their folders, or in "Recovered" if a folder is unknown.`,
+    replacedCount + movedCount + deletedCount > 0 &&
+      `Changes made after the backup were reapplied: ${replacedCount} replaced, ${movedCount} moved, ${deletedCount} deleted.`,
+    damagedCount > 0 &&
+      "Some recovery records on this machine are damaged, so some files may be missing, and deleted files were put in the trash. Other machines have their own records.",
+    "Omit --restore from now on.",
+  ];
+  return sentences.filter((sentence) => sentence !== false).join(" ");
+}
+
+function describeAccess({ suspension, accessThroughMs }: Restored): string {
+  const repeated =
+    accessThroughMs === undefined
+      ? "Changes to accounts, shares, links and keys after the backup are unknown."
+      : `Changes to accounts, shares, links and keys were reapplied up to ${new Date(accessThroughMs).toISOString()}, the last change that this machine recorded.`;
+  const advice = suspension && describeSuspension(suspension);
+  const suspended = advice === undefined ? "" : ` ${adviceText(advice)}`;
+  return `${repeated} Unused join tokens were revoked.${suspended}`;
+}
+

@@ -1,0 +1,8 @@
+/**
+ * References to the documentation, for messages about startup and recovery. Each reference includes the page's title,
+ * because the web app that serves the page may be down when the message is printed.
+ */
+export const helpPages = {
+  recovery: '"Recover from a failure" in the documentation (/help/administration/recover-from-a-failure)',
+  damagedFiles: '"Damaged files" in the documentation (/help/reference/formats/data-directory#damaged-files)',
+} as const;

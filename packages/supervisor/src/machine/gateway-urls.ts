@@ -1,0 +1,22 @@
+import { joinAddress } from "@holdfast/base";
+import { shownHost } from "@holdfast/runtime/node";
+import type { ClusterSettings } from "../settings.ts";
+
+interface GatewayUrls {
+  /** The URL that the supervisor uses to reach the gateway. */
+  readonly own: string;
+  /** The URL that is shown to users. */
+  readonly shown: string;
+  /** The URL for S3 clients, or undefined if S3 is turned off. */
+  readonly s3: string | undefined;
+}
+
+/** Returns the URLs of this machine's gateway. */
+export function gatewayUrls(settings: ClusterSettings): GatewayUrls {
+  const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
+  const scheme = https === "off" && tlsCertificate === "" ? "http" : "https";
+  const isAdvertised = ["0.0.0.0", "::"].includes(host) && advertiseHost !== "127.0.0.1";
+  const shown = publicUrl.replace(/\/+$/, "") || `${scheme}://${shownHost(isAdvertised ? advertiseHost : host)}:${port}`;
+  const s3 = s3PublicUrl.replace(/\/+$/, "") || `${scheme}://${URL.parse(shown)?.hostname}:${s3Port}`;
+  return { own: `${scheme}://${joinAddress(host, port)}`, shown, s3: s3Port === 0 ? undefined : s3 };
+}
