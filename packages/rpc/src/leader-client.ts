@@ -25,10 +25,10 @@ export interface LeaderCallerOptions {
 export type LeaderCall<S extends DescService, T> = (client: ServiceClient<S>, options: CallOptions) => Promise<T>;
 
 export interface LeaderCallOptions {
-  /** Time limit over all attempts. Default 15 s. */
+  /** The time limit for all attempts together. The default is 15 s. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
-  /** The request id that all attempts share. Default: a random id. */
+  /** The request id that all attempts share. The default is a random id. */
   readonly requestId?: string;
 }
 
@@ -36,9 +36,11 @@ export interface LeaderCallOptions {
 export interface LeaderCaller {
   /**
    * Calls the leader. After `notLeader`, `unavailable`, `tooBusy` or a timeout, the call is retried with backoff until
-   * the deadline, so `call` must be safe to repeat. All attempts have the same request id, and masters answer a
-   * repeated id with its first outcome. Throws `cancelled`, the leader's refusal or, after the deadline, the last
-   * retryable error. A `notLeader` error does not replace an earlier, more informative error.
+   * the deadline, so `call` must be safe to repeat. All attempts have the same request id, so the masters carry out the
+   * request only once.
+   *
+   * Throws `cancelled`, or the error with which the leader refused the request. Once the deadline has passed, it throws
+   * the most recent error, preferring any other error to `notLeader`.
    */
   call<S extends DescService, T>(service: S, call: LeaderCall<S, T>, options?: LeaderCallOptions): Promise<T>;
   /**

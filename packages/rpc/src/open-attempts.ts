@@ -82,8 +82,8 @@ export class OpenAttempts {
     }
     const error = new HoldfastError("unavailable", "The previous leader is not responding.", { leaderAddress });
     for (const attempt of this.#attempts.values()) {
-      // Keep attempts that are addressed to the new leader. Also keep attempts that began after the masters were asked
-      // who leads, because the answer may be older than those attempts.
+      // An attempt continues if it was sent to the new leader. It also continues if it began after `isLeading` was
+      // called, because the leader may have changed again since then.
       if (attempt.address === leaderAddress || attempt.firstRound > askedRound) continue;
       this.#forget(attempt);
       attempt.reject(error);

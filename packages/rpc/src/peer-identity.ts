@@ -11,7 +11,7 @@ export interface PeerIdentity {
 
 const pattern = /^holdfast:\/\/([0-9a-f]{32})\/(master|node|gateway|supervisor)\/([A-Za-z0-9][A-Za-z0-9._-]{0,62})$/;
 
-/** The name in the certificate: "holdfast://<cluster id>/<role>/<id>". */
+/** Returns the URI that names a process in its certificate: `holdfast://<cluster id>/<role>/<id>`. */
 export function uriOfIdentity({ clusterId, role, id }: PeerIdentity): string {
   return `holdfast://${clusterId}/${role}/${id}`;
 }

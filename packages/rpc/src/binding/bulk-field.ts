@@ -1,7 +1,10 @@
-import { create, isFieldSet, type DescField, type DescMessage, type Message } from "@bufbuild/protobuf";
+import { create, isFieldSet, ScalarType, type DescField, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must, plainBytes } from "@holdfast/base";
 
-/** Data below this size is copied into the message, because that is cheaper than a second write to the socket. */
+/**
+ * Data that is smaller than this is copied into the encoded message, because copying is cheaper than a second write to
+ * the socket.
+ */
 export const bulkBytesMin = 4096;
 const wireTypeLengthDelimited = 2;
 
@@ -46,14 +49,11 @@ function bulkFieldOf(schema: DescMessage): DescField | undefined {
   const hasOneFieldAtATime =
     schema.fields.length === 1 ||
     (schema.oneofs.length === 1 && schema.fields.every((field) => field.oneof !== undefined));
-  const bytesFields = schema.fields.filter((field) => field.fieldKind === "scalar" && field.scalar === scalarTypeBytes);
+  const bytesFields = schema.fields.filter((field) => field.fieldKind === "scalar" && field.scalar === ScalarType.BYTES);
   const field = hasOneFieldAtATime && bytesFields.length === 1 ? bytesFields[0] : undefined;
   bulkFields.set(schema, { field });
   return field;
 }
-
-/** `ScalarType.BYTES`, which is not exported as a value. */
-const scalarTypeBytes = 12;
 
 function valueOf(message: Message, field: DescField): Uint8Array {
   const holder: unknown = Reflect.get(message, field.oneof?.localName ?? field.localName);

@@ -50,7 +50,7 @@ export interface ServerCall<Sent = EncodedMessage, Received = Uint8Array> extend
 
 /** The server's side of a call from another process. */
 export interface RemoteCall extends ServerCall {
-  /** See `ClientCall`. */
+  /** Sends buffered messages immediately, instead of at the end of this turn of the event loop. */
   flush?(): void;
   /** Ends the call and aborts its handler. */
   abort(error: HoldfastError): void;
@@ -65,7 +65,7 @@ export interface UnaryServerCall<Sent = EncodedMessage> extends CallContext {
 }
 
 export interface OpenCall {
-  /** "/package.Service/Method". */
+  /** The method's gRPC path, in the form "/package.Service/Method". */
   readonly path: string;
   readonly requestId: string;
   readonly timeoutMs: number | undefined;
@@ -76,14 +76,15 @@ export interface OpenCall {
 export const messageBytesMax = 16 * 1024 * 1024;
 
 /**
- * The size limit on the wire. It is higher than `messageBytesMax` because the shared stream wraps each message in a
- * frame.
+ * The size limit for a message on the network. It is higher than `messageBytesMax` because multiplexed calls wrap each
+ * message in a frame.
  */
 export const wireMessageBytesMax = messageBytesMax + 64 * 1024;
+
 /** The longest delay that a timer supports. A server reduces any longer call timeout to this value. */
 export const timeoutMsMax = 2 ** 31 - 1;
 
-/** Sum of the lengths of all pieces. */
+/** Returns the size of an encoded message in bytes. */
 export function sizeOf(message: EncodedMessage): number {
   let size = 0;
   for (const piece of message) size += piece.length;

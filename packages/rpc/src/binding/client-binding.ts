@@ -20,7 +20,10 @@ export interface Transport<Sent, Received> {
 /** A transport to another process, which carries encoded messages. */
 export type WireTransport = Transport<EncodedMessage, Uint8Array>;
 
-/** Chooses the transport for one call. If it throws, the call fails with that error. See `CallOptions.dataBytes`. */
+/**
+ * Chooses the transport for one call, based on `CallOptions.dataBytes`. If this function throws, the call fails with
+ * the same error.
+ */
 export type ChooseTransport = (dataBytes: number | undefined) => Transport<unknown, unknown>;
 
 /** Returns a method's gRPC path, in the form "/package.Service/Method". */

@@ -40,7 +40,8 @@ export class MessageQueue<T> {
   }
 
   /**
-   * Ends the queue; queued messages can still be read. The error is created lazily, because stack traces are expensive.
+   * Ends the queue, but leaves queued messages readable. The error is passed as a function, so that its expensive stack
+   * trace is captured only if a reader needs it.
    */
   end(makeError?: () => HoldfastError): void {
     if (this.#isEnded) return;

@@ -41,7 +41,10 @@ export function bindServices(
   return new Map(methods.map((method) => [method.path, method]));
 }
 
-/** A method with its handler. It limits, counts and times the calls of every transport. */
+/**
+ * A method together with its handler. All transports pass their calls through this class, which limits, counts and
+ * times them.
+ */
 export class ServedMethod {
   readonly path: string;
   readonly method: DescMethod;
@@ -84,7 +87,7 @@ export class ServedMethod {
     }
   }
 
-  /** Handles a unary call with a single `await`; never rejects. */
+  /** Handles a unary call whose request has already arrived, which is faster than `answer`. It never rejects. */
   async answerUnary<S, R>(request: R, call: UnaryServerCall<S>, codec: Codec<S, R>): Promise<void> {
     const { input, output } = this.method;
     const startMs = this.#ports.clock.monotonicMs();
@@ -141,6 +144,7 @@ function isCausedByAbort(thrown: unknown, signal: AbortSignal): boolean {
   if (thrown instanceof HoldfastError || !signal.aborted) return false;
   return thrown === signal.reason || (thrown instanceof Error && thrown.name === "AbortError");
 }
+
 function onlyRequest<S, R>(method: DescMethod, received: R | undefined, codec: Codec<S, R>): Message {
   if (received === undefined)
     throw new HoldfastError("invalidArgument", `${method.name} was called without a request.`);

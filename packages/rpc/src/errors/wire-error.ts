@@ -108,7 +108,8 @@ export interface IncidentPorts {
 
 /**
  * Converts the value that a handler threw into the error for its client. An expected `HoldfastError` is returned
- * unchanged. Any other error is logged with an incident id, and the client gets an `internal` error with only that id.
+ * unchanged. Any other error is logged with an incident id, and the client gets an `internal` error that reveals
+ * nothing but the id.
  */
 export function toHoldfastError(
   thrown: unknown,

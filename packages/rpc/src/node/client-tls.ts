@@ -13,8 +13,8 @@ export interface ClientTlsOptions {
 export class ClientTls {
   readonly #security: NetworkSecurity;
   /**
-   * The context is cached until the certificates change, because creating it costs more than a failed connection
-   * attempt.
+   * The most recent TLS context. It is reused until the certificates change, because creating a context is expensive
+   * and a client may try to connect many times.
    */
   #latest: { readonly certificates: string; readonly context: SecureContext } | undefined;
 
@@ -22,7 +22,10 @@ export class ClientTls {
     this.#security = security;
   }
 
-  /** Options for a new connection that accepts only a server with this role. Errors: `unavailable` (no certificates). */
+  /**
+   * Returns the options for a new connection, which accepts only a server with the given role. Throws `unavailable` if
+   * this process has no certificates yet.
+   */
   optionsFor(role: PeerRole): ClientTlsOptions {
     const credentials = this.#security.current();
     if (credentials === undefined)

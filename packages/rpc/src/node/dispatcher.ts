@@ -14,11 +14,14 @@ import { refusalFor, type TlsPeer } from "./tls-peer.ts";
 
 export interface DispatcherOptions extends ServerPorts {
   readonly timers: Timers;
-  /** Maximum number of concurrent calls per listener; more are refused with `tooBusy`. Default 4096. */
+  /**
+   * The maximum number of concurrent calls for each listener. Additional calls are refused with `tooBusy`. The default
+   * is 4096.
+   */
   readonly callsMax?: number;
   /**
-   * The settings for mutual TLS. Without them nothing is encrypted and anybody may call, which requires a trusted
-   * network.
+   * The settings for mutual TLS. Without them, nothing is encrypted and anybody may make calls, so the network must be
+   * trusted.
    */
   readonly security?: NetworkSecurity;
 }
@@ -51,8 +54,8 @@ export class Dispatcher {
   }
 
   /**
-   * Returns and logs an error if the client is not allowed to make this call, and returns undefined otherwise. `from`
-   * identifies the client in the log.
+   * Checks whether a client may make a call. Returns undefined if it may, and otherwise logs and returns the error.
+   * `from` identifies the client in the log.
    */
   refusalOf(path: string, peer: TlsPeer | undefined, from: string): HoldfastError | undefined {
     if (this.security === undefined) return undefined;
@@ -82,7 +85,7 @@ export class Dispatcher {
     for (const stream of this.#sharedStreams) stream.drain();
   }
 
-  /** Ends the calls of other processes with `unavailable`. */
+  /** Ends all calls that came from other processes with an `unavailable` error. */
   abortCalls(): void {
     for (const call of this.#calls) call.abort(serverStopping());
   }

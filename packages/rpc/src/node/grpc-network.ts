@@ -23,7 +23,8 @@ export interface GrpcNetworkOptions extends DispatcherOptions {
    */
   readonly hasDirectCalls?: boolean;
   /**
-   * Forces all calls to other processes onto this route, instead of choosing one by method. For tests and benchmarks.
+   * Forces all calls to other processes to use this route, regardless of their method. Tests and benchmarks use this
+   * option.
    */
   readonly route?: Route;
   /** Allows unencrypted connections. An administrator may set this if nobody else uses the network or the machine. */
@@ -59,7 +60,10 @@ class Connections {
     return this.#byName[name];
   }
 
-  /** The transport that multiplexes calls onto the shared stream. Undefined while that stream does not accept calls. */
+  /**
+   * Returns the transport that multiplexes calls onto one shared stream, or undefined if that stream does not currently
+   * accept calls.
+   */
   shared(name: Route["connection"]): WireTransport | undefined {
     return (this.#shared[name] ??= new MultiplexClient(this.#byName[name], this.#options)).usable();
   }

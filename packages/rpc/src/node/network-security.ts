@@ -16,7 +16,8 @@ export interface NetworkSecurity {
   /** The id of this process's cluster. Certificates from other clusters are refused. */
   readonly clusterId: string;
   /**
-   * The certificates for new connections, or undefined until they are known. Returns the same object until they change.
+   * Returns the certificates for new connections, or undefined if they are not known yet. The same object is returned
+   * until the certificates change.
    */
   current(): TlsCredentials | undefined;
   /** Registers a callback for changed certificates. */

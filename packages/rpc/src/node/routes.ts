@@ -1,6 +1,6 @@
 import type { DescMethod } from "@bufbuild/protobuf";
 
-/** How a call travels to another process (docs/internals/adr/0051-hot-calls-share-a-stream.md). */
+/** Describes how a call travels to another process (ADR 51). */
 export interface Route {
   /**
    * `http2` is our own gRPC implementation on `node:http2`. `http2Bulk` is the same implementation on a separate

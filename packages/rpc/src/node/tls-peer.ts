@@ -6,7 +6,7 @@ import { describeIdentity, identityOfUri, type PeerIdentity, type PeerRole } fro
 import { explainsRefusals, isOpenToAnybody, refusalOfCall } from "../permissions.ts";
 import type { NetworkSecurity, TlsCredentials } from "./network-security.ts";
 
-/** The client's identity, or why its certificate does not prove one. */
+/** The client's identity, or the reason why the client's certificate was not accepted. */
 export type TlsPeer = { readonly identity: PeerIdentity } | { readonly rejection: string };
 
 /** Reads the client's identity from the certificate of its connection. */

@@ -24,7 +24,7 @@ export interface DirectLink {
   onEnded(call: DirectCall): void;
 }
 
-/** Limit for unread data in one direction of a call. */
+/** The maximum amount of unread data in one direction of a call. */
 const windowBytes = 2 * 1024 * 1024;
 
 /**
@@ -61,7 +61,7 @@ export abstract class DirectCall {
     if (!this.#isEnded) this.#unwatch = watchCaller(this.#open, timers, this);
   }
 
-  /** Cancels the call if the caller's signal has aborted, and returns whether it has. */
+  /** Cancels the call if the caller's signal has aborted. Returns true in that case. */
   cancelIfGivenUp(): boolean {
     const { signal } = this.#open;
     if (signal?.aborted !== true) return false;

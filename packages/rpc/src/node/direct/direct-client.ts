@@ -24,12 +24,12 @@ export interface DirectClientOptions {
 interface Handshake {
   readonly client: TlsCredentials | undefined;
   readonly server: TlsCredentials | undefined;
-  /** Undefined without TLS. */
+  /** The role in the server's certificate, or undefined if TLS is not used. */
   readonly serverRole: PeerRole | undefined;
   readonly connection: DirectConnection;
 }
 
-/** Makes the calls of one network to listeners in the same process (docs/internals/adr/0050-direct-calls.md). */
+/** Makes calls to listeners that run in the same process, without using a socket (ADR 50). */
 export class DirectClient {
   readonly #options: DirectClientOptions;
   readonly #handshakes = new WeakMap<LocalListener, Handshake>();
@@ -52,7 +52,9 @@ export class DirectClient {
     const listener = LocalListener.at(address);
     if (listener?.dispatcher.methods.has(path) !== true) return undefined;
     const handshake = this.#handshakeWith(listener);
-    return (handshake?.serverRole ?? serverRole) === serverRole ? handshake?.connection : undefined;
+    if (handshake === undefined) return undefined;
+    const hasExpectedRole = handshake.serverRole === undefined || handshake.serverRole === serverRole;
+    return hasExpectedRole ? handshake.connection : undefined;
   }
 
   /** Ends all calls with `unavailable`. */
@@ -60,6 +62,7 @@ export class DirectClient {
     for (const call of this.#calls.all.values()) call.cancel(clientStopping());
   }
 
+  /** Checks both sides' certificates, or reuses the last check. Returns undefined if a TLS handshake would fail. */
   #handshakeWith(listener: LocalListener): Handshake | undefined {
     const own = this.#options.security;
     const other = listener.dispatcher.security;

@@ -22,7 +22,8 @@ export class Turn {
   }
 
   /**
-   * Returns undefined if the caller may continue. If the turn has run too long, returns a promise for the next turn.
+   * Returns undefined if the caller may continue immediately. If direct calls have already used up this turn, returns a
+   * promise that resolves in the next turn.
    */
   pause(): Promise<void> | undefined {
     const nowMs = this.#clock.monotonicMs();

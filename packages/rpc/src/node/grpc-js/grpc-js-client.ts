@@ -18,16 +18,16 @@ export interface GrpcJsConnectionOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   /**
-   * Resolves if the server is reachable and its certificate is trusted, and otherwise rejects with the reason. The
-   * check runs before grpc-js is loaded. This avoids loading grpc-js for a server that runs in this process but has not
-   * started listening yet.
+   * Resolves if the server is reachable and its certificate is trusted, and otherwise rejects with the reason. This
+   * check runs first so that grpc-js, which is slow to load, is not loaded for a server that has not started yet. That
+   * server may turn out to run in this process, and then grpc-js is never needed.
    */
   readonly reach: () => Promise<void>;
 }
 
 /**
- * Calls one server with grpc-js. Each channel is used for only one connection. Otherwise grpc-js would reconnect
- * forever, fail calls during its backoff, and keep using an old certificate.
+ * Calls one server with grpc-js. A new grpc-js channel is created for every connection, because a reused channel would
+ * reconnect forever, fail calls while it waits to reconnect, and keep using an old certificate.
  */
 export class GrpcJsConnection implements WireTransport {
   readonly codec = wireCodec;
@@ -74,7 +74,7 @@ export class GrpcJsConnection implements WireTransport {
 
   async #connect(): Promise<Client> {
     let client: Client | undefined;
-    // Closing the grpc-js client is safe, because its calls in progress continue.
+    // Closing the grpc-js client does not interrupt its calls in progress.
     const retire = (): void => {
       this.#client = undefined;
       client?.close();

@@ -18,7 +18,10 @@ const common: ChannelOptions = {
   "grpc.keepalive_timeout_ms": 5_000,
 };
 
-/** The options for every client. `createLeaderCaller` handles retries, so grpc-js does not need to buffer requests. */
+/**
+ * The options for every client. The retries of grpc-js are turned off, because `createLeaderCaller` retries calls
+ * itself.
+ */
 export const channelOptions: ChannelOptions = {
   ...common,
   "grpc.enable_retries": 0,
@@ -30,7 +33,7 @@ export const channelOptions: ChannelOptions = {
   "grpc-node.flow_control_window": windowBytes,
 };
 
-/** Options of every server. */
+/** The options for every server. */
 export const serverOptions: ChannelOptions = { ...common, "grpc-node.flow_control_window": windowBytes };
 
 interface Http2Server {
@@ -53,7 +56,7 @@ export function raiseServerWindows(server: Server, logger: Logger): void {
     logger.warn("rpc.server_windows_not_raised", {});
     return;
   }
-  // In grpc-js 1.14.7 (server.ts) the keys are Node's HTTP/2 servers. The version is pinned.
+  // In the pinned version of grpc-js (1.14.7, server.ts), the keys of this map are Node's HTTP/2 servers.
   for (const http2Server of http2Servers.keys() as IterableIterator<Http2Server>) {
     http2Server.on("session", (session) => {
       session.setLocalWindowSize(4 * windowBytes);

@@ -1,6 +1,6 @@
 import type { EncodedMessage } from "../../binding/call.ts";
 
-/** The part of grpc-js's streams that we use; each chunk is a whole message. */
+/** The members of a grpc-js stream that this file uses. Each chunk of the stream is a whole message. */
 interface MessageDuplex {
   readonly readableEnded: boolean;
   readonly destroyed: boolean;
@@ -11,7 +11,8 @@ interface MessageDuplex {
 }
 
 /**
- * The serializer and deserializer for grpc-js. It passes bytes through, because `binding/` encodes and decodes them.
+ * The serialiser and deserialiser for grpc-js. It returns the bytes unchanged, because the code in `binding/` encodes
+ * and decodes the messages.
  */
 export const asIs = (message: Buffer): Buffer => message;
 

@@ -19,7 +19,10 @@ import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
 
-/** A gRPC client directly on `node:http2`. It connects at the first call, and again after a failure. */
+/**
+ * A gRPC client that is built directly on `node:http2`. It connects when the first call is made, and reconnects after a
+ * failure.
+ */
 export class Http2Connection implements WireTransport {
   readonly codec = wireCodec;
   readonly #server: RemoteServer;
@@ -80,7 +83,8 @@ export class Http2Connection implements WireTransport {
       configureSession(session, this.#timers);
     });
     session.on("close", () => overdue.cancel());
-    // The streams of this connection report the error. The next call opens a new connection.
+    // The error is not reported here, because each stream on this connection reports it. The next call opens a new
+    // connection.
     session.on("error", () => session.destroy());
     session.on("goaway", () => session.close());
     this.#session = session;
@@ -110,14 +114,15 @@ class Http2ClientCall implements ClientCall {
     let status: HoldfastError | "ok" | undefined;
     stream.on("response", (headers) => {
       status = readStatus(headers);
-      // This is not a gRPC server, so do not parse its response as messages.
+      // Any other HTTP status means that the server does not speak gRPC, so the response must not be parsed as
+      // messages.
       if (headers[":status"] !== 200) this.cancel(fromWireError(grpcStatus.unavailable, "no gRPC server", undefined));
     });
     stream.on("trailers", (trailers) => {
       status = readStatus(trailers);
     });
     stream.on("end", () => {
-      // The answer is complete, so remaining requests are not needed.
+      // The server has finished its response, so there is no need to send the remaining requests.
       if (!stream.writableEnded && !stream.destroyed) stream.close(constants.NGHTTP2_NO_ERROR);
     });
     let reason = "the connection broke";

@@ -18,7 +18,7 @@ import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { parseTimeout } from "./timeout-header.ts";
 
-/** How long a client may continue to send after its call was answered. */
+/** How long a client may continue to send requests after the server has ended the call. */
 const discardRequestsMs = 1_000;
 
 /** Serves gRPC directly on `node:http2`. It does not listen itself: the caller passes it accepted connections. */
@@ -146,7 +146,7 @@ class Http2ServerCall implements RemoteCall {
     this.#controller.abort();
   }
 
-  /** Ignores data that the client still sends. If it does not stop soon, the stream is closed. */
+  /** Discards any data that the client is still sending, and closes the stream if the client does not stop soon. */
   #discardRest(): void {
     this.#channel.abandon();
     this.#stream.resume();

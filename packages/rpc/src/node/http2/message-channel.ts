@@ -71,7 +71,8 @@ export class MessageChannel {
     if (last === undefined || this.#isClosed || this.#stream.destroyed || this.#stream.closed) return;
     this.#beforeWrite?.();
     const sizeBytes = sizeOf(pieces) + last.length;
-    // Corking joins several writes into one packet. For a single piece it costs more than it saves.
+    // Corking the stream combines several writes into one packet. It is skipped for a single piece, where it would only
+    // add overhead.
     if (pieces.length > 0) this.#stream.cork();
     for (const piece of pieces) this.#stream.write(piece);
     this.#stream.write(last, () => this.#sent(sizeBytes));
@@ -94,13 +95,16 @@ export class MessageChannel {
     }
   }
 
-  /** Drops unread messages and ends pending calls. Idempotent. */
+  /** Drops the unread messages, and ends any pending `send` or `receive`. Calling it again has no effect. */
   abandon(): void {
     this.#messages = [];
     this.close();
   }
 
-  /** Ends sending and receiving; messages that have arrived can still be read. Idempotent. */
+  /**
+   * Stops sending and receiving, but leaves the messages that have already arrived readable. Calling it again has no
+   * effect.
+   */
   close(): void {
     this.#isClosed = true;
     this.#wakeSender?.();

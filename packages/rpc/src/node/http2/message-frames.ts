@@ -4,7 +4,7 @@ import { bulkBytesMin } from "../../binding/bulk-field.ts";
 import { messageBytesMax, sizeOf, wireMessageBytesMax, type EncodedMessage } from "../../binding/call.ts";
 
 /**
- * gRPC's message framing: one byte of flags (1 = compressed), four bytes of length, the message.
+ * The size of the prefix that gRPC puts before each message: one byte of flags (1 = compressed) and four bytes of length.
  * Source: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md ("Length-Prefixed-Message").
  */
 const prefixBytes = 5;

@@ -20,7 +20,10 @@ export const sessionMemoryMb = 512;
 const keepaliveIntervalMs = 10_000;
 const keepaliveTimeoutMs = 5_000;
 
-/** Sets the window of a connection, and closes it if the other side does not answer pings. */
+/**
+ * Sets a connection's flow-control window, and starts pinging the peer. The connection is closed if a ping is not
+ * answered in time.
+ */
 export function configureSession(session: Http2Session, timers: Timers): void {
   // Node emits "connect" even if the session was destroyed at the same moment.
   if (session.destroyed) return;

@@ -20,8 +20,9 @@ export class CallFlow {
   readonly inbox = new MessageQueue<Uint8Array>((message) => this.#noteTaken(message));
   readonly #callId: number;
   readonly #writer: FrameWriter;
-  /** The bytes sent, and the bytes received, for which no credit has been granted yet. */
+  /** The number of bytes that were sent, for which the peer has not granted credit yet. */
   #sentBytes = 0;
+  /** The number of bytes that were received, for which this side has not granted credit yet. */
   #receivedBytes = 0;
   /** The part of `#receivedBytes` that has left the inbox. */
   #takenBytes = 0;

@@ -30,10 +30,12 @@ const tags = {
   isCancelled: varintTag(field.isCancelled),
   isClosing: varintTag(field.isClosing),
 } satisfies Record<keyof typeof field, number>;
-/** The most bytes that the field headers of a frame can take: one for each tag, and up to five for each varint. */
+/**
+ * The maximum size of all field headers in a frame. Each header has a tag of one byte and a varint of up to five bytes.
+ */
 const headsBytesMax = 6 * FrameSchema.fields.length;
 
-/** Encodes frames as one message. File data stays a piece of its own, and is not copied. */
+/** Encodes frames as one message. Large data is not copied, but becomes a separate piece of that message. */
 export function encodeFrames(frames: readonly OutgoingFrame[]): EncodedMessage {
   const pieces: Uint8Array[] = [];
   const small: Uint8Array[] = [];

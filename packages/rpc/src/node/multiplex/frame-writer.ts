@@ -78,7 +78,8 @@ export class FrameWriter {
         await sent;
       }
     } catch {
-      // The stream has ended. The loop that reads it gets the error and ends the calls.
+      // The stream has ended. The error is not reported here, because the loop that reads from the stream also fails,
+      // and ends the calls.
       this.#isClosed = true;
       this.#frames = [];
       this.#backlogBytes = 0;

@@ -114,7 +114,7 @@ class MultiplexedCall implements ClientCall {
   #unwatch: (() => void) | undefined;
   #isOver = false;
 
-  /** The call registers itself in `calls` from `start` until it ends. */
+  /** The call is listed in `calls` from the time that `start` is called until the call ends. */
   constructor(callId: number, writer: FrameWriter, calls: InFlightMap<number, MultiplexedCall>) {
     this.#callId = callId;
     this.#writer = writer;
