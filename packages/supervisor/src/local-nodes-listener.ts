@@ -31,15 +31,13 @@ export async function listenForGateway(
   const identity = { clusterId, role: "supervisor", id: "supervisor" } as const;
   const issueOwn = (): TlsCredentials => issueOwnCredentials(authority, identity, ports.clock.wallMs());
   const security = new ClusterTrust(clusterId, issueOwn());
-  const stopRenewal = keepRenewed(security, async () => issueOwn(), ports);
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(keepRenewed(security, async () => issueOwn(), ports));
   const network = createGrpcNetwork({ ...ports, random: createNodeRandom(), metrics: createMetrics(), security });
+  cleanup.defer(() => network.close());
   const service = createLocalNodesService(nodes, { secret, nodeIdOf });
   const listener = await network.listen(address, [serve(LocalNodesService, service)]);
-  return {
-    close: async () => {
-      stopRenewal();
-      await listener.close(0);
-      await network.close();
-    },
-  };
+  cleanup.defer(() => listener.close(0));
+  const listening = cleanup.move();
+  return { close: () => listening.disposeAsync() };
 }
