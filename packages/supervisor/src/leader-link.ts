@@ -53,6 +53,10 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
   const security = new ClusterTrust(clusterOfAuthority(authority), { authority });
   const network = createGrpcNetwork({ ...ports, logger: silentLogger, metrics: createMetrics(), security });
   const caller = createLeaderCaller({ ...ports, network, addresses, tryTimeoutMs: 2000 });
+  // `caller` remembers the leader by its position in `addresses`. When that list changes, as it does after a restore,
+  // the position can refer to a different master. The address that responded to the last report is therefore kept here.
+  let responding: string | undefined;
+  const leaderAddress = (): string => responding ?? caller.leaderAddress();
   let waiting: { readonly address: string; readonly cancel: AbortController } | undefined;
   return {
     async report(report, signal) {
@@ -60,11 +64,12 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
       const answer = await caller.call(MachineService, (client, options) => client.report(request, options), {
         signal,
       });
-      if (waiting?.address !== caller.leaderAddress()) waiting?.cancel.abort();
+      responding = caller.leaderAddress();
+      if (waiting?.address !== responding) waiting?.cancel.abort();
       return answer;
     },
     async *fetchBackup(signal, isWithoutRows = false) {
-      const client = network.client(MachineService, caller.leaderAddress());
+      const client = network.client(MachineService, leaderAddress());
       const request = create(FetchBackupRequestSchema, { secret, isWithoutRows });
       for await (const { data } of client.fetchBackup(request, { signal })) yield data;
     },
@@ -74,12 +79,12 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
         afterVersionId: BigInt(versionId),
         afterChangeNumber: changeNumber === undefined ? undefined : BigInt(changeNumber),
       });
-      return network.client(MachineService, caller.leaderAddress()).fetchLabels(request, { signal });
+      return network.client(MachineService, leaderAddress()).fetchLabels(request, { signal });
     },
     async awaitRevocation({ idFloor, changeNumber }, signal) {
       const recorded = { idFloor: BigInt(idFloor), changeNumber: BigInt(changeNumber) };
       const request = create(AwaitRevocationRequestSchema, { secret, recorded });
-      waiting = { address: caller.leaderAddress(), cancel: new AbortController() };
+      waiting = { address: leaderAddress(), cancel: new AbortController() };
       const options = { signal: AbortSignal.any([signal, waiting.cancel.signal]), timeoutMs: awaitRevocationTimeoutMs };
       await network.client(MachineService, waiting.address).awaitRevocation(request, options);
     },
