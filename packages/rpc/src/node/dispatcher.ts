@@ -39,7 +39,7 @@ export class Dispatcher {
   /** The paths that can be called over gRPC: the path of each method, and the path of the shared stream. */
   readonly paths: ReadonlySet<string>;
   readonly security: NetworkSecurity | undefined;
-  readonly #timers: Timers;
+  readonly #options: DispatcherOptions;
   readonly #warn: ReturnType<typeof limitWarnings>;
   readonly #calls = new Set<RemoteCall>();
   readonly #sharedStreams = new Set<MultiplexServer>();
@@ -49,7 +49,7 @@ export class Dispatcher {
     this.methods = bindServices(services, options, options.callsMax ?? callsMaxDefault);
     this.paths = new Set([...this.methods.keys(), multiplexPath]);
     this.security = options.security;
-    this.#timers = options.timers;
+    this.#options = options;
     this.#warn = limitWarnings(options.logger, options.clock);
   }
 
@@ -74,7 +74,7 @@ export class Dispatcher {
       return call.end(
         new HoldfastError("tooBusy", "Too many shared streams are open. Use a separate stream for each call."),
       );
-    const stream = new MultiplexServer(call, this.#timers, (innerPath, inner) => this.#answer(innerPath, inner, peer));
+    const stream = new MultiplexServer(call, this.#options, (innerPath, inner) => this.#answer(innerPath, inner, peer));
     this.#sharedStreams.add(stream);
     void stream.run().then(() => this.#sharedStreams.delete(stream));
   }

@@ -1,5 +1,5 @@
 import { HoldfastError, InFlightMap } from "@holdfast/base";
-import type { Frame } from "@holdfast/proto/rpc/v1/rpc";
+import { MultiplexService, type Frame } from "@holdfast/proto/rpc/v1/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import {
   callerGone,
@@ -9,8 +9,9 @@ import {
   type EncodedMessage,
   type RemoteCall,
 } from "../../binding/call.ts";
+import { pathOf } from "../../binding/client-binding.ts";
 import { LazyAbort } from "../../binding/lazy-abort.ts";
-import { toWireError } from "../../errors/wire-error.ts";
+import { toHoldfastError, toWireError, type IncidentPorts } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
 import { CallFlow } from "./call-flow.ts";
 import { decodeFrames } from "./frame-codec.ts";
@@ -21,15 +22,21 @@ export class MultiplexServer {
   readonly carrier: RemoteCall;
   readonly writer: FrameWriter;
   readonly timers: Timers;
+  readonly #ports: IncidentPorts;
   readonly #accept: (path: string, call: RemoteCall) => void;
   readonly #calls = new InFlightMap<number, MultiplexedCall>();
   #isClosing = false;
 
   /** `accept` is called for each new call, and must answer or refuse it. */
-  constructor(carrier: RemoteCall, timers: Timers, accept: (path: string, call: RemoteCall) => void) {
+  constructor(
+    carrier: RemoteCall,
+    ports: IncidentPorts & { readonly timers: Timers },
+    accept: (path: string, call: RemoteCall) => void,
+  ) {
     this.carrier = carrier;
-    this.writer = new FrameWriter(carrier, timers);
-    this.timers = timers;
+    this.writer = new FrameWriter(carrier, ports.timers);
+    this.timers = ports.timers;
+    this.#ports = ports;
     this.#accept = accept;
   }
 
@@ -45,7 +52,8 @@ export class MultiplexServer {
       }
       carrier.end();
     } catch (error) {
-      carrier.end(error instanceof HoldfastError ? error : callerGone());
+      const method = pathOf(MultiplexService.method.multiplex);
+      carrier.end(toHoldfastError(error, this.#ports, { method, requestId: carrier.requestId }));
     }
     for (const call of this.#calls.values()) call.abort(callerGone());
   }
