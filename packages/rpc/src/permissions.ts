@@ -29,7 +29,7 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.machines.v1.MachineService": "anybody",
 };
 
-/** The role that serves each service; clients check it in the server's certificate. */
+/** The role that serves each service, unless it is the master. Clients check this role in the server's certificate. */
 const serverOf: Readonly<Record<string, PeerRole>> = {
   "holdfast.chunk.v1.ChunkDataService": "node",
   "holdfast.chunk.v1.ChunkControlService": "node",
@@ -49,7 +49,10 @@ export function isOpenToAnybody(path: string): boolean {
   return callersOf[serviceOf(path)] === "anybody";
 }
 
-/** Whether calls from refused peers still reach this method's handler, so that the handler can explain the refusal. */
+/**
+ * Whether this method's handler also receives calls from peers that `NetworkSecurity` refuses, such as removed nodes.
+ * The handler then explains the refusal itself.
+ */
 export function explainsRefusals(path: string): boolean {
   return serviceOf(path) === "holdfast.master.v1.FleetService";
 }

@@ -18,11 +18,11 @@ export interface CallContext {
 }
 
 export interface CallOptions {
-  /** Aborting it cancels the call. */
+  /** Cancels the call when it aborts. */
   readonly signal?: AbortSignal;
   /** The timeout for the whole call. It should be omitted only for streaming calls. */
   readonly timeoutMs?: number;
-  /** The request id, which retries must reuse. Default: a random id. */
+  /** The request id, which retries must reuse. The default is a random id. */
   readonly requestId?: string;
   /**
    * How much file data the call will carry, if known. Calls with little data use the shared stream, which is cheaper.
@@ -42,7 +42,7 @@ export type MethodHandler<M extends DescMethod> = M["methodKind"] extends "unary
       ? (requests: AsyncIterable<Input<M>>, context: CallContext) => Promise<Output<M>>
       : (requests: AsyncIterable<Input<M>>, context: CallContext) => AsyncIterable<Output<M>>;
 
-/** The handlers of a service, one per method. They work with gRPC and in the simulator. */
+/** The handlers of a service, one for each method. The same handlers work over gRPC and in the simulator. */
 export type ServiceHandlers<S extends DescService> = {
   readonly [K in keyof S["method"]]: MethodHandler<S["method"][K]>;
 };
@@ -60,10 +60,10 @@ export type ServiceClient<S extends DescService> = {
   readonly [K in keyof S["method"]]: ClientMethod<S["method"][K]>;
 };
 
-/** Created by `serve(...)`. */
+/** A service together with its handlers, as returned by `serve`. */
 export interface ServedService {
   readonly service: DescService;
-  // The handlers by method name. `serve` has already checked their types.
+  /** The handlers, keyed by method name. `serve` has already checked their types. */
   readonly handlers: Readonly<Record<string, unknown>>;
 }
 

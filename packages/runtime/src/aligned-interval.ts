@@ -17,8 +17,9 @@ export function untilNextMultipleMs(nowMs: number, intervalMs: number): number {
 }
 
 /**
- * Works like `timers.every`, but fires at multiples of the interval on the monotonic clock, so the first call may come
- * early. All such timers of a process fire together, which saves wake-ups. Do not use it for deadlines.
+ * Works like `timers.every`, but fires whenever the monotonic clock reaches a multiple of the interval. All aligned
+ * timers of a process therefore fire together, which saves wake-ups. The first call may come before a full interval has
+ * passed, so do not use this function for deadlines.
  */
 export function alignedInterval({ timers, clock }: IntervalPorts, intervalMs: number, callback: () => void): Timer {
   const scheduleNext = (): Timer =>

@@ -1,7 +1,7 @@
 /** An abort signal that also aborts when its parent does. */
 export interface LinkedAbort {
   readonly signal: AbortSignal;
-  /** Idempotent. Does not abort the parent. */
+  /** Aborts this signal, but not its parent. Calling it again has no effect. */
   abort(): void;
   /**
    * Removes the listener from the parent signal. Call this when the work has ended, because a long-lived parent would
@@ -10,12 +10,15 @@ export interface LinkedAbort {
   release(): void;
 }
 
-/** One shared abort reason, because creating an error with its stack trace costs as much as a small request. */
+/**
+ * All linked signals share this abort reason, because creating an error with a stack trace takes as long as handling a
+ * small request.
+ */
 const notWanted = new Error("The work is no longer needed.");
 
 /**
- * Creates an abort signal linked to `parent`. `AbortSignal.any` does the same, but Node never frees its signals while
- * they have listeners.
+ * Creates an abort signal that is linked to `parent`. `AbortSignal.any` is not used, because Node never frees a signal
+ * from that function while the signal has listeners.
  */
 export function linkAbort(parent: AbortSignal): LinkedAbort {
   const own = new AbortController();

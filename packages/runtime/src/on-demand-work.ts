@@ -6,15 +6,18 @@ import type { Timer, Timers } from "./ports/timers.ts";
 export const untilWoken = Number.POSITIVE_INFINITY;
 
 /**
- * Every job runs at least this often, which limits the harm if a call to `wake` is missing. The interval is still long
- * enough for tests to notice such a missing call.
+ * Every job runs at least this often, which limits the harm if a call to `wake` has been forgotten. A shorter interval
+ * would hide such a mistake from the tests.
  */
 const sleepMsMax = hourMs;
 
 export interface OnDemandWorkOptions {
   readonly timers: Timers;
   readonly clock: Pick<Clock, "monotonicMs">;
-  /** The minimum pause between two runs, and the maximum wait after `wake`. It is read again before every pause. */
+  /**
+   * The minimum pause between two runs, which is also the longest delay between `wake` and the run. The value may
+   * change, because it is read again before every pause.
+   */
   readonly intervalMs: number;
 }
 

@@ -1,9 +1,9 @@
 import { crc32 } from "node:zlib";
 import { isSystemError, isHoldfastError } from "@holdfast/base";
 
-/** Whole text files, on a real disk or a simulated one. Writes and removals are atomic and durable. */
+/** Reads and writes whole text files, on a real or simulated disk. Writes and removals are atomic and durable. */
 export interface TextFiles {
-  /** Undefined if there is no such file. */
+  /** Returns the file's content, or undefined if the file does not exist. */
   read(path: string): Promise<string | undefined>;
   write(path: string, text: string): Promise<void>;
   /** Does nothing if there is no such file. */
@@ -68,15 +68,18 @@ export class SpareCopies {
     return content === withChecksum(text) ? text : undefined;
   }
 
-  /** Ignores disk errors, because a missing spare must not stop the process. The next `protect` creates it. */
+  /**
+   * Writes the spare copy. Disk errors are ignored, because a missing spare copy must not stop the process, and the
+   * next call to `protect` creates it.
+   */
   async #writeSpare(path: string, text: string): Promise<void> {
     await this.#files.write(sparePathOf(path), withChecksum(text)).catch(ignoreDiskError);
   }
 }
 
 /**
- * An unreadable spare copy counts as damaged. Real files fail with system errors, and simulated files fail with a
- * `HoldfastError`.
+ * Ignores an error from reading or writing a spare copy, and rethrows anything else. Real disks fail with system
+ * errors, and simulated disks fail with a `HoldfastError`.
  */
 function ignoreDiskError(error: unknown): undefined {
   if (!isSystemError(error) && !isHoldfastError(error)) throw error;

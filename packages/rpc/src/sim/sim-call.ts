@@ -54,7 +54,7 @@ export class SimCall {
   readonly #upPipe = new SimPipe();
   readonly #downPipe = new SimPipe();
   readonly #onOver: (call: SimCall) => void;
-  /** Created on demand, because most handlers do not use it. */
+  /** The controller of the handler's signal. It is created on demand, because most handlers never use the signal. */
   #serverAbort: AbortController | undefined;
   #isServerAborted = false;
   #isClientOver = false;
@@ -81,8 +81,8 @@ export class SimCall {
   }
 
   /**
-   * Delivers an event to the server's machine, in order with the call's messages. It is held there while the process is
-   * paused.
+   * Delivers an event to the server's machine, in order with the call's messages. If the server's process is paused,
+   * the event is held until the process resumes.
    */
   sendUp(sizeBytes: number, arrive: () => void): void {
     this.#links.send(this.#upLane, sizeBytes, () => {
@@ -140,14 +140,14 @@ export class SimCall {
     else this.server.enter(() => this.#endServer(callerGone()));
   }
 
-  /** The server's process has died. */
+  /** Ends the call because the server's process has died. */
   loseServer(): void {
     this.#isServerOver = true;
     this.client.enter(() => this.#endClient(brokenConnection(this.targetMachine)));
     this.#settleOver();
   }
 
-  /** The client's process has died. */
+  /** Ends the call because the client's process has died. */
   loseClient(): void {
     this.#isClientOver = true;
     if (this.server === undefined) this.#endServer(callerGone());

@@ -3,11 +3,11 @@ import type { Scheduler, SeededRandom } from "@holdfast/runtime/sim";
 
 /** The quality of the network link from one machine to another. */
 export interface SimLinkQuality {
-  /** Delay in ms, uniformly distributed. */
+  /** The range of the delay, in ms. Delays are distributed uniformly within it. */
   readonly delayMs: readonly [min: number, max: number];
-  /** Bandwidth of the sender, shared by everything it sends. */
+  /** The sender's bandwidth, which all of its messages share. */
   readonly bytesPerMs: number;
-  /** Probability per message that the connection breaks, which ends all its calls. */
+  /** The probability that a message breaks the connection, which ends all calls on that connection. */
   readonly breakProbability: number;
 }
 
@@ -15,7 +15,7 @@ export interface SimLinkQuality {
 export interface SimLane {
   readonly source: string;
   readonly target: string;
-  /** "source>target". */
+  /** The lane's direction, in the form "source>target". */
   readonly direction: string;
   readonly label: string;
   /** Arrival time of the newest message. */
@@ -24,7 +24,7 @@ export interface SimLane {
   readonly held: (() => void)[];
 }
 
-/** Creates a lane. */
+/** Creates an empty lane. `label` identifies the lane's events in the scheduler's trace. */
 export function createLane(source: string, target: string, label: string): SimLane {
   const way = direction(source, target);
   return { source, target, direction: way, label: `net ${way} ${label}`, lastArrivalMs: 0, held: [] };
@@ -66,7 +66,7 @@ export class SimLinks {
       this.#blocked.set(direction(source, target), this.#scheduler.nowMs);
   }
 
-  /** Undefined if the direction is not blocked. */
+  /** Returns the time at which a direction was blocked, or undefined if it is not blocked. */
   blockedSinceMs(source: string, target: string): number | undefined {
     return this.#blocked.get(direction(source, target));
   }
@@ -85,7 +85,10 @@ export class SimLinks {
     }
   }
 
-  /** Calls `arrive` on the other machine after delay and transmission time, in order within the lane. */
+  /**
+   * Sends a message, and calls `arrive` once its delay and transmission time have passed. The messages of a lane arrive
+   * in order.
+   */
   send(lane: SimLane, sizeBytes: number, arrive: () => void): void {
     const quality = this.#qualities.get(lane.direction) ?? this.#default;
     const nowMs = this.#scheduler.nowMs;
@@ -107,7 +110,7 @@ export class SimLinks {
     this.#scheduler.schedule(lane.lastArrivalMs - nowMs, lane.label, atOtherEnd, sizeBytes);
   }
 
-  /** A random delay for events that are not messages of a lane. */
+  /** Draws a random network delay, for an event that does not travel in a lane. */
   drawDelayMs(source: string, target: string): number {
     return this.#random.between(...this.#qualityOf(source, target).delayMs);
   }

@@ -14,7 +14,7 @@ import { SimLinks, type SimLinkQuality } from "./sim-links.ts";
 export interface SimNetworkPorts {
   readonly logger?: Logger;
   readonly metrics?: Metrics;
-  /** Maximum number of concurrent calls per listener. Default 4096. */
+  /** The maximum number of concurrent calls for each listener. The default is 4096. */
   readonly callsMax?: number;
 }
 
@@ -43,7 +43,7 @@ export interface SimNetwork {
   setDefaultQuality(quality: Partial<SimLinkQuality>): void;
 }
 
-/** A connection is closed after this time without messages, in ms. */
+/** A connection is closed after it has been blocked for this long. */
 const keepaliveMs = 5_000;
 /** The lowest port that is assigned to a listener that asks for port 0. */
 const freePortMin = 40_000;
@@ -169,7 +169,7 @@ class Hub implements SimNetwork {
     return call.clientEnd;
   }
 
-  /** A call that starts during a partition gets the same keepalive timeout as an existing one. */
+  /** Breaks a call that starts during a partition, if the partition still exists after the keepalive timeout. */
   #watchSilence(call: SimCall): void {
     const source = call.client.machine.name;
     const isSilent = (): boolean =>

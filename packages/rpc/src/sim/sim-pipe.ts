@@ -4,7 +4,7 @@ import { sizeOf, type EncodedMessage } from "../binding/call.ts";
 export type PipeItem =
   | { readonly kind: "message"; readonly message: EncodedMessage }
   | { readonly kind: "end" }
-  /** The other side is gone. The error is created only if somebody reads it. */
+  /** The other side has left. This item has no error, so that an error is created only if the item is read. */
   | { readonly kind: "gone" }
   | { readonly kind: "error"; readonly error: HoldfastError };
 
@@ -56,7 +56,8 @@ export class SimPipe {
   }
 
   /**
-   * Ends the receiving side: unread items are dropped and the receiver gets `last`. The sender is told by a message.
+   * Ends the receiving side. Unread items are dropped, and the receiver gets `last` next. This method does not notify
+   * the sender.
    */
   close(last: PipeItem): void {
     if (this.#isClosed) return;

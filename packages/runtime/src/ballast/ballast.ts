@@ -10,7 +10,7 @@ export interface BallastOptions {
   readonly folder: string;
   /** How much space to reserve. A small disk gets a smaller ballast; see `shareMax`. */
   readonly sizeBytes: number;
-  /** Called when the ballast was deleted ("given") or created again ("held"). */
+  /** Called with "given" when the ballast has been deleted, and with "held" when it has been created. */
   readonly onChanged: (state: "held" | "given") => void;
 }
 

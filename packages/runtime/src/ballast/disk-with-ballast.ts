@@ -4,7 +4,7 @@ import type { Ballast } from "./ballast.ts";
 
 /**
  * Wraps a disk so that, if a write fails for lack of space, the ballast is deleted and the write is retried. A failed
- * sync is never retried, because the content of the disk is then unknown.
+ * `syncData` or `syncDirectory` is never retried, because the unsynced data may already be lost.
  */
 export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "release">): Disk {
   const retryIfFull = async <T>(write: () => Promise<T>): Promise<T> => {
@@ -21,7 +21,7 @@ export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "release">): 
     writeParts: (parts, positionBytes) => retryIfFull(() => file.writeParts(parts, positionBytes)),
     writePartsDurably: (parts, positionBytes) => retryIfFull(() => file.writePartsDurably(parts, positionBytes)),
     truncate: (sizeBytes) => retryIfFull(() => file.truncate(sizeBytes)),
-    read: (positionBytes, lengthBytes) => file.read(positionBytes, lengthBytes),
+    read: (positionBytes, lengthBytes, buffer) => file.read(positionBytes, lengthBytes, buffer),
     syncData: () => file.syncData(),
     size: () => file.size(),
     close: () => file.close(),
@@ -30,6 +30,7 @@ export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "release">): 
     open: async (path, mode) => wrapFile(await retryIfFull(() => disk.open(path, mode))),
     makeDirectory: (path) => retryIfFull(() => disk.makeDirectory(path)),
     rename: (source, target) => retryIfFull(() => disk.rename(source, target)),
+    // Whole-file writes are not retried, because a failed attempt may leave a partial file behind.
     createDurably: (path, parts) => disk.createDurably(path, parts),
     overwriteDurably: (path, parts) => disk.overwriteDurably(path, parts),
     link: (source, target) => retryIfFull(() => disk.link(source, target)),

@@ -9,7 +9,8 @@ export interface MaintainedBallast {
   /** A disk for essential writes, which deletes the ballast if it runs out of space. */
   readonly disk: Disk;
   /**
-   * Starts to create the ballast whenever there is space. Call it once the folder is known to belong to this process.
+   * Starts maintaining the ballast, which is created whenever it is missing and there is enough space. Call this
+   * function only once the folder is known to belong to this process.
    */
   readonly start: () => void;
   readonly stop: () => void;

@@ -15,8 +15,8 @@ export interface ClusterAddresses {
 /** The polling interval if the folder cannot be watched. */
 const checkIntervalMs = 500;
 /**
- * The polling interval while a watcher is active. Polling continues because some file systems accept watchers but never
- * notify them.
+ * The polling interval while a watcher is active. Polling continues because some file systems never report changes to
+ * their watchers.
  */
 const watchedCheckIntervalMs = 10_000;
 
@@ -31,8 +31,8 @@ export async function readAddresses(file: string): Promise<ClusterAddresses | un
 }
 
 /**
- * Calls `onChanged` with the file's content, once at the beginning and again after each change. If the path is empty,
- * nothing is watched. Returns a function that stops watching.
+ * Calls `onChanged` with the file's content, once at the beginning and again after each change. If `file` is an empty
+ * string, nothing is watched. Returns a function that stops watching.
  */
 export function followAddresses(file: string, onChanged: (addresses: ClusterAddresses) => void): () => void {
   if (file === "") return () => undefined;

@@ -8,19 +8,19 @@ import options from "./bulk-options.json" with { type: "json" };
  * - File data is held in buffers outside V8's heap. By default, V8 runs a full garbage collection after every few MB of
  *   these buffers, which took a third of a chunkserver's CPU time. The first two flags make the buffers count towards a
  *   heap of the given size in MiB, so that cheap minor collections free them instead.
- * - The next two flags limit the size of the young generation, and stop the heap from growing to four times its live
- *   data.
- * - By default, V8 collects the whole heap twice half a minute after startup, only to release about 25 MiB. With the
- *   fifth flag, V8 shrinks the heap only if it has been full.
- * - A request calls hundreds of functions, but each of them only once. The two `--invocation-count` flags make V8
- *   optimise these functions three to four times sooner.
+ * - The next two flags save memory. One limits the size of the young generation, and the other stops the heap from
+ *   growing to four times the size of its live data.
+ * - About half a minute after startup, V8 normally runs two full garbage collections that release only about 25 MiB.
+ *   The fifth flag skips them, so V8 shrinks the heap only after it has been full.
+ * - A request calls hundreds of functions, but each of them only once, so V8 would be slow to optimise them. The two
+ *   `--invocation-count` flags make V8 optimise them three to four times sooner.
  * - The last flag hides the warning that `node:ffi` (see `system-calls.ts`) is experimental, which does not matter
  *   because the Node version is pinned.
  * - `UV_THREADPOOL_SIZE` enlarges the thread pool that runs disk operations, so that a master's log writes do not have
  *   to wait behind chunk syncs.
- * - By default, glibc keeps freed memory in up to eight arenas for each core, and raises its allocation thresholds
- *   after the first password hash. The `MALLOC_` variables prevent both. Chunk buffers are smaller than the chosen
- *   thresholds, so they are still reused without page faults.
+ * - By default, glibc keeps freed memory in up to eight arenas for each core, and keeps even more once a password hash
+ *   has used a large buffer. The `MALLOC_` variables set fixed limits instead. Chunk buffers are small enough that they
+ *   are still reused without page faults.
  * - If the kernel provides transparent huge pages only on request, `GLIBC_TUNABLES` makes glibc (2.35 or newer) request
  *   them. A buffer is then contiguous in physical memory for disk transfers, which made 3 MB uploads a fifth faster.
  */

@@ -23,8 +23,8 @@ export async function lockNodeDirectory(path: string): Promise<DirectoryLock> {
 }
 
 /**
- * Opens the lock's store. It holds no data, so damaged files are deleted, except `LOCK`, which another process may
- * hold.
+ * Opens the LevelDB that serves as the lock. It holds no data, so its files are simply deleted if they are damaged. The
+ * file `LOCK` is kept, because another process may hold a lock on it.
  */
 async function openLockStore(folder: string): Promise<KeyValueStore> {
   try {

@@ -27,7 +27,8 @@ interface Mount {
 export function fileSystemIdFrom({ path, device, mounts, machineId }: MountInfo): string {
   const isAbove = ({ point }: Mount): boolean => point === "/" || path === point || path.startsWith(`${point}/`);
   const above = mounts.split("\n").flatMap(parseMount).filter(isAbove);
-  // The deepest mount point applies. If several mounts share it, the last one hides the others.
+  // The deepest mount point above the path applies. If several file systems are mounted there, the last one hides the
+  // others.
   const mount = above.toSorted((left, right) => left.point.length - right.point.length).at(-1);
   if (mount === undefined) return `${machineId}:${device}`;
   const { type, source } = mount;
@@ -50,7 +51,8 @@ export async function findFileSystemId(path: string): Promise<string> {
 }
 
 /**
- * Parses a line such as "36 35 98:0 /mnt1 /mnt2 rw,noatime master:1 - ext3 /dev/root rw": mount point, type and source.
+ * Reads the mount point, type and source from a line such as "36 35 98:0 /mnt1 /mnt2 rw,noatime master:1 - ext3
+ * /dev/root rw". Returns an empty list if the line is malformed.
  */
 function parseMount(line: string): readonly Mount[] {
   const [before = "", after] = line.split(" - ");

@@ -16,16 +16,9 @@ export { shownHost } from "./shown-host.ts";
 export { isShownInTerminal } from "./terminal.ts";
 export { syncFolder, writeFileDurably } from "./write-file-durably.ts";
 export { bulkOptions, ensureBulkOptions, replaceProcess } from "./bulk-options.ts";
-export {
-  defineProgram,
-  exitLasting,
-  followParent,
-  ignoreDebugSignal,
-  isLasting,
-  runMain,
-  runProgram,
-} from "./run-main.ts";
-export type { MainLogger, MainProgram, RunningProcess } from "./run-main.ts";
+export { exitLasting, followParent, ignoreDebugSignal, runMain } from "./run-main.ts";
+export { defineProgram, isLasting, runProgram } from "./run-program.ts";
+export type { MainLogger, MainProgram, RunningProcess } from "./run-program.ts";
 export { defineSettings, environmentOf, flagOf } from "./settings.ts";
 export type { ParsedSettings, Settings, SettingSpec, SettingsOf, SettingsSource, SettingsTable } from "./settings.ts";
 export { answerParent, askScript } from "./ask-script.ts";

@@ -14,7 +14,7 @@ import { uncompress } from "snappyjs";
  */
 export async function verifyLevelFiles(folder: string): Promise<void> {
   const names = (await readdir(folder).catch(ignoringCodes("ENOENT"))) ?? [];
-  // Without this file, LevelDB would create an empty store and delete the tables.
+  // Without the file `CURRENT`, LevelDB would create an empty store and delete the existing tables.
   if (!names.includes("CURRENT") && names.some((name) => name.endsWith(".ldb")))
     throw new HoldfastError("dataLoss", `${join(folder, "CURRENT")} is missing`);
   for (const name of names) {
@@ -39,8 +39,8 @@ const recordLengthOffset = 4;
 const recordTypeOffset = 6;
 
 /**
- * Returns the offset of the first damaged record in a journal. An incomplete record is treated as an unfinished write
- * rather than damage if only zeros follow its block.
+ * Returns the offset of the first damaged record in a journal, or undefined if there is none. An incomplete record
+ * counts as damaged only if a later block contains data. Otherwise it is treated as an unfinished write.
  */
 function findInJournal(bytes: Buffer): number | undefined {
   for (let start = 0; start < bytes.length; start += journalBlockBytes) {
@@ -68,8 +68,8 @@ interface Block {
 }
 
 /**
- * Returns the offset of the first damaged block. A file without a footer is skipped: either it is still being written,
- * or LevelDB rejects it itself.
+ * Returns the offset of the first damaged block in a table file, or undefined if there is none. A file without a footer
+ * is skipped, because either it is still being written or LevelDB will reject it anyway.
  */
 function findInTable(bytes: Buffer): number | undefined {
   if (bytes.length < footerBytes || bytes.readBigUInt64LE(bytes.length - 8) !== tableMagic) return undefined;
@@ -92,7 +92,8 @@ function blocksListedIn(bytes: Buffer, { offset, sizeBytes }: Block): readonly B
   const entries = new ByteReader(index.subarray(0, index.length - 4 * (restartCount + 1)));
   const blocks: Block[] = [];
   while (entries.remaining > 0) {
-    // Only an entry's value matters here. Skip the lengths of the shared key prefix and of the value, and the key.
+    // Each entry starts with three lengths (shared key prefix, rest of the key, value) and the rest of the key. They
+    // are skipped, because only the value is needed.
     entries.varint();
     const unsharedKeyBytes = entries.varint();
     entries.varint();

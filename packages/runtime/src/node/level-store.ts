@@ -7,7 +7,7 @@ import { diskCall, toDiskError } from "./disk-errors.ts";
 import { verifyLevelFiles } from "./level-files.ts";
 
 export interface LevelStoreOptions {
-  /** Size at which the in-memory table is written to disk. Default 8 MiB. */
+  /** The size at which the in-memory table is written to disk. The default is 8 MiB. */
   readonly writeBufferSizeBytes?: number;
 }
 
@@ -40,7 +40,7 @@ export async function openLevelStore(path: string, options: LevelStoreOptions = 
   return new LevelStore(path, level);
 }
 
-/** Deletes a LevelDB that is not open, however damaged it is. Does nothing if there is none. */
+/** Deletes a LevelDB, even if it is damaged. The database must not be open. Does nothing if it does not exist. */
 export function removeLevelStore(path: string): Promise<void> {
   return diskCall(`remove the store ${path}`, () => rm(path, { recursive: true, force: true }));
 }
@@ -82,7 +82,7 @@ interface PendingValue {
 class LevelStore implements KeyValueStore {
   readonly #path: string;
   readonly #level: Level<Buffer, Buffer>;
-  /** Values that are not in LevelDB yet, by key as latin1 text. */
+  /** The values that have not reached LevelDB yet. Their keys are converted to latin1 strings. */
   readonly #pending = new Map<string, PendingValue>();
   /**
    * The batches that have not been added to `#pending` yet. Adding is deferred until the next read, because by then
@@ -92,7 +92,7 @@ class LevelStore implements KeyValueStore {
   #queue: QueuedBatch[] = [];
   #sequence = 0;
   #running: Promise<void> | undefined;
-  /** Settles when the newest batch is written; never rejects. */
+  /** Resolves when the newest batch has been written or has failed. It never rejects. */
   #newest: Promise<void> = Promise.resolve();
   #failure: HoldfastError | undefined;
   #isClosed = false;
@@ -201,7 +201,8 @@ class LevelStore implements KeyValueStore {
         await this.#writeGroup(group);
         for (const batch of group) batch.settle.resolve();
       } catch (error) {
-        // After a failed write, all later ones are refused, because the order of batches could not be kept.
+        // After a failed write, all later writes are refused, because they would otherwise be stored without the batch
+        // before them.
         this.#failure ??= toDiskError(`write the store ${this.#path}`, error);
         for (const batch of group) batch.settle.reject(this.#failure);
       }
@@ -249,7 +250,7 @@ async function approximateBytes(level: Level<Buffer, Buffer>): Promise<number> {
   return (await sized.approximateSize?.(Buffer.alloc(0), Buffer.alloc(64, 0xff))) ?? 0;
 }
 
-/** Entries read from LevelDB in one call. */
+/** The maximum number of entries that are read from LevelDB in one call. */
 const pageEntriesMax = 256;
 
 function asPlain(value: Buffer | undefined): Uint8Array | undefined {

@@ -25,22 +25,22 @@ export async function openNodeFile(path: string, mode: Parameters<Disk["open"]>[
   return new NodeFile(path, handle, mode === "createUncached" ? new DirectWriter(handle) : undefined);
 }
 
-/** See `Disk.createDurably`. */
+/** Creates a file with the given content, and syncs the content. It implements `Disk.createDurably`. */
 export function createFileDurably(path: string, parts: readonly Uint8Array[]): Promise<void> {
   const flag = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
-  return diskCall(`create ${path}`, () => writeFileDurably(path, parts, flag));
+  return diskCall(`create ${path}`, () => writeWholeFile(path, parts, flag));
 }
 
-/** See `Disk.overwriteDurably`. */
+/** Overwrites an existing file in place, and syncs the content. It implements `Disk.overwriteDurably`. */
 export function overwriteFileDurably(path: string, parts: readonly Uint8Array[]): Promise<void> {
-  return diskCall(`write ${path}`, () => writeFileDurably(path, parts, constants.O_WRONLY));
+  return diskCall(`write ${path}`, () => writeWholeFile(path, parts, constants.O_WRONLY));
 }
 
 /**
  * Writes a whole file durably. O_DSYNC is preferred to the `flush` option, because it lets Node open, write and close
  * the file in a single thread pool job.
  */
-function writeFileDurably(path: string, parts: readonly Uint8Array[], flag: number): Promise<void> {
+function writeWholeFile(path: string, parts: readonly Uint8Array[], flag: number): Promise<void> {
   const options = isWriteSyncKnown ? { flag: flag | constants.O_DSYNC } : { flag, flush: true };
   const lengthBytes = sumOf(parts, (part) => part.length);
   return wholeFileBuffers.withJoined(parts, lengthBytes, (joined) => writeFile(path, joined, options));
@@ -157,7 +157,7 @@ class NodeFile implements DiskFile {
  * takes to hand the read to the thread pool.
  */
 const cachedReadBytesMax = 256 * 1024;
-/** The number of running reads in this process that missed the page cache. */
+/** The number of reads in this process that missed the page cache and are still waiting for the disk. */
 let missCount = 0;
 
 /** A file opened with `readCached`. It serves small reads synchronously if they are in the page cache. */

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, type StdioOptions } from "node:child_process"
 import { closeSync, readFileSync } from "node:fs";
 import type { Writable } from "node:stream";
 
-/** Settings by the names of their environment variables. */
+/** Settings, keyed by the names of their environment variables. */
 export type EnvironmentSettings = Readonly<Record<string, string | undefined>>;
 
 export interface ProcessToSpawn {
@@ -10,7 +10,7 @@ export interface ProcessToSpawn {
   readonly parameters: readonly string[];
   /** Standard input, output and error. */
   readonly stdio: Exclude<StdioOptions, string>;
-  /** Real environment variables, for Node and the C library. */
+  /** Variables that must be in the process's actual environment, because Node or the C library reads them. */
   readonly environment: Readonly<Record<string, string>>;
   /**
    * The settings, keyed by the names of their environment variables. They are passed through a pipe instead of the

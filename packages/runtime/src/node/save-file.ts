@@ -4,8 +4,8 @@ import { ignoringCodes } from "@holdfast/base";
 import { writeFileDurably } from "./write-file-durably.ts";
 
 /**
- * Returns the content of a private file, creating it durably from `create` if it is missing. File system errors are
- * passed on.
+ * Returns the content of a file that only its owner may read. If the file is missing, it is first written durably with
+ * the content that `create` returns. File system errors are passed on.
  */
 export async function saveFile(file: string, create: () => Promise<string> | string): Promise<string> {
   const saved = await readFile(file, "utf8").catch(ignoringCodes("ENOENT"));

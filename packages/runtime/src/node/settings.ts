@@ -1,6 +1,9 @@
 import { didYouMean, formatTerms, wrapText } from "@holdfast/base";
 
-/** The key `dataDir` becomes the flag `--data-dir` and the environment variable `HOLDFAST_DATA_DIR`. */
+/**
+ * The fields that all types of settings have. A setting's key determines its names: for example, `dataDir` becomes the
+ * flag `--data-dir` and the environment variable `HOLDFAST_DATA_DIR`.
+ */
 interface SettingBase {
   /** One sentence for `--help`. */
   readonly help: string;
@@ -13,13 +16,13 @@ interface SettingBase {
   readonly valueName?: string;
   /** The name of the setting's environment variable, if it is not derived from the setting's key. */
   readonly environment?: string;
-  /** Secrets are never printed. */
+  /** Whether the value is a secret, which is hidden in logs. */
   readonly isSecret?: boolean;
 }
 
 /**
- * A setting, which is required unless it has a default. A text may be empty only if its default is empty or
- * `isEmptyAllowed` is set.
+ * Describes one setting. A setting without a default is required. A text setting may be empty only if its default is
+ * empty or `isEmptyAllowed` is set.
  */
 export type SettingSpec =
   | (SettingBase & { readonly type: "text"; readonly default?: string; readonly isEmptyAllowed?: boolean })
@@ -55,7 +58,7 @@ export interface SettingsSource {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** Parsed values, a request for `--help`, or all errors. */
+/** The result of parsing: the values, a request for `--help`, or a list of all problems. */
 export type ParsedSettings<T extends SettingsTable> =
   | { readonly kind: "values"; readonly values: SettingsOf<T> }
   | { readonly kind: "help" }
@@ -86,12 +89,12 @@ export function defineSettings<const T extends SettingsTable>(table: T): Setting
   };
 }
 
-/** `dataDir` -> `--data-dir`. */
+/** Returns the flag for a setting's key, such as `--data-dir` for `dataDir`. */
 export function flagOf(key: string): string {
   return `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-/** `dataDir` -> `HOLDFAST_DATA_DIR`, unless the setting has its own name. */
+/** Returns the name of a setting's environment variable, such as `HOLDFAST_DATA_DIR` for `dataDir`. */
 export function environmentOf(key: string, spec: SettingSpec): string {
   return spec.environment ?? `HOLDFAST_${key.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`;
 }
@@ -145,7 +148,7 @@ function parseSettings<T extends SettingsTable>(table: T, source: SettingsSource
       values[key] = spec.default;
     }
   }
-  // Every key of the table was set above.
+  // The cast is safe because the loop above has set every key of the table, unless there were problems.
   return problems.length > 0 ? { kind: "problems", problems } : { kind: "values", values: values as SettingsOf<T> };
 }
 

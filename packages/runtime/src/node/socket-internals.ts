@@ -1,6 +1,6 @@
 /**
- * Facts about sockets for which Node has no public API. These functions read private fields, so their tests fail if a new
- * version of Node renames one.
+ * Reads properties of sockets for which Node has no public API. These functions use private fields, and their tests
+ * will fail if a new version of Node renames those fields.
  */
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";

@@ -25,7 +25,7 @@ export function systemCalls(): SystemCalls | undefined {
 }
 
 function load(): SystemCalls | undefined {
-  // The layout of `struct iovec` below is that of 64-bit systems.
+  // The layout of `struct iovec` below is only correct on 64-bit systems.
   if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
   try {
     const { dlopen, getRawPointer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;

@@ -15,15 +15,15 @@ const idleMsMax = 10_000;
 /** Handing a smaller job to a thread costs more time than it saves. */
 const jobBytesMin = 512 * 1024;
 /**
- * Hashing is slow, so a thread with more jobs than this accepts no hashing jobs. Otherwise downloads would wait behind
- * uploads.
+ * A thread that already has more jobs than this accepts no hashing job. Hashing is slow, so downloads would otherwise
+ * have to wait behind uploads.
  */
 const jobsBeforeHashMax = 1;
 
 const threads = new Set<TransferThread>();
 /**
- * The current limit on threads. It is zero on a single core, where threads would only add work, and after a thread has
- * failed.
+ * The current limit on threads. It is zero on a machine with a single core, where threads would only add overhead. It
+ * also drops to zero once a thread has failed.
  */
 let threadLimit = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availableParallelism());
 
@@ -35,7 +35,10 @@ export async function readInThread(descriptor: number, targets: readonly Uint8Ar
   return threadFor(lengthOf(targets))?.run("readAll", { descriptor, regions: regionsOf(targets) }, targets);
 }
 
-/** Returns the SHA-256 of the pieces, or undefined if no thread is available. The pieces must not change meanwhile. */
+/**
+ * Returns the SHA-256 of the pieces, or undefined if no thread is available. Do not modify the pieces until the promise
+ * settles.
+ */
 export async function sha256InThread(pieces: readonly Uint8Array[]): Promise<Uint8Array | undefined> {
   const thread = threadFor(lengthOf(pieces));
   if (thread === undefined || thread.jobCount > jobsBeforeHashMax) return undefined;

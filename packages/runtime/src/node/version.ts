@@ -4,23 +4,26 @@ import { isSystemError } from "@holdfast/base";
 
 const root = path.resolve(import.meta.dirname, "../../../..");
 
-/** The version of this checkout, such as "0.1.0+109f669f"; without Git's files, "0.1.0". */
+/**
+ * Returns the version of this checkout, such as "0.1.0+109f669f". The commit is omitted if Git's files are not
+ * available.
+ */
 export function readVersion(): string {
-  const { version } = JSON.parse(read("package.json")) as { readonly version: string };
-  const head = read(".git/HEAD").trim().replace("ref: ", "");
-  // A branch's commit is in a file of its own, or else at the start of its line in `packed-refs`.
-  const packed = read(".git/packed-refs")
+  const { version } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as { readonly version: string };
+  const head = readGitFile("HEAD").trim().replace("ref: ", "");
+  // Git stores a branch's commit either in a separate file, or at the start of the branch's line in `packed-refs`.
+  const packed = readGitFile("packed-refs")
     .split("\n")
     .find((line) => line.endsWith(` ${head}`));
   const isDetached = !head.startsWith("refs/");
-  const commit = isDetached ? head : read(`.git/${head}`) || (packed ?? "");
+  const commit = isDetached ? head : readGitFile(head) || (packed ?? "");
   return commit === "" ? version : `${version}+${commit.slice(0, 8)}`;
 }
 
-/** Returns the content of a file in the checkout, or an empty string if it cannot be read. */
-function read(name: string): string {
+/** Returns the content of a file in the `.git` folder, or an empty string if it cannot be read. */
+function readGitFile(name: string): string {
   try {
-    return readFileSync(path.join(root, name), "utf8");
+    return readFileSync(path.join(root, ".git", name), "utf8");
   } catch (error) {
     // Git's files are missing in a release, and may be unreadable for a service's user.
     if (isSystemError(error)) return "";

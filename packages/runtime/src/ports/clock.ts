@@ -1,4 +1,6 @@
-/** Port for the time. The product reads clocks only through it. */
+/**
+ * The port for the current time. Server code reads clocks through this port, so that the simulator can replace them.
+ */
 export interface Clock {
   /** Milliseconds since 1970. The value can jump, so use it only for timestamps; correctness must not depend on it. */
   wallMs(): number;

@@ -19,7 +19,8 @@ export interface Disk {
   /** Creates, writes, syncs and closes a small file, in one step if possible. After an error, the file may exist. */
   createDurably(path: string, parts: readonly Uint8Array[]): Promise<void>;
   /**
-   * Works like `createDurably` for an existing file, which must not be longer than the new content. Errors: `notFound`.
+   * Overwrites a small existing file in place, and syncs it. The file is not truncated, so it must not be longer than
+   * the new content. Errors: `notFound`.
    */
   overwriteDurably(path: string, parts: readonly Uint8Array[]): Promise<void>;
   /** Reads a whole, small file. */
@@ -35,13 +36,13 @@ export interface Disk {
   remove(path: string): Promise<void>;
   /** Creates a folder and its parents durably; does nothing if it exists. */
   makeDirectory(path: string): Promise<void>;
-  /** Names in a folder, sorted by code unit. Errors: `notFound`. */
+  /** Returns the names in a folder, sorted by UTF-16 code unit. Errors: `notFound`. */
   list(path: string): Promise<readonly string[]>;
-  /** Undefined if nothing exists at the path. */
+  /** Returns the kind and size of a file or folder, or undefined if nothing exists at the path. */
   stat(path: string): Promise<DiskStat | undefined>;
   /** Makes created, renamed and removed names in a folder durable. */
   syncDirectory(path: string): Promise<void>;
-  /** Space on the file system that contains `path`. */
+  /** Returns the total and free space of the file system that contains `path`. */
   space(path: string): Promise<DiskSpace>;
   /**
    * Locks an existing folder against other processes on the machine. The lock lasts until `release` is called or the
@@ -52,7 +53,7 @@ export interface Disk {
 }
 
 export interface DirectoryLock {
-  /** Idempotent. */
+  /** Releases the lock. Calling it again has no effect. */
   release(): Promise<void>;
 }
 
@@ -94,7 +95,7 @@ export interface DiskFile {
   readWithCrc32?(targets: readonly Uint8Array[]): Promise<number | undefined>;
   /** Makes all written data and the size durable (fdatasync). */
   syncData(): Promise<void>;
-  /** Cuts the file, or extends it with zeros. */
+  /** Changes the size of the file, by shortening it or by extending it with zeros. */
   truncate(sizeBytes: number): Promise<void>;
   size(): Promise<number>;
   /** Closes the file, after which other calls fail. Idempotent. */

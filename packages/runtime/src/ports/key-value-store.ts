@@ -13,9 +13,7 @@ export interface KeyValueStore {
    * batches survive a power cut once the promise settles.
    */
   write(batch: readonly KeyValueChange[], options?: { readonly isDurable?: boolean }): Promise<void>;
-  /**
-   * Entries with start <= key < end, in order or reversed. The view is consistent and includes every earlier `write`.
-   */
+  /** Yields the entries in a range of keys. The result is a consistent view that includes every earlier `write`. */
   range(range: KeyValueRange): AsyncIterable<readonly [key: Uint8Array, value: Uint8Array]>;
   /**
    * Takes a snapshot of the store that includes every earlier `write`. Close the snapshot when you no longer need it,
@@ -32,7 +30,7 @@ export interface KeyValueSnapshot {
   range(range: KeyValueRange): AsyncIterable<readonly [key: Uint8Array, value: Uint8Array]>;
   /** Approximate size of all keys and values, for progress bars. */
   sizeBytesEstimate(): Promise<number>;
-  /** Idempotent. */
+  /** Releases the snapshot. Calling it again has no effect. */
   close(): Promise<void>;
 }
 
@@ -47,7 +45,7 @@ export interface KeyValueRange {
   readonly start?: Uint8Array | undefined;
   /** The end of the range, exclusive. If it is undefined, the range continues to the store's last key. */
   readonly end?: Uint8Array | undefined;
-  /** Starts with the last key. */
+  /** Whether the entries are returned in descending order of their keys. */
   readonly isReversed?: boolean;
   /** Maximum number of entries. */
   readonly limit?: number;

@@ -3,12 +3,15 @@ export interface Timer {
   cancel(): void;
 }
 
-/** Port for timers. Callbacks run one at a time, never inside the call that sets them. */
+/** The port for timers. Callbacks run one at a time, and never before the call that schedules them has returned. */
 export interface Timers {
-  /** Runs `callback` once, after at least `delayMs` (>= 0). With 0 it runs after all pending promise reactions. */
+  /**
+   * Runs `callback` once, after at least `delayMs`, which must not be negative. With a delay of 0, the callback runs
+   * after all pending promise reactions.
+   */
   after(delayMs: number, callback: () => void): Timer;
   /** Runs `callback` every `intervalMs` until cancelled. Missed runs are skipped. */
   every(intervalMs: number, callback: () => void): Timer;
-  /** Rejects with `HoldfastError("cancelled")` if the signal aborts first. */
+  /** Resolves after `delayMs`, or rejects with `cancelled` if the signal aborts first. */
   sleep(delayMs: number, signal?: AbortSignal): Promise<void>;
 }

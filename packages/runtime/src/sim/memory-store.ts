@@ -13,7 +13,7 @@ function withFlippedBit(bytes: Uint8Array): Uint8Array {
   return bytes.length === 0 ? Uint8Array.of(1) : bytes.with(middle, (bytes[middle] ?? 0) ^ 4);
 }
 
-/** The previous values of a batch's keys, to undo it at a power cut. */
+/** The values that a batch replaced, which are used to undo the batch in a simulated power cut. */
 type UndoBatch = readonly KeyValueChange[];
 
 /**
@@ -22,12 +22,12 @@ type UndoBatch = readonly KeyValueChange[];
  */
 export class MemoryStoreData {
   readonly #map = new SortedMap();
-  /** Batches that are not durable, oldest first. The first one has the number `#firstUndo`. */
+  /** The batches that are not durable yet, oldest first. `#firstUndo` is the number of the oldest batch. */
   #undo: UndoBatch[] = [];
   #firstUndo = 0;
   #isOpen = false;
 
-  /** Opens the store for one process. Throws `precondition` if it is open. */
+  /** Opens the store for one process. Throws `precondition` if it is already open. */
   open(delay: WriteDelay = () => Promise.resolve()): MemoryStore {
     if (this.#isOpen)
       throw new HoldfastError("precondition", "the store is open in another process; stop that process first");
@@ -35,12 +35,15 @@ export class MemoryStoreData {
     return new MemoryStore(this, delay);
   }
 
-  /** Allows another process to open the store, because the last one has ended. */
+  /** Allows the store to be opened again, after the process that had it open has closed it or ended. */
   release(): void {
     this.#isOpen = false;
   }
 
-  /** Loses the newest batches that are not durable. `keepCount` chooses how many of the oldest ones survive. */
+  /**
+   * Simulates a power cut. `keepCount` chooses how many of the batches that are not durable survive, starting with the
+   * oldest. The remaining batches are undone.
+   */
   powerCut(keepCount: (undurableCount: number) => number): void {
     this.release();
     const kept = keepCount(this.#undo.length);

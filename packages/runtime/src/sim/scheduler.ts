@@ -8,7 +8,7 @@ export interface Scheduled {
 }
 
 const runMicrotasks = microtaskRunner();
-/** After this many items the event loop gets a turn, so that a run can be interrupted. */
+/** After this many items, the scheduler yields to the event loop, so that a run can be interrupted. */
 const sliceItemsMax = 1000;
 
 interface Item {
@@ -33,7 +33,7 @@ export class Scheduler {
   #onItem: ((atMs: number, label: string) => void) | undefined;
   #onEarlier: (() => void) | undefined;
 
-  /** Virtual ms since the start of the world. */
+  /** The virtual time since the start of the simulation, in ms. */
   get nowMs(): number {
     return this.#nowMs;
   }
@@ -43,12 +43,12 @@ export class Scheduler {
     return this.#executedCount;
   }
 
-  /** Hash over time, label and detail of all items so far. Equal runs have equal hashes. */
+  /** A hash of the time, label and detail of every item that has run so far. Identical runs have the same hash. */
   get traceHash(): string {
     return `${this.#executedCount}-${this.#trace.toString(16).padStart(8, "0")}`;
   }
 
-  /** When the next item is due; undefined when nothing is planned. */
+  /** The time at which the next item is due, or undefined if no item is scheduled. */
   get nextAtMs(): number | undefined {
     return this.#heap[0]?.atMs;
   }
@@ -58,7 +58,7 @@ export class Scheduler {
     this.#onEarlier = callback;
   }
 
-  /** Calls back before every item, to find the first difference between two runs. */
+  /** Sets a callback that is called before every item. Use it to find the first difference between two runs. */
   observe(onItem: (atMs: number, label: string) => void): void {
     this.#onItem = onItem;
   }
@@ -75,21 +75,26 @@ export class Scheduler {
     return { cancel: () => void (item.run = undefined) };
   }
 
-  /** Runs the next item if it is due by `limitMs`. Errors of an item end the run. */
+  /**
+   * Runs the next item if it is due by `limitMs`, and returns whether an item ran. Errors from the item are passed on.
+   */
   async step(limitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     if (!this.#runNext(limitMs)) return false;
     await drainMicrotasks();
     return true;
   }
 
-  /** Runs all items due within `durationMs` and advances the time by it. */
+  /** Runs all items that are due within `durationMs`, and advances the virtual time by that duration. */
   async runFor(durationMs: number): Promise<void> {
     const end = this.#nowMs + durationMs;
     await this.#run(() => false, end);
     this.#nowMs = end;
   }
 
-  /** Runs until the condition is true. Returns false after `limitMs`, or if no items are left. */
+  /**
+   * Runs items until the condition is true, and returns true. Returns false if `limitMs` passes or no items are left
+   * before then.
+   */
   async runUntil(condition: () => boolean, limitMs: number): Promise<boolean> {
     await this.#run(condition, this.#nowMs + limitMs);
     return condition();

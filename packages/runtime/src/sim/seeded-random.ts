@@ -2,17 +2,17 @@ import type { Random } from "../ports/random.ts";
 
 /** Reproducible random numbers. */
 export interface SeededRandom extends Random {
-  /** Uniform integer, 0 <= n < limit. */
+  /** Returns a uniformly distributed integer that is at least 0 and less than `limit`. */
   integer(limit: number): number;
   /** Returns true with the given probability. */
   chance(probability: number): boolean;
-  /** Uniform in [min, max). */
+  /** Returns a uniformly distributed number that is at least `min` and less than `max`. */
   between(min: number, max: number): number;
   /** Picks an element of a non-empty list. */
   pick<T>(choices: readonly T[]): T;
   /**
-   * Creates an independent generator that depends only on this one's seed and the label, not on the numbers drawn so
-   * far.
+   * Creates an independent generator. Its numbers depend only on this generator's seed and the label, and not on how
+   * many numbers have been drawn so far.
    */
   fork(label: string): SeededRandom;
 }
@@ -59,7 +59,7 @@ export function createSeededRandom(seed: number | string): SeededRandom {
   };
 }
 
-/** Small arrays are cheaper without a second view of their buffer. */
+/** Arrays up to this size are filled byte by byte, which is faster than creating a second view of their buffer. */
 const smallBytesMax = 64;
 
 function fewBytes(count: number, next: () => number): Uint8Array {

@@ -3,10 +3,13 @@ import type { DiskStat } from "../ports/disk.ts";
 import type { SeededRandom } from "./seeded-random.ts";
 import { SimInode } from "./sim-inode.ts";
 
-/** What a path refers to. */
+/** The file or folder that a path refers to. */
 type Named = SimInode | "directory";
 
-/** Names changed by one operation. Each becomes durable when its folder is synced. */
+/**
+ * The paths that one operation has created or removed. The change to each path becomes durable when its parent folder
+ * is synced.
+ */
 interface NameChange {
   readonly isRename: boolean;
   parts: { readonly path: string; readonly named: Named | undefined }[];
@@ -18,7 +21,10 @@ interface NameChange {
  * names.
  */
 export class SimDiskData {
-  /** Called before a process renames or links a file, or removes it (`target` undefined); used by checkers. */
+  /**
+   * Called before a process renames, links or removes a file. For a removal, `target` is undefined. Tests use this
+   * callback to check invariants.
+   */
   onMove: ((source: string, target: string | undefined) => void) | undefined;
   #names = new Map<string, Named>([["/", "directory"]]);
   #durableNames = new Map<string, Named>([["/", "directory"]]);
@@ -128,7 +134,7 @@ export class SimDiskData {
     return sum;
   }
 
-  /** All files with their paths, for faults and checkers. */
+  /** Yields all files with their paths, so that tests can damage or inspect them. */
   *files(): Generator<readonly [path: string, inode: SimInode]> {
     for (const [path, named] of this.#names) if (named !== "directory") yield [path, named];
   }

@@ -1,18 +1,20 @@
-import { HoldfastError, sumOf } from "@holdfast/base";
-import type { Disk, DiskFile } from "../ports/disk.ts";
+import { HoldfastError } from "@holdfast/base";
 import type { Scheduler } from "./scheduler.ts";
 import type { SeededRandom } from "./seeded-random.ts";
 import { SimDiskData } from "./sim-disk-data.ts";
 import type { SimInode } from "./sim-inode.ts";
 
-/** Capacity and latencies; ms are virtual time. */
+/** The capacity and latencies of a simulated disk. All durations are in virtual milliseconds. */
 export interface SimDiskOptions {
   readonly capacityBytes?: number;
-  /** Duration of any operation. Default 0.02 to 0.1. */
+  /** The range for the duration of any operation. The default is 0.02 to 0.1. */
   readonly operationMs?: readonly [min: number, max: number];
-  /** Additional duration of a sync. Default 0.2 to 2. */
+  /** The range for the additional duration of a sync. The default is 0.2 to 2. */
   readonly syncMs?: readonly [min: number, max: number];
-  /** Duration per MiB. Transfers run one after another, so all users of the disk share its speed. Default 0.5. */
+  /**
+   * The time to transfer one MiB. The default is 0.5. Transfers run one after another, so all users of the disk share
+   * its bandwidth.
+   */
   readonly perMiBMs?: number;
 }
 
@@ -25,7 +27,7 @@ export interface DiskUser {
 }
 
 /** The factors that make an operation slower than the minimum. */
-interface Cost {
+export interface Cost {
   readonly isSync?: boolean;
   readonly bytes?: number;
 }
@@ -43,11 +45,11 @@ interface Operation {
  */
 export class SimDisk {
   readonly data = new SimDiskData();
-  /** Multiplies all latencies. */
+  /** The factor by which all latencies are multiplied. */
   slowness = 1;
   /** Additional duration of every sync, in ms. */
   syncStallMs = 0;
-  /** Space used by something else, to simulate a full disk. */
+  /** The space that other applications occupy. Set it to simulate a full disk. */
   foreignBytes = 0;
   /** If true, every operation fails with `diskFailed`. */
   isFailed = false;
@@ -110,7 +112,8 @@ export class SimDisk {
       try {
         operation.effect();
       } catch (error) {
-        // The process is dead, so refusals do not matter. Other errors are bugs of the simulator.
+        // An expected error is ignored, because the process is no longer there to receive it. Any other error is a bug
+        // in the simulator.
         if (!(error instanceof HoldfastError)) throw error;
       }
     }
@@ -161,7 +164,7 @@ export class SimDisk {
     });
   }
 
-  /** Makes a sync fail if `failingSyncCount` says so. */
+  /** Throws `diskFailed` for a sync, and counts `failingSyncCount` down, unless that count is already 0. */
   takeSyncFault(inode: SimInode | undefined): void {
     if (this.failingSyncCount === 0) return;
     this.failingSyncCount--;
@@ -206,118 +209,3 @@ export class SimDisk {
   }
 }
 
-/** The `Disk` port of one process. */
-export function createSimDiskView(disk: SimDisk, user: DiskUser): Disk {
-  const data = disk.data;
-  const run = <T>(label: string, effect: () => T): Promise<T> => disk.operate(user, label, {}, effect);
-  return {
-    open: (path, mode) =>
-      run(`open ${path}`, () => {
-        const isNew =
-          mode === "create" || mode === "createUncached" || (mode === "openOrCreate" && data.stat(path) === undefined);
-        return new SimFile(disk, user, path, isNew ? data.create(path) : data.file(path));
-      }),
-    createDurably: async (path, parts) => {
-      const file = await run(`open ${path}`, () => new SimFile(disk, user, path, data.create(path)));
-      await file.writePartsDurably(parts, 0);
-    },
-    overwriteDurably: async (path, parts) => {
-      const file = await run(`open ${path}`, () => new SimFile(disk, user, path, data.file(path)));
-      await file.writePartsDurably(parts, 0);
-    },
-    readFile: (path) =>
-      run(`read ${path}`, () => {
-        const inode = data.file(path);
-        return inode.read(0, inode.sizeBytes);
-      }),
-    rename: (source, target) => run(`rename ${source} ${target}`, () => data.rename(source, target)),
-    link: (source, target) => run(`link ${source} ${target}`, () => data.link(source, target)),
-    remove: (path) => run(`remove ${path}`, () => data.remove(path)),
-    makeDirectory: (path) => run(`mkdir ${path}`, () => data.makeDirectory(path)),
-    list: (path) => run(`list ${path}`, () => data.list(path)),
-    stat: (path) => run(`stat ${path}`, () => data.stat(path)),
-    syncDirectory: (path) =>
-      disk.operate(user, `syncdir ${path}`, { isSync: true }, () => {
-        disk.takeSyncFault(undefined);
-        data.syncDirectory(path);
-      }),
-    lockDirectory: async (path) => {
-      await run(`lock ${path}`, () => disk.lock(path, user));
-      return { release: async () => disk.unlock(path, user) };
-    },
-    space: () =>
-      run("space", () => ({ totalBytes: disk.capacityBytes, freeBytes: disk.freeBytes(), fileSystemId: disk.name })),
-  };
-}
-
-class SimFile implements DiskFile {
-  readonly #disk: SimDisk;
-  readonly #user: DiskUser;
-  readonly #path: string;
-  readonly #inode: SimInode;
-  #isClosed = false;
-
-  constructor(disk: SimDisk, user: DiskUser, path: string, inode: SimInode) {
-    this.#disk = disk;
-    this.#user = user;
-    this.#path = path;
-    this.#inode = inode;
-  }
-
-  write(bytes: Uint8Array, positionBytes: number): Promise<void> {
-    return this.#run("write", { bytes: bytes.length }, () => this.#disk.put(this.#inode, bytes, positionBytes));
-  }
-
-  writeParts(parts: readonly Uint8Array[], positionBytes: number): Promise<void> {
-    const lengthBytes = sumOf(parts, (part) => part.length);
-    return this.#run("write", { bytes: lengthBytes }, () => {
-      let position = positionBytes;
-      for (const part of parts) {
-        this.#disk.put(this.#inode, part, position);
-        position += part.length;
-      }
-    });
-  }
-
-  /** The write and the sync are separate operations, so that a simulated crash can happen between them. */
-  async writePartsDurably(parts: readonly Uint8Array[], positionBytes: number): Promise<void> {
-    await this.writeParts(parts, positionBytes);
-    await this.syncData();
-  }
-
-  read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array> {
-    return this.#run("read", { bytes: lengthBytes }, () => {
-      const bytes = this.#inode.read(positionBytes, lengthBytes);
-      buffer?.set(bytes);
-      return buffer?.subarray(0, bytes.length) ?? bytes;
-    });
-  }
-
-  syncData(): Promise<void> {
-    return this.#run("sync", { isSync: true }, () => {
-      this.#disk.takeSyncFault(this.#inode);
-      this.#inode.sync();
-    });
-  }
-
-  truncate(sizeBytes: number): Promise<void> {
-    return this.#run("truncate", {}, () => this.#inode.truncate(sizeBytes));
-  }
-
-  size(): Promise<number> {
-    return this.#run("size", {}, () => this.#inode.sizeBytes);
-  }
-
-  close(): Promise<void> {
-    if (this.#isClosed) return Promise.resolve();
-    const closed = this.#run("close", {}, () => undefined);
-    this.#isClosed = true;
-    return closed;
-  }
-
-  #run<T>(verb: string, cost: Cost, effect: () => T): Promise<T> {
-    if (this.#isClosed)
-      return Promise.reject(new HoldfastError("precondition", `cannot ${verb} ${this.#path}: the file was closed`));
-    return this.#disk.operate(this.#user, `${verb} ${this.#path}`, cost, effect);
-  }
-}

@@ -1,6 +1,6 @@
 import type { SeededRandom } from "./seeded-random.ts";
 
-/** Previous content, to undo a change in a power cut. */
+/** The content that a change replaced, which is used to undo the change in a simulated power cut. */
 interface UnsyncedChange {
   readonly positionBytes: number;
   readonly before: Uint8Array;
@@ -11,7 +11,7 @@ interface UnsyncedChange {
 /** A disk writes sectors completely or not at all. */
 const sectorBytes = 512;
 
-/** The content of a file, and which changes are not durable yet. */
+/** The content of a simulated file, together with a record of the changes that are not durable yet. */
 export class SimInode {
   #bytes: Uint8Array = new Uint8Array(256);
   #sizeBytes = 0;
@@ -19,7 +19,7 @@ export class SimInode {
   #hasFailedSync = false;
   #changeCount = 0;
 
-  /** Increases with every change of the content; used as a cache key. */
+  /** A counter that increases whenever the content changes, for use as a cache key. */
   get changeCount(): number {
     return this.#changeCount;
   }
@@ -69,15 +69,15 @@ export class SimInode {
     this.#hasFailedSync = true;
   }
 
-  /** Changes one bit, also in the durable content. */
+  /** Flips one bit of the content. The damage survives a power cut. */
   flipBit(positionBytes: number): void {
     this.#changeCount++;
     this.#bytes[positionBytes] = (this.#bytes[positionBytes] ?? 0) ^ 1;
   }
 
   /**
-   * Randomly loses unsynced changes: all, none, the newest ones (with a torn write at the boundary), or individual
-   * sectors.
+   * Simulates a power cut. A random choice decides which unsynced changes are lost: all of them, none, the newest
+   * changes (one of which may be partly written), or individual sectors.
    */
   powerCut(random: SeededRandom): void {
     const redo = this.#undoUnsynced();
@@ -97,7 +97,10 @@ export class SimInode {
     return positionBytes <= first && positionBytes + bytes.length >= this.#sizeBytes;
   }
 
-  /** All unsynced data is overwritten, so the next sync can make it durable again. */
+  /**
+   * Handles a write that replaces all unsynced data after a failed sync. The next sync can then make the data durable
+   * again.
+   */
   #rewriteUnsynced(bytes: Uint8Array, positionBytes: number): void {
     this.#undoUnsynced();
     this.#unsynced = [];

@@ -8,7 +8,8 @@ import { sleepWith } from "../sleep.ts";
 import { MemoryStoreData } from "./memory-store.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { SeededRandom } from "./seeded-random.ts";
-import { createSimDiskView, SimDisk, type SimDiskOptions } from "./sim-disk.ts";
+import { SimDisk, type SimDiskOptions } from "./sim-disk.ts";
+import { createSimDiskView } from "./sim-disk-view.ts";
 
 /** A simulated machine. Its disk, stores and clock survive its processes. */
 export class SimMachine {
@@ -16,7 +17,7 @@ export class SimMachine {
   readonly disk: SimDisk;
   /** Added to the wall clock. Change it to make the clock jump. */
   wallOffsetMs = 0;
-  /** Speed of the clock and the timers; 1 = exact. Change it only while no process runs. */
+  /** The speed of the machine's clock and timers, where 1 is exact. Change it only while no process is running. */
   clockRate = 1;
   /** How often the disk was replaced. */
   wipeCount = 0;
@@ -25,7 +26,10 @@ export class SimMachine {
   readonly #stores = new Map<string, MemoryStoreData>();
   readonly #processes = new Set<SimProcess>();
   #startCount = 0;
-  /** The total virtual time of past suspensions, excluding one that is in progress. */
+  /**
+   * The total virtual time for which the machine has been suspended, not counting a suspension that is still in
+   * progress.
+   */
   #suspendedMs = 0;
   #suspendedAtMs: number | undefined;
 
@@ -127,7 +131,7 @@ interface SimProcessDeps {
  * and the pending promises from its ports never settle. Disk operations in progress may or may not have taken effect.
  */
 export class SimProcess {
-  /** "machine#ordinal". */
+  /** The name of the process, in the form "machine#ordinal". */
   readonly name: string;
   readonly machine: SimMachine;
   readonly clock: Clock;
@@ -216,7 +220,7 @@ export class SimProcess {
     for (const callback of this.#onEnd) callback();
   }
 
-  /** Runs the held callbacks one per scheduler item, so that promise reactions run in between. */
+  /** Runs each held callback in a separate scheduler item, so that promise reactions can run between the callbacks. */
   #catchUp(): void {
     this.#scheduler.schedule(0, `resumed ${this.name}`, () => {
       if (!this.#isAlive || this.#isPaused) return;

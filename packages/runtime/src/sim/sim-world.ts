@@ -3,13 +3,13 @@ import { createSeededRandom, type SeededRandom } from "./seeded-random.ts";
 import type { SimDiskOptions } from "./sim-disk.ts";
 import { SimMachine } from "./sim-machine.ts";
 
-/** Simulated time and machines. Everything random comes from one seed. */
+/** A simulation with virtual time and simulated machines. All of its random choices are derived from one seed. */
 export interface SimWorld {
   readonly seed: number | string;
   readonly scheduler: Scheduler;
   /** The random numbers for the test itself, which are independent of the simulated processes' random numbers. */
   readonly random: SeededRandom;
-  /** Virtual ms since the start of the world. */
+  /** Returns the virtual time since the start of the simulation, in ms. */
   nowMs(): number;
   /** Returns the machine with that name; creates it on first use. */
   machine(name: string, options?: SimDiskOptions): SimMachine;

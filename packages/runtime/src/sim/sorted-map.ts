@@ -15,7 +15,10 @@ const leafEntriesMax = 128;
  */
 export class SortedMap {
   #leaves: Leaf[] = [];
-  /** Leaves that no snapshot uses; undefined if there was never a snapshot. */
+  /**
+   * The leaves that no snapshot uses, and that may therefore be changed in place. It is undefined until the first
+   * snapshot is taken.
+   */
   #ownLeaves: Set<Leaf> | undefined;
   /** Whether a snapshot uses the array of leaves itself. */
   #isShared = false;
@@ -85,7 +88,10 @@ const sharedBytesMax = 4096;
 let slab = new Uint8Array(slabBytes);
 let slabUsedBytes = 0;
 
-/** Medium-sized arrays share a buffer, because allocating one each would dominate the cost of a change. */
+/**
+ * Copies a byte array. Medium-sized copies are cut from a shared buffer, because a separate allocation for each would
+ * be the main cost of changing the map.
+ */
 function copyOf(bytes: Uint8Array): Uint8Array {
   if (bytes.length < sharedBytesMin || bytes.length > sharedBytesMax) return bytes.slice();
   if (slabUsedBytes + bytes.length > slabBytes) {
@@ -106,7 +112,7 @@ export class SortedSnapshot {
     this.#leaves = leaves;
   }
 
-  /** Entries with start <= key < end, ascending. */
+  /** Yields the entries from `start` (inclusive) to `end` (exclusive), in ascending order. */
   *upwards(start: Uint8Array | undefined, end: Uint8Array | undefined): Generator<SortedEntry> {
     const first = start === undefined ? 0 : leafIndex(this.#leaves, start);
     for (let index = first; index < this.#leaves.length; index++) {
@@ -120,7 +126,7 @@ export class SortedSnapshot {
     }
   }
 
-  /** Entries with start <= key < end, descending. */
+  /** Yields the entries from `start` (inclusive) to `end` (exclusive), in descending order. */
   *downwards(start: Uint8Array | undefined, end: Uint8Array | undefined): Generator<SortedEntry> {
     const last = end === undefined ? this.#leaves.length - 1 : leafIndex(this.#leaves, end);
     for (let index = Math.min(last, this.#leaves.length - 1); index >= 0; index--) {
@@ -135,7 +141,7 @@ export class SortedSnapshot {
   }
 }
 
-/** Index of the last leaf whose first key is <= key, or 0. */
+/** Returns the index of the last leaf whose first key is not greater than `key`, or 0 if there is no such leaf. */
 function leafIndex(leaves: readonly Leaf[], key: Uint8Array): number {
   let low = 0;
   let high = leaves.length - 1;
@@ -148,7 +154,7 @@ function leafIndex(leaves: readonly Leaf[], key: Uint8Array): number {
   return low;
 }
 
-/** Index of the first entry in the leaf whose key is >= key. */
+/** Returns the index of the first entry in the leaf whose key is not less than `key`. */
 function entryIndex(leaf: Leaf, key: Uint8Array): number {
   let low = 0;
   let high = leaf.length;
