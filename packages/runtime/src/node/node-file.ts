@@ -87,9 +87,7 @@ class NodeFile implements DiskFile {
     return this.#call("write", async () => {
       // Use O_DSYNC only if the parts fit into one system call, because each additional call would cause another sync.
       if (isWriteSyncKnown && parts.length <= partsPerCallMax) {
-        // Reopen the file through its descriptor, because its name may belong to another file by now.
-        this.#durable ??= open(`/proc/self/fd/${this.#handle.fd}`, constants.O_RDWR | constants.O_DSYNC);
-        await writeAll(await this.#durable, parts, positionBytes);
+        await writeAll(await (this.#durable ??= this.#openDurable()), parts, positionBytes);
       } else {
         await writeAll(this.#handle, parts, positionBytes);
         await this.#handle.datasync();
@@ -126,6 +124,15 @@ class NodeFile implements DiskFile {
   close(): Promise<void> {
     this.#closing ??= diskCall(`close ${this.#path}`, () => this.#close());
     return this.#closing;
+  }
+
+  /** Reopens the file with O_DSYNC. It is opened through its descriptor, because its name may belong to another file. */
+  #openDurable(): Promise<FileHandle> {
+    const opening = open(`/proc/self/fd/${this.#handle.fd}`, constants.O_RDWR | constants.O_DSYNC);
+    // The current write reports any failure. The next write tries to open the file again, because errors such as
+    // "too many open files" are temporary.
+    opening.catch(() => (this.#durable = undefined));
+    return opening;
   }
 
   async #close(): Promise<void> {
