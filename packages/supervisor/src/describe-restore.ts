@@ -47,4 +47,3 @@ function describeAccess({ suspension, accessThroughMs }: Restored): string {
   const suspended = advice === undefined ? "" : ` ${adviceText(advice)}`;
   return `${repeated} Unused join tokens were revoked.${suspended}`;
 }
-

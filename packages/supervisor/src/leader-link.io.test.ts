@@ -41,5 +41,7 @@ it("fetches records from the master that responded to the report, even if the li
   await link.report({}, signal);
   addresses.unshift("127.0.0.1:1");
 
-  expect(await Array.fromAsync(link.fetchLabels({ versionId: 0 }, signal))).toMatchObject([{ throughVersionId: 7n }]);
+  const versionIds: bigint[] = [];
+  for await (const response of link.fetchLabels({ versionId: 0 }, signal)) versionIds.push(response.throughVersionId);
+  expect(versionIds).toEqual([7n]);
 });

@@ -1,7 +1,14 @@
 import { existsSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, HoldfastError, ignoreMissingFile, ignoreSystemError, isSystemError, splitAddress } from "@holdfast/base";
+import {
+  errorMessageOf,
+  HoldfastError,
+  ignoreMissingFile,
+  ignoreSystemError,
+  isSystemError,
+  splitAddress,
+} from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";

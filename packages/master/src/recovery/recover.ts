@@ -181,7 +181,7 @@ export async function repairLoneMaster(
 }
 
 function restoreSteps({ data }: RecoveryOptions): string {
-  return `move ${data} away, and start with --restore BACKUP, the newest folder in backups (docs/administration/recover-from-a-failure.md).`;
+  return `move ${data} away, and start with --restore BACKUP, where BACKUP is the newest folder in backups. See "Recover from a failure" in the documentation (/help/administration/recover-from-a-failure).`;
 }
 
 function onlyRestoreHelps(options: RecoveryOptions, cause: Error): HoldfastError {

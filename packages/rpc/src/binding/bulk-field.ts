@@ -49,7 +49,9 @@ function bulkFieldOf(schema: DescMessage): DescField | undefined {
   const hasOneFieldAtATime =
     schema.fields.length === 1 ||
     (schema.oneofs.length === 1 && schema.fields.every((field) => field.oneof !== undefined));
-  const bytesFields = schema.fields.filter((field) => field.fieldKind === "scalar" && field.scalar === ScalarType.BYTES);
+  const bytesFields = schema.fields.filter(
+    (field) => field.fieldKind === "scalar" && field.scalar === ScalarType.BYTES,
+  );
   const field = hasOneFieldAtATime && bytesFields.length === 1 ? bytesFields[0] : undefined;
   bulkFields.set(schema, { field });
   return field;

@@ -82,7 +82,13 @@ function bind(server: Server, address: string): Promise<string> {
   const { host, port } = splitAddress(address);
   return new Promise((resolve, reject) => {
     server.once("error", (cause) =>
-      reject(new HoldfastError("precondition", `Holdfast cannot listen on ${address} (${cause.message}). Choose another port or address.`, { cause })),
+      reject(
+        new HoldfastError(
+          "precondition",
+          `Holdfast cannot listen on ${address} (${cause.message}). Choose another port or address.`,
+          { cause },
+        ),
+      ),
     );
     server.listen(port, host, () => {
       const bound = must(server.address(), "a server that listens has an address");

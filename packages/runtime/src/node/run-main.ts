@@ -94,4 +94,3 @@ function endOnUncaught(logger: MainLogger): void {
   process.on("uncaughtException", end);
   process.on("unhandledRejection", end);
 }
-

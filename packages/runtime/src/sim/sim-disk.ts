@@ -208,4 +208,3 @@ export class SimDisk {
     return waitMs + (this.#random.between(...operationMs) + sync) * this.slowness;
   }
 }
-

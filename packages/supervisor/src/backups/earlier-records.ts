@@ -15,7 +15,10 @@ export interface EarlierRecords {
  * Summarises the recovery records in a node's folder that date from before the last recovery. `currentIdFloor`
  * identifies the records that were written since that recovery. Returns undefined if the folder is unreadable.
  */
-export async function readEarlierRecords(nodePath: string, currentIdFloor: number): Promise<EarlierRecords | undefined> {
+export async function readEarlierRecords(
+  nodePath: string,
+  currentIdFloor: number,
+): Promise<EarlierRecords | undefined> {
   const names = existsSync(nodePath) ? await readdir(nodePath).catch(ignoreSystemError) : [];
   if (names === undefined) return undefined;
   let newest = 0;
@@ -37,4 +40,3 @@ export async function readEarlierRecords(nodePath: string, currentIdFloor: numbe
 function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && Number(value) >= 0;
 }
-
