@@ -1,5 +1,6 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
 import type { StateSnapshot } from "@holdfast/raft";
 import type { Disk, DiskFile } from "@holdfast/runtime";
 
@@ -8,8 +9,8 @@ const lengthBytes = 4;
 const recordBytesMax = 64 << 20;
 
 /**
- * The file `snapshot` in a master's folder: all rows at one log index, from which damaged tables are rebuilt. Format:
- * docs/reference/formats/raft-snapshot.md.
+ * The file `snapshot` in a master's folder. It holds all rows as of one log index, and is used to rebuild damaged
+ * tables. The format is described in docs/reference/formats/raft-snapshot.md.
  */
 export class SnapshotFile {
   readonly #disk: Disk;
@@ -24,10 +25,10 @@ export class SnapshotFile {
   }
 
   /**
-   * Opens the snapshot file. If the file is missing or its beginning is damaged, it is treated as a snapshot of the
-   * empty state. Disk errors are passed on.
+   * Opens the snapshot file. A missing file is treated as a snapshot of the empty state. A file with a damaged header
+   * is treated in the same way, and the damage is logged. Disk errors are passed on.
    */
-  static async open(disk: Disk, folder: string): Promise<SnapshotFile> {
+  static async open(disk: Disk, folder: string, logger: Logger): Promise<SnapshotFile> {
     const file = new SnapshotFile(disk, folder);
     try {
       for await (const header of file.#records()) {
@@ -36,16 +37,17 @@ export class SnapshotFile {
       }
     } catch (error) {
       if (!isHoldfastError(error, "dataLoss")) throw error;
+      logger.error("master.snapshot_damaged", { reason: error.message });
     }
     return file;
   }
 
-  /** The index of the last log entry that the file contains. Without a file it is 0, the index of the empty state. */
+  /** The index of the last log entry that the file contains. It is 0 if there is no usable file. */
   get index(): number {
     return this.#index;
   }
 
-  /** The data of the snapshot's pieces. Errors: `dataLoss`, those of the disk. */
+  /** Reads the snapshot's pieces. Throws `dataLoss` if the file is damaged or has gone, and passes on disk errors. */
   async *pieces(): AsyncGenerator<Uint8Array> {
     if (this.#index === 0) return;
     let isHeader = true;
@@ -53,6 +55,7 @@ export class SnapshotFile {
       if (!isHeader) yield record;
       isHeader = false;
     }
+    if (isHeader) throw new HoldfastError("dataLoss", `${this.#path} is missing`);
   }
 
   /**
@@ -81,16 +84,18 @@ export class SnapshotFile {
     if ((await this.#disk.stat(this.#path)) !== undefined) await this.#disk.remove(this.#path);
   }
 
+  /** Reads the header and then the pieces. Yields nothing if there is no file. */
   async *#records(): AsyncGenerator<Uint8Array> {
-    if ((await this.#disk.stat(this.#path)) === undefined)
-      throw new HoldfastError("dataLoss", `${this.#path} is missing`);
+    if ((await this.#disk.stat(this.#path)) === undefined) return;
     const file = await this.#disk.open(this.#path, "read");
     try {
       for (let at = 0; ;) {
         const damaged = (cause?: unknown) =>
           new HoldfastError("dataLoss", `${this.#path} is damaged at byte ${at}`, { cause });
         const prefix = await file.read(at, lengthBytes);
-        const length = prefix.length < lengthBytes ? Infinity : Buffer.from(prefix).readUInt32LE();
+        if (prefix.length < lengthBytes) throw damaged();
+        const length = Buffer.from(prefix).readUInt32LE();
+        // A record of length 0 marks the end of the file.
         if (length === 0 && at + lengthBytes === (await file.size())) return;
         if (length === 0 || length > recordBytesMax) throw damaged();
         yield inflate(await file.read(at + lengthBytes, length), damaged);

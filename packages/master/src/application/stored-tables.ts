@@ -10,7 +10,7 @@ export type StoredTablesOptions = ProjectionsPlace & { readonly clock: Clock; re
 
 /** Damage that a master found in its own folder. */
 export interface Damage {
-  /** The wall-clock time at which it was found. */
+  /** The wall-clock time at which the damage was found. */
   readonly atMs: number;
   readonly reason: string;
 }
@@ -38,12 +38,12 @@ const damagedName = "damage.found";
 const repairedName = "damage.repaired";
 
 /**
- * Opens and checks the tables. If they are damaged, they are replaced by the content of the snapshot file, or by empty
- * tables, and Raft then applies its log to the replacement. The damaged rows stay on disk until
+ * Opens and checks the tables. Damaged tables are replaced by the content of the snapshot file, or by empty tables if
+ * there is no usable file. Raft then brings the new tables up to date from its log. The damaged rows stay on disk until
  * `ProjectionsStore.removeInactive` is called. Errors from `ProjectionsStore.open` are passed on, except `dataLoss`.
  */
 export async function openStoredTables(options: StoredTablesOptions): Promise<StoredTables> {
-  const snapshotFile = await SnapshotFile.open(options.disk, options.data);
+  const snapshotFile = await SnapshotFile.open(options.disk, options.data, options.logger);
   const { promise: damaged, resolve } = Promise.withResolvers<Damage>();
   let noting: Promise<void> | undefined;
   const onDamage = (reason: string): void => {
@@ -110,8 +110,8 @@ async function requestRebuild(options: StoredTablesOptions, reason: string): Pro
 
 async function rebuild(options: StoredTablesOptions, snapshotFile: SnapshotFile, damage: Damage): Promise<void> {
   const { disk, data, logger } = options;
-  // Damaged tables may never have been opened, so their lock cannot be relied on to prove that no other process is
-  // using the folder.
+  // Lock the Raft folder to make sure that no other process is using this master's data. The tables have their own
+  // lock, but it is not held if they were too damaged to open.
   await disk.makeDirectory(`${data}/raft`);
   const lock = await disk.lockDirectory(`${data}/raft`);
   try {
