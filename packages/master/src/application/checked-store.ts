@@ -21,8 +21,8 @@ export interface CheckedStoreOptions {
 
 /**
  * A store that detects damaged and missing rows (ADR 32). It keeps the checksum of every row in memory, and writes the
- * digest of all rows with every batch. Damage is reported, and the read fails with `unavailable`, so that callers ask
- * another master. Single rows are verified only once all checksums have been loaded.
+ * digest of all rows with every batch. If a read finds damage, the store calls `onDamage` and throws `unavailable`, so
+ * that the caller asks another master. Individual rows are verified only after all checksums have been loaded.
  */
 export class CheckedStore implements KeyValueStore {
   readonly #store: KeyValueStore;
@@ -32,9 +32,12 @@ export class CheckedStore implements KeyValueStore {
   /** The keys that were written while the checksums were loading. It is undefined once loading has finished. */
   #writtenWhileLoading: Set<string> | undefined = new Set();
   #loading: Promise<void> = Promise.resolve();
-  /** For each open range and snapshot, the earlier checksums of rows that were written since it was opened. */
+  /**
+   * An open range or snapshot still sees the old values of rows that have been written since it was opened. Each set
+   * holds the checksums of these old values for one range or snapshot.
+   */
   readonly #views = new Set<Set<number>>();
-  /** After a failed write the rows differ from their checksums, although nothing is damaged. */
+  /** The first write error. After it, rows differ from their checksums, but this must not be reported as damage. */
   #writeFailure: { readonly thrown: unknown } | undefined;
   #isClosed = false;
 
@@ -59,14 +62,14 @@ export class CheckedStore implements KeyValueStore {
     return checked;
   }
 
-  /** Describes the rows as of the last `write`. */
+  /** The digest of the rows as of the last `write`. */
   get digest(): Pick<Readonly<TableDigest>, "rowCount" | "sharedBytes"> {
     return this.#digest;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    // Every new name and request id causes a lookup of a missing row. The checksums answer such lookups faster than the
-    // store.
+    // Every new name and request id causes a lookup of a row that doesn't exist. The checksums in memory show that the
+    // row is absent faster than the store does.
     const isKnownAbsent = this.#writtenWhileLoading === undefined && this.#checksums.get(key) === undefined;
     return isKnownAbsent ? undefined : this.#get(this.#store, key, undefined);
   }
@@ -81,8 +84,8 @@ export class CheckedStore implements KeyValueStore {
   }
 
   /**
-   * Reads a range of rows. A range without limits includes the digest row, and throws after the last row if any row was
-   * missing.
+   * Reads a range of rows. If the range covers the whole store, it includes the digest row, and the generator throws at
+   * the end if any row was missing.
    */
   async *range(range: KeyValueRange): AsyncGenerator<Row> {
     const former = this.#openView();
@@ -95,16 +98,21 @@ export class CheckedStore implements KeyValueStore {
 
   async snapshot(): Promise<KeyValueSnapshot> {
     const former = this.#openView();
-    const view = await this.#store.snapshot();
-    return {
-      get: (key) => this.#get(view, key, former),
-      range: (range) => this.#rows(view, range, former),
-      sizeBytesEstimate: () => view.sizeBytesEstimate(),
-      close: () => {
-        this.#views.delete(former);
-        return view.close();
-      },
-    };
+    try {
+      const view = await this.#store.snapshot();
+      return {
+        get: (key) => this.#get(view, key, former),
+        range: (range) => this.#rows(view, range, former),
+        sizeBytesEstimate: () => view.sizeBytesEstimate(),
+        close: () => {
+          this.#views.delete(former);
+          return view.close();
+        },
+      };
+    } catch (error) {
+      this.#views.delete(former);
+      throw error;
+    }
   }
 
   /** Stops reading in the background and returns the underlying store, which stays open. */
@@ -169,7 +177,10 @@ export class CheckedStore implements KeyValueStore {
     for (const former of this.#views) former.add(before ?? checksumOfRow(key, undefined));
   }
 
-  /** Returns the checksum of a row that the background load may not have reached yet. */
+  /**
+   * While the checksums are still loading, reads a row's checksum from the store the first time that the row is
+   * written, because the load may not have reached this row yet. Returns undefined for later writes.
+   */
   #readBeforeFirstWrite(key: Uint8Array): number | undefined {
     if (this.#writtenWhileLoading?.has(keyText(key)) !== false) return undefined;
     this.#writtenWhileLoading.add(keyText(key));
@@ -232,7 +243,7 @@ export class CheckedStore implements KeyValueStore {
   #translate(error: unknown): unknown {
     if (!isHoldfastError(error, "dataLoss") || this.#onDamage === undefined) return error;
     if (this.#writeFailure !== undefined) return this.#writeFailure.thrown;
-    // The rows of a state that was replaced no longer matter.
+    // The store is closed when a snapshot replaces its rows, so damage in a closed store no longer matters.
     if (!this.#isClosed) this.#onDamage(error.message);
     const message = phrase("The server is repairing its database. No data was lost. Try again in a moment.");
     return new HoldfastError("unavailable", message, { cause: error });

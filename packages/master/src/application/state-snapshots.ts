@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError } from "@holdfast/base";
 import type { LogIndex, SnapshotPiece, SnapshotSupport, StateInstallation, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueSnapshot, KeyValueStore } from "@holdfast/runtime";
 import { readerOf } from "../domain/store/tables.ts";
@@ -11,15 +11,15 @@ const pieceBytes = 256 * 1024;
 
 export interface StateSnapshotsOptions {
   readonly store: KeyValueStore;
-  /** Begins a new state beside the current one. */
+  /** Starts writing a new state, while the current state stays in use. */
   readonly replace: () => Promise<Replacement>;
   /** Called at the moment when the new state becomes visible to readers. */
   readonly onSwap: (index: LogIndex) => void;
 }
 
 /**
- * Copies the projections between masters. The sender reads rows in key order from a snapshot of its store; the receiver
- * writes them beside its current state.
+ * Lets Raft copy the tables from one master to another. The sender reads rows in key order from a snapshot of its
+ * store. The receiver writes them to a separate store, which replaces its current one when the copy is complete.
  */
 export function stateSnapshots(options: StateSnapshotsOptions): SnapshotSupport {
   return {
@@ -29,9 +29,14 @@ export function stateSnapshots(options: StateSnapshotsOptions): SnapshotSupport 
 }
 
 async function openSnapshot(view: KeyValueSnapshot): Promise<StateSnapshot> {
-  const index = readProgress(readerOf(view)).appliedIndex as LogIndex;
-  const sizeBytesEstimate = await view.sizeBytesEstimate();
-  return { index, sizeBytesEstimate, pieces: (afterKey) => piecesOf(view, afterKey), close: () => view.close() };
+  try {
+    const index = readProgress(readerOf(view)).appliedIndex as LogIndex;
+    const sizeBytesEstimate = await view.sizeBytesEstimate();
+    return { index, sizeBytesEstimate, pieces: (afterKey) => piecesOf(view, afterKey), close: () => view.close() };
+  } catch (error) {
+    await view.close().catch(ignoreHoldfastError);
+    throw error;
+  }
 }
 
 async function* piecesOf(view: KeyValueSnapshot, afterKey: Uint8Array): AsyncGenerator<SnapshotPiece> {
@@ -45,7 +50,7 @@ async function* piecesOf(view: KeyValueSnapshot, afterKey: Uint8Array): AsyncGen
   if (writer.bytes > 0) yield { data: writer.take(), lastKey };
 }
 
-/** The smallest key after this one. */
+/** Returns the smallest key that sorts after `key`. */
 function keyAfter(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
